@@ -136,6 +136,27 @@ public sealed interface Message {
   }
 
   /**
+   * Asks to merge the rows of a write of several keys in one step: all of them or none. The rest is
+   * as in {@link Merge}.
+   */
+  record MergeRows(
+      long id,
+      int partition,
+      long epoch,
+      List<KeyedRow> rows,
+      long readTime,
+      boolean passesOver,
+      @Nullable NodeName hintFor)
+      implements Request {}
+
+  /**
+   * All the rows are stored.
+   *
+   * @param heldMore whether the sender held live siblings that they did not cover
+   */
+  record RowsMerged(long id, boolean current, boolean heldMore) implements Reply {}
+
+  /**
    * Tells an owner that a later owner, or a fallback, has coordinated a write: its replica may have
    * missed the write, whatever the state of its connection to that coordinator. There is no answer.
    */
@@ -268,7 +289,9 @@ public sealed interface Message {
        * Not executed: it would store a value, and only {@code answered} of the nodes that it needs
        * have room on their disks.
        */
-      NO_SPACE
+      NO_SPACE,
+      /** Not executed: the rows that it would change do not fit into one message. */
+      TOO_LARGE
     }
   }
 

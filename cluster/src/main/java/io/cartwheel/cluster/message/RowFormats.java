@@ -14,6 +14,7 @@ import io.cartwheel.cluster.message.Message.Forward;
 import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.message.Message.MergeRows;
 import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
@@ -41,7 +42,8 @@ final class RowFormats {
           Outcome.TOO_MANY_SIBLINGS,
           Outcome.STALLED,
           Outcome.UNREAD,
-          Outcome.NO_SPACE);
+          Outcome.NO_SPACE,
+          Outcome.TOO_LARGE);
 
   private static final List<Write.Kind> KINDS =
       List.of(Write.Kind.PLAIN, Write.Kind.READ_MODIFY_WRITE, Write.Kind.CONTEXT);
@@ -115,6 +117,30 @@ final class RowFormats {
                       nullableName(in),
                       in.readBoolean(),
                       in.readBoolean() ? readForwarded(in) : null)),
+          new Format<>(
+              35,
+              MergeRows.class,
+              (out, m) -> {
+                request(out, m);
+                rows(out, m.rows());
+                out.writeLong(m.readTime()).writeBoolean(m.passesOver());
+                nullableName(out, m.hintFor());
+              },
+              in ->
+                  new MergeRows(
+                      in.readLong(),
+                      partition(in),
+                      in.readVarint(),
+                      rows(in),
+                      in.readLong(),
+                      in.readBoolean(),
+                      nullableName(in))),
+          new Format<>(
+              36,
+              Message.RowsMerged.class,
+              (out, m) ->
+                  out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.heldMore()),
+              in -> new Message.RowsMerged(in.readLong(), in.readBoolean(), in.readBoolean())),
           new Format<>(
               28,
               PassedOver.class,

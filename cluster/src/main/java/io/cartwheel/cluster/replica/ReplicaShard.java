@@ -1,12 +1,9 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.environment.ByteBudget;
-import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CheckRow;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Merged;
+import io.cartwheel.cluster.message.Message.MergeRows;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
@@ -25,12 +22,9 @@ import io.cartwheel.cluster.shard.OwnRows;
 import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
-import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
-import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.Durability;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -59,13 +53,8 @@ public final class ReplicaShard implements Part, OwnRows {
   private final RowStore rows;
   private final Hints hints;
   private final Freshness freshness;
-  private final long oldestMergeMillis;
+  private final PeerMerges merges;
   private int scans;
-
-  /** Merges that have arrived in this turn, and the entries that they concern. */
-  private final List<Merging> arrived = new ArrayList<>();
-
-  private final List<EntryId> arrivedIds = new ArrayList<>();
 
   /**
    * @param oldestMergeMillis what was read longer ago than this is not merged
@@ -83,7 +72,7 @@ public final class ReplicaShard implements Part, OwnRows {
     this.rows = rows;
     this.hints = hints;
     this.freshness = freshness;
-    this.oldestMergeMillis = oldestMergeMillis;
+    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, oldestMergeMillis);
   }
 
   @Override
@@ -167,6 +156,8 @@ public final class ReplicaShard implements Part, OwnRows {
       onCheckRow(from, asked);
     } else if (message instanceof Merge asked) {
       onMerge(from, asked);
+    } else if (message instanceof MergeRows asked) {
+      onMergeRows(from, asked);
     } else if (message instanceof PassedOver told) {
       onPassedOver(from, told);
     } else if (message instanceof Scan asked) {
@@ -222,119 +213,20 @@ public final class ReplicaShard implements Part, OwnRows {
 
   /** A peer asks to merge a row into ours. */
   private void onMerge(NodeName from, Merge asked) {
-    EntryId id = asked.entry();
-    if (refuses(from, asked) || !belongs(id, asked, from) || !isWhole(asked, from)) {
-      return;
+    if (!refuses(from, asked)
+        && belongs(asked.entry(), asked, from)
+        && isWhole(asked.row(), from)) {
+      merges.onMerge(from, asked);
     }
-    if (shard.hybrid().nowMillis() - HybridClock.millisOf(asked.readTime()) > oldestMergeMillis) {
-      disk.metrics().oldMerges.inc();
-      shard.send(from, new Overloaded(asked.id()));
-      return;
-    }
-    if (asked.passesOver()) {
-      freshness.onPassedOver(from, asked.partition());
-    }
-    if (ring.isForeign(id) && (!hints.hasRoom() || ring.isToGo(ring.self()))) {
-      // A node that cannot remember for whom it keeps a row does not take it in, nor does one that
-      // may be gone before it could hand it on.
-      hints.onRefused();
-      shard.send(from, new Overloaded(asked.id()));
-      return;
-    }
-    Merging merging = new Merging(from, asked);
-    if (merging.bytes > ByteBudget.SMALL_BYTES) {
-      // What is long has to find room, or go, at once.
-      merging.begin();
-      return;
-    }
-    if (arrived.isEmpty()) {
-      shard.loop().atTurnEnd(Phase.MERGE, this::mergeAll);
-    }
-    arrived.add(merging);
-    arrivedIds.add(id);
   }
 
-  /** Merges what has arrived in this turn: together, because each finds the code and rows warm. */
-  private void mergeAll() {
-    int expected = 0;
-    for (int i = 0; i < arrived.size(); i++) {
-      expected = i == expected ? rows.expect(arrivedIds, i) : expected;
-      arrived.get(i).begin();
-    }
-    arrived.clear();
-    arrivedIds.clear();
-  }
-
-  /** A merge under way: makes the new row from ours, and answers once that is stored. */
-  private final class Merging implements RowStore.Step, Runnable {
-    private final NodeName from;
-    private final Merge asked;
-    private final long bytes;
-    private boolean refused;
-    private Row held = Row.EMPTY;
-
-    Merging(NodeName from, Merge asked) {
-      this.from = from;
-      this.asked = asked;
-      this.bytes = KeyedRow.sizeOf(asked.entry(), asked.row());
-    }
-
-    void begin() {
-      if (!rows.tryUpdate(asked.entry(), bytes, this, asked.toDisk(), this)) {
-        shard.send(from, new Overloaded(asked.id()));
-      }
-    }
-
-    /** What is overwritten need not be read, but what is here already must not be written again. */
-    @Override
-    public boolean needsValues(StoredRow versions) {
-      VersionVector theirs = asked.row().context();
-      VersionVector ours = versions.row().context();
-      return !theirs.covers(ours) || ours.covers(theirs);
-    }
-
-    @Override
-    public StoredRow apply(StoredRow stored) {
-      EntryId id = asked.entry();
-      StoredRow merged = stored.merge(asked.row());
-      refused = ring.isDiskLow(ring.self()) && merged.row().hasValueBeside(stored.row());
-      if (refused) {
-        return stored;
-      }
-      NodeName target = asked.hintFor();
-      if (target != null && ring.ownersOf(id).isKeeper(target)) {
-        hints.add(target, id, asked.row());
-      }
-      held = heldBeside(id, asked.row(), stored.row());
-      return merged;
-    }
-
-    @Override
-    public void run() {
-      if (refused) {
-        disk.metrics().noSpace.inc();
-        shard.send(from, new Overloaded(asked.id()));
-        return;
-      }
-      hints.onceTaken(asked.entry(), this::answer).run();
-    }
-
-    private void answer() {
-      if (asked.passesOver()) {
-        freshness.onPassedOverStored(from, asked.partition());
-      }
-      shard.send(
-          from,
-          new Merged(
-              asked.id(),
-              freshness.isCurrent(asked.partition()),
-              !ring.isForeign(asked.entry()),
-              asked.toDisk() ? hints.lacking(asked.entry()) : List.of(),
-              held));
-      if (asked.forwarded() != null) {
-        // The coordinator has stored the row, and now so has this node: that is enough.
-        shard.calls().onReply(from, asked.forwarded());
-      }
+  /** A peer asks to merge the rows of one write into ours. */
+  private void onMergeRows(NodeName from, MergeRows asked) {
+    if (!refuses(from, asked)
+        && !asked.rows().isEmpty()
+        && asked.rows().stream()
+            .allMatch(row -> belongs(row.entry(), asked, from) && isWhole(row.row(), from))) {
+      merges.onMergeRows(from, asked);
     }
   }
 
@@ -414,24 +306,11 @@ public final class ReplicaShard implements Part, OwnRows {
   /**
    * Whether the row has all its values. If not, the sender has a defect: the row is never stored.
    */
-  private static boolean isWhole(Merge asked, NodeName from) {
-    if (!asked.row().isWhole()) {
+  private static boolean isWhole(Row row, NodeName from) {
+    if (!row.isWhole()) {
       log.warn("{} sent a row to merge without all of its values", from);
       return false;
     }
     return true;
-  }
-
-  /** Our row if it holds live siblings that the merge does not cover, else empty. */
-  private Row heldBeside(EntryId id, Row merge, Row ours) {
-    for (int i = 0; i < ours.count(); i++) {
-      if (!merge.context().covers(ours.sibling(i))
-          && ours.sibling(i).isLive(shard.hybrid().expiry().nowMillis())) {
-        // The answer must not be delayed or refused because of the size of what it tells besides.
-        boolean isLarge = KeyedRow.sizeOf(id, ours) > RowComparison.LARGE_BYTES;
-        return isLarge ? ours.versionsOnly() : ours;
-      }
-    }
-    return Row.EMPTY;
   }
 }

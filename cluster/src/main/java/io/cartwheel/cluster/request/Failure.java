@@ -25,4 +25,7 @@ public sealed interface Failure {
 
   /** The key has as many live siblings as the limit allows; nothing was executed. */
   record TooManySiblings(int count) implements Failure {}
+
+  /** What the write would store does not fit into one message; nothing was executed. */
+  record TooLarge() implements Failure {}
 }

@@ -99,7 +99,9 @@ final class Link implements Lane.Owner {
 
   /** Whether to accept a message that has arrived on one of its lanes; from any thread. */
   boolean takes(Message message) {
-    return isUp() || (state == State.DRAINING && message instanceof Message.Merge);
+    return isUp()
+        || (state == State.DRAINING
+            && (message instanceof Message.Merge || message instanceof Message.MergeRows));
   }
 
   long silentNanos() {

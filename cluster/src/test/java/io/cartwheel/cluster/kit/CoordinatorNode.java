@@ -105,6 +105,8 @@ public final class CoordinatorNode extends FakeRing {
     } else if (message instanceof Message.Request request) {
       if (message instanceof Message.Merge merge && merge.passesOver()) {
         onPassedOver(from, merge.partition());
+      } else if (message instanceof Message.MergeRows merge && merge.passesOver()) {
+        onPassedOver(from, merge.partition());
       }
       rows.onRequest(
           request,

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** The rows of one test node, in a map that outlives the node, and its answers to its peers. */
 public final class FakeRows implements OwnRows {
@@ -199,6 +200,15 @@ public final class FakeRows implements OwnRows {
       reply.accept(new Message.RowChecked(check.id(), current, same));
     } else if (request instanceof Message.Merge merge) {
       merge(merge, entry, reply);
+    } else if (request instanceof Message.MergeRows merge) {
+      update(
+          merge.rows().stream().map(KeyedRow::entry).toList(),
+          own ->
+              IntStream.range(0, own.size())
+                  .mapToObj(i -> own.get(i).merge(merge.rows().get(i).row()))
+                  .toList(),
+          Durability.BUFFERED,
+          () -> reply.accept(new Message.RowsMerged(merge.id(), current, false)));
     } else if (request instanceof Message.Scan scan) {
       Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));

@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
  * DEL                  if any of the keys exists
  * DELEX                in any case
  * GETDEL
+ * RENAME               of the first key to the second
  * </pre>
  */
 public final class TestUpdates implements Update.Decoder {
@@ -103,6 +104,9 @@ public final class TestUpdates implements Update.Decoder {
               current.get(0).exists()
                   ? all(current, Change.DELETE, value(current.get(0)))
                   : all(current, Change.NONE, "");
+      case "RENAME" ->
+          (current, now) ->
+              new Update.Decision(List.of(Change.DELETE, put(value(current.get(0)))), bytes("OK"));
       default -> throw new IllegalArgumentException(words[0]);
     };
   }

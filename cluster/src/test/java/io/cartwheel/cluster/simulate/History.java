@@ -385,7 +385,8 @@ final class History {
     return bytes(text.toString());
   }
 
-  private static int number(byte[] value) {
+  /** The number of the decision that has made a value. */
+  static int number(byte[] value) {
     if (value == null) {
       return NO_VALUE;
     }

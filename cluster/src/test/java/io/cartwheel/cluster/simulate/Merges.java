@@ -1,14 +1,26 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
-/** Who says that it has merged a row must know all that the row did, or have let it go since. */
+/**
+ * Who says that it has merged a row must know all that the row did, or have let it go since. And
+ * the rows of a write of several keys leave their coordinator together.
+ */
 final class Merges implements VirtualNetwork.Observer {
+  /** A coordinator sends what it has stamped sooner than any repair can. */
+  private static final long AT_ONCE_NANOS = 1_000_000;
+
+  private final SimulatedTime time;
+  private final History history;
   private final Disks disks;
   private final Forgotten forgotten;
 
@@ -18,9 +30,11 @@ final class Merges implements VirtualNetwork.Observer {
   /** How many had been sent when a node last let a row go; by node and key. */
   private final Map<String, Integer> letGo = new HashMap<>();
 
-  private record Sent(Message.Merge merge, int number) {}
+  private record Sent(List<KeyedRow> rows, int number) {}
 
-  Merges(Disks disks, Forgotten forgotten) {
+  Merges(SimulatedTime time, History history, Disks disks, Forgotten forgotten) {
+    this.time = time;
+    this.history = history;
     this.disks = disks;
     this.forgotten = forgotten;
   }
@@ -28,9 +42,35 @@ final class Merges implements VirtualNetwork.Observer {
   @Override
   public void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
     if (message instanceof Message.Merge merge) {
-      sent.put(merge.id(), new Sent(merge, sent.size()));
-    } else if (message instanceof Message.Merged merged && sent.containsKey(merged.id())) {
-      check(from, sent.get(merged.id()));
+      onMerge(
+          from, merge.id(), List.of(new KeyedRow(merge.entry(), merge.row())), merge.readTime());
+    } else if (message instanceof Message.MergeRows merge) {
+      onMerge(from, merge.id(), merge.rows(), merge.readTime());
+    } else if (message instanceof Message.Merged || message instanceof Message.RowsMerged) {
+      Sent asked = sent.get(((Message.Reply) message).id());
+      if (asked != null) {
+        asked.rows.forEach(row -> check(from, asked, row));
+      }
+    }
+  }
+
+  private void onMerge(NodeName from, long id, List<KeyedRow> rows, long readTime) {
+    sent.put(id, new Sent(rows, sent.size()));
+    for (Sibling sibling : rows.get(0).row().siblings()) {
+      // What repair sends was read after it had been stamped.
+      if (sibling.form() == Sibling.Form.VALUE && sibling.time() > readTime) {
+        checkWhole(from, history.decision(History.number(sibling.value())), rows);
+      }
+    }
+  }
+
+  private void checkWhole(NodeName from, Decision decision, List<KeyedRow> rows) {
+    boolean isFirstHand =
+        from.value().equals("n" + decision.node)
+            && time.monotonicNanos() - decision.atNanos < AT_ONCE_NANOS;
+    List<String> keys = rows.stream().map(row -> History.text(row.entry().key())).toList();
+    if (isFirstHand && !keys.containsAll(decision.write.request.keys)) {
+      throw new Violation(decision + " is sent without the rest of " + decision.write.request.keys);
     }
   }
 
@@ -39,8 +79,7 @@ final class Merges implements VirtualNetwork.Observer {
     letGo.put(node + " " + key, sent.size());
   }
 
-  private void check(NodeName at, Sent asked) {
-    Message.Merge merge = asked.merge;
+  private void check(NodeName at, Sent asked, KeyedRow merge) {
     String key = History.text(merge.entry().key());
     int node = Integer.parseInt(at.value().substring(1));
     Row row = disks.row(node, key);

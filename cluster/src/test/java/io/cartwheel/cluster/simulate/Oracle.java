@@ -45,7 +45,7 @@ final class Oracle {
     this.executions = new Executions(history, counts, copies, excuses);
     this.sight = new Sight(history, plan, disks, copies, forgotten, calm, counts, excuses);
     this.ending = new Ending(time, history, plan, disks, forgotten);
-    this.merges = new Merges(disks, forgotten);
+    this.merges = new Merges(time, history, disks, forgotten);
   }
 
   void log(Supplier<String> line) {

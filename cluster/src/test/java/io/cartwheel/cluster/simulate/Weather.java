@@ -48,8 +48,7 @@ final class Weather implements VirtualNetwork.Weather {
   @Override
   public Passage passage(String from, String to, Message message, long fairDelayNanos) {
     List<Long> delays = new ArrayList<>(2);
-    boolean isUnmerged =
-        message instanceof Message.Merge && unmerged.contains(LinkFaults.way(from, to));
+    boolean isUnmerged = isMerge(message) && unmerged.contains(LinkFaults.way(from, to));
     if (isUnmerged || hits(Fault.LOST)) {
       return new Passage(delays, false);
     }
@@ -59,7 +58,7 @@ final class Weather implements VirtualNetwork.Weather {
     }
     delays.add(slow(from, to) + delayNanos);
     if (hits(Fault.DOUBLED)) {
-      if (plan.mayReviveTheReaped() && message instanceof Message.Merge && random.nextBoolean()) {
+      if (plan.mayReviveTheReaped() && isMerge(message) && random.nextBoolean()) {
         delays.add(random.nextLong(1, LATEST_DOUBLE_MILLIS) * MILLI);
         return new Passage(delays, true);
       }
@@ -89,5 +88,9 @@ final class Weather implements VirtualNetwork.Weather {
       return true;
     }
     return false;
+  }
+
+  private static boolean isMerge(Message message) {
+    return message instanceof Message.Merge || message instanceof Message.MergeRows;
   }
 }

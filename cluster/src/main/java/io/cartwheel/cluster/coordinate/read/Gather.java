@@ -118,6 +118,11 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
     return quorum.merged();
   }
 
+  /** Whether others have told something that this node has not said itself. */
+  public boolean hasNews() {
+    return quorum.hasNewsFor(shard.self());
+  }
+
   /** Begins, or goes on: asks whoever must be asked now, and ends if enough have answered. */
   public void step() {
     for (NodeName node = next(); node != null; node = next()) {

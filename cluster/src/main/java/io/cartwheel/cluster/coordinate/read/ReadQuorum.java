@@ -83,6 +83,12 @@ final class ReadQuorum {
     return merged;
   }
 
+  /** Whether all answers together say more than that of this node, if it has given one. */
+  boolean hasNewsFor(NodeName node) {
+    int i = asking.candidates().indexOf(node);
+    return !merged.sameDots(i < 0 || rows[i] == null ? Row.EMPTY : rows[i]);
+  }
+
   /** The first live sibling whose value was omitted, or null. */
   @Nullable Sibling missing(long nowMillis) {
     for (int i = 0; i < merged.count(); i++) {

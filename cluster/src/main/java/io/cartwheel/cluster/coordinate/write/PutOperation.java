@@ -21,8 +21,16 @@ import org.jspecify.annotations.Nullable;
  * Coordinates writes that begin together. Asks other owners what they know, unless this node is the
  * first owner and current, and stamps all the writes in one step; then a {@link StampedWrites} goes
  * on. This node is an owner or, if no owner can be reached, the first reachable fallback.
+ *
+ * <p>Replicas are asked row by row, so a write of several keys may reach one of them between two
+ * answers. If they tell this node anything new, a write that reads several keys therefore asks
+ * again, until it hears the same twice: the double collect of Afek and others, "Atomic Snapshots of
+ * Shared Memory" (1993).
  */
 final class PutOperation extends Operation {
+  /** If replicas still say something else after so many rounds, the write is refused as busy. */
+  private static final int MOST_ROUNDS = 5;
+
   private final Turns turns;
   private final KeyQueues.Group<PendingWrite> group;
   private final WriteGroup writes;
@@ -39,6 +47,11 @@ final class PutOperation extends Operation {
 
   private int gathering;
   private boolean hasAsked;
+
+  /** How often replicas have been asked for all rows, and whether the last time brought news. */
+  private int rounds;
+
+  private boolean hasNews;
 
   /** Whether the store has been asked to run {@link #step}, and whether that has run. */
   private boolean isStepAsked;
@@ -74,13 +87,22 @@ final class PutOperation extends Operation {
     }
     boolean isSealed = shard.rows().isSealed(partition);
     if (!mayCoordinate || isSealed) {
-      end();
-      turns.onStamped(group);
       // Who hears that a node is busy asks it again, and no other instead.
-      Outcome why = isSealed ? Outcome.BUSY : Outcome.NOT_SERVING;
-      group.writes().forEach(write -> write.end(Ended.refused(why)));
+      refuse(isSealed ? Outcome.BUSY : Outcome.NOT_SERVING);
       return;
     }
+    learn();
+  }
+
+  private void refuse(Outcome why) {
+    end();
+    turns.onStamped(group);
+    group.writes().forEach(write -> write.end(Ended.refused(why)));
+  }
+
+  private void learn() {
+    rounds++;
+    hasNews = false;
     boolean knowsAll = rows[0].isFirstOwner(shard.self()) && shard.freshness().isCurrent(partition);
     boolean reads = writes.anyNeedsRead();
     gathering = rows.length;
@@ -112,6 +134,8 @@ final class PutOperation extends Operation {
           if (end == Gather.End.MOVED) {
             onMoved();
           } else {
+            hasNews |=
+                rows.length > 1 && (rounds == 1 ? gather.hasNews() : !row.wasTold(gather.merged()));
             onLearned(row, gather.merged(), gather.answered());
           }
         });
@@ -133,8 +157,19 @@ final class PutOperation extends Operation {
     }
     row.onLearned(told, replicas);
     gathering--;
-    if (gathering == 0) {
+    if (gathering > 0) {
+      return;
+    }
+    if (!hasNews || !writes.anyNeedsRead()) {
       stamp();
+    } else if (rounds == MOST_ROUNDS) {
+      refuse(Outcome.BUSY);
+    } else {
+      if (shard.freshness().isCurrent(partition)) {
+        // It was mistaken: from now on the other owners count, and its own rows do not.
+        shard.freshness().onMissed(partition);
+      }
+      learn();
     }
   }
 
@@ -186,13 +221,14 @@ final class PutOperation extends Operation {
         judge(write, stamping, stamping.execute(write, nowNanos));
       }
     }
-    Runnable progress = next()::onProgress;
+    StampedRows changed = new StampedRows(shard.ring(), readTime);
     for (int k = 0; k < rows.length; k++) {
       if (stamping.isTouched(k)) {
         Row after = stamping.rows().get(k).row();
-        rows[k].onStamped(own.get(k).row(), after, readTime, progress);
+        rows[k].onStamped(own.get(k).row(), after, changed);
       }
     }
+    next().onStamped(changed);
     hasStepped = true;
     if (isStepAsked) {
       // The rows were cold; what follows must find the new ones staged.
@@ -221,6 +257,7 @@ final class PutOperation extends Operation {
       }
       case NO_SPACE -> endSoon(write, write.noSpace());
       case TOO_MANY_SIBLINGS -> endSoon(write, Ended.tooManySiblings(stamping.siblingsInTheWay()));
+      case TOO_LARGE -> endSoon(write, Ended.refused(Outcome.TOO_LARGE));
       case REPLY_LOST -> endSoon(write, Ended.noQuorum(0, rows[0].needed(write)));
     }
   }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.Gather;
+import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
@@ -29,7 +30,7 @@ final class PutRow {
   /** How many replicas have said what they know of it, including this node. */
   private int heard;
 
-  /** Null unless a write has changed the row. */
+  private boolean isChanged;
   private @Nullable Replication replication;
 
   /**
@@ -106,6 +107,11 @@ final class PutRow {
     heard = replicas;
   }
 
+  /** Whether replicas say the same as when they were last asked. */
+  boolean wasTold(Row row) {
+    return learned.sameDots(row);
+  }
+
   int heard() {
     return heard;
   }
@@ -139,26 +145,22 @@ final class PutRow {
         : null;
   }
 
-  /**
-   * The row has been stamped and must reach its owners.
-   *
-   * @param readTime hybrid time before anything of it was read
-   * @param onProgress runs whenever another node has stored it
-   */
-  void onStamped(Row before, Row after, long readTime, Runnable onProgress) {
-    replication =
-        new Replication(
-            shard,
-            entry,
-            owners,
-            keyspace.n(),
-            new Replication.Made(after, readTime, after.hasValueBeside(before)),
-            onProgress);
+  /** The row has been stamped, and must reach its owners together with the others of its step. */
+  void onStamped(Row before, Row after, StampedRows all) {
+    isChanged = true;
+    all.add(keyspace.n(), owners, before, new KeyedRow(entry, after));
+  }
+
+  /** Some rows of its step are going to be sent, perhaps this one. */
+  void onReplicated(Replication by) {
+    if (by.copies() == keyspace.n()) {
+      replication = by;
+    }
   }
 
   /** Whether a write has changed the row. */
   boolean isChanged() {
-    return replication != null;
+    return isChanged;
   }
 
   /** Its replication to the owners; only for a row that a write has changed. */

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -11,33 +11,26 @@ import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one stamped row to the owners of its key. Sends it to all that can be reached, again to
- * those that stay silent, and to those that come back. An owner that cannot be reached, or is
- * silent for the replica timeout, is replaced by a fallback, which keeps the row for it; if no
- * fallback is left, this node does. Ends when each owner has the row or somebody keeps it for the
- * owner, or when its put gives up.
+ * Brings stamped rows that have the same owners to these, always together. Sends them to all that
+ * can be reached, again to those that stay silent, and to those that come back. An owner that
+ * cannot be reached, or is silent for the replica timeout, is replaced by a fallback, which keeps
+ * the rows for it; if no fallback is left, this node does. Ends when each owner has the rows or
+ * somebody keeps them for the owner, or when its put gives up.
  */
 final class Replication implements Calls.TimedAnswer {
   private final RequestShard shard;
-  private final EntryId entry;
-  private final int copies;
-  private final Row row;
-
-  /** When the oldest part of the row was read; sending the row later does not make it younger. */
-  private final long readTime;
-
-  private final boolean hasNewValue;
+  private final StampedRows stamped;
+  private final StampedRows.Part part;
 
   private final WriteQuorum quorum;
   private final Runnable onProgress;
   private long[] calls = new long[2];
   private int callCount;
 
-  /** Owners that this node keeps the row for. */
+  /** Owners that this node keeps the rows for. */
   private List<NodeName> kept = List.of();
 
   private Owners owners;
@@ -46,41 +39,24 @@ final class Replication implements Calls.TimedAnswer {
   private boolean ended;
 
   /**
-   * A row to be brought to its owners.
-   *
-   * @param readTime hybrid time before anything of it was read
-   * @param hasNewValue whether it needs room on disk
+   * @param onProgress runs whenever another node has stored the rows
    */
-  record Made(Row row, long readTime, boolean hasNewValue) {}
-
-  /**
-   * @param copies that the key's keyspace keeps
-   * @param onProgress runs whenever another node has stored the row
-   */
-  Replication(
-      RequestShard shard,
-      EntryId entry,
-      Owners owners,
-      int copies,
-      Made made,
-      Runnable onProgress) {
+  Replication(RequestShard shard, StampedRows stamped, StampedRows.Part part, Runnable onProgress) {
     this.shard = shard;
-    this.entry = entry;
-    this.owners = owners;
-    this.copies = copies;
-    this.row = made.row;
-    this.readTime = made.readTime;
-    this.hasNewValue = made.hasNewValue;
+    this.stamped = stamped;
+    this.part = part;
+    this.owners = part.owners();
     this.quorum = new WriteQuorum(owners.committed(), owners.standIns());
     this.onProgress = onProgress;
   }
 
   /**
-   * Goes on after the row was sent to all other owners.
+   * Goes on after the rows were sent to all other owners.
    *
    * @param sentNanos when, by the time of requests
-   * @param open the calls by which it was sent, in the owners' order, 0 for one that has not left
-   * @param answered a bit for each of them whose owner has stored the row
+   * @param open the calls by which they were sent, in the owners' order, 0 for one that has not
+   *     left
+   * @param answered a bit for each of them whose owner has stored the rows
    */
   void resume(long sentNanos, long[] open, long answered) {
     begun = true;
@@ -94,17 +70,17 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  /** About how many bytes the row takes. */
-  long sizeBytes() {
-    return row.sizeBytes();
+  /** How many copies the keyspaces of its rows keep. */
+  int copies() {
+    return part.copies();
   }
 
-  /** How many owners have stored the row, or have a fallback that has. */
+  /** How many owners have stored the rows, or have a fallback that has. */
   int stored() {
     return quorum.count();
   }
 
-  /** Whether there is nothing left to send: owners that lack the row will be handed it later. */
+  /** Whether there is nothing left to send: owners that lack the rows will be handed them later. */
   boolean isComplete() {
     List<NodeName> all = owners.committed();
     for (int i = 0; i < all.size(); i++) {
@@ -116,11 +92,11 @@ final class Replication implements Calls.TimedAnswer {
   }
 
   /**
-   * Sends the row to all reachable owners that have not stored it. Called in the turn that staged
-   * the row, and again whenever the replica timeout has passed.
+   * Sends the rows to all reachable owners that have not stored them. Called in the turn that
+   * staged the rows, and again whenever the replica timeout has passed.
    *
-   * @return false if it could not be sent to a reachable owner, because too much is already waiting
-   *     to be sent there; try again soon
+   * @return false if they could not be sent to a reachable owner, because too much is already
+   *     waiting to be sent there; try again soon
    */
   boolean send() {
     long now = shard.time().nanos();
@@ -131,7 +107,7 @@ final class Replication implements Calls.TimedAnswer {
         keepForAll();
       }
     }
-    boolean isLate = now - begunNanos >= shard.settings().replicaTimeoutNanos(sizeBytes());
+    boolean isLate = now - begunNanos >= shard.settings().replicaTimeoutNanos(stamped.sizeBytes());
     boolean hasLeft = true;
     List<NodeName> all = owners.committed();
     for (int i = 0; i < all.size(); i++) {
@@ -148,9 +124,9 @@ final class Replication implements Calls.TimedAnswer {
     return hasLeft;
   }
 
-  /** Whether the node can be reached, and its disk is not too low on space for the row. */
+  /** Whether the node can be reached, and its disk is not too low on space for the rows. */
   private boolean mayTake(NodeName node) {
-    return hasNewValue ? shard.ring().takesValues(node) : shard.ring().isReachable(node);
+    return stamped.hasNewValue() ? shard.ring().takesValues(node) : shard.ring().isReachable(node);
   }
 
   void onOwnStored() {
@@ -166,7 +142,7 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  /** Gives up: keeps the row here for every owner that lacks it and has no fallback. */
+  /** Gives up: keeps the rows here for every owner that lacks them and has no fallback. */
   void end() {
     ended = true;
     for (int i = 0; i < callCount; i++) {
@@ -179,7 +155,7 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  /** Asks the next fallback to keep the row for this owner, or keeps it here. */
+  /** Asks the next fallback to keep the rows for this owner, or keeps them here. */
   private void replace(NodeName owner) {
     if (ended || quorum.isKeptFor(owner)) {
       return;
@@ -187,7 +163,7 @@ final class Replication implements Calls.TimedAnswer {
     NodeName standIn = quorum.replace(owner, this::mayTake);
     while (standIn != null) {
       // If this node is not an owner, it already keeps what it stores for all owners.
-      if (standIn.equals(shard.self()) || send(standIn, merge(owner))) {
+      if (standIn.equals(shard.self()) || send(standIn, owner)) {
         return;
       }
       standIn = quorum.replace(owner, this::mayTake);
@@ -196,12 +172,18 @@ final class Replication implements Calls.TimedAnswer {
   }
 
   /**
-   * Keeps the row for every owner. A row that was here before may be kept for some owners only. It
+   * Keeps the rows for every owner. A row that was here before may be kept for some owners only. It
    * would be handed on to them and dropped, while this node still stands in for another.
    */
   private void keepForAll() {
     for (NodeName owner : owners.committed()) {
-      shard.rows().keepFor(owner, entry, row);
+      keepRowsFor(owner);
+    }
+  }
+
+  private void keepRowsFor(NodeName owner) {
+    for (KeyedRow row : part.rows()) {
+      shard.rows().keepFor(owner, row.entry(), row.row());
     }
   }
 
@@ -210,32 +192,17 @@ final class Replication implements Calls.TimedAnswer {
       kept = kept.isEmpty() ? new ArrayList<>(2) : kept;
       kept.add(owner);
       if (owners.include(shard.self())) {
-        shard.rows().keepFor(owner, entry, row);
+        keepRowsFor(owner);
       }
     }
   }
 
   private boolean sendTo(NodeName owner) {
-    return mayTake(owner) && send(owner, merge(null));
+    return mayTake(owner) && send(owner, null);
   }
 
-  private LongFunction<Message> merge(@Nullable NodeName hintFor) {
-    boolean passesOver = !owners.first().equals(shard.self());
-    return id ->
-        new Message.Merge(
-            id,
-            owners.partition(),
-            owners.epoch(),
-            entry,
-            row,
-            readTime,
-            passesOver,
-            hintFor,
-            false);
-  }
-
-  private boolean send(NodeName to, LongFunction<Message> merge) {
-    long id = shard.calls().ask(to, merge, this);
+  private boolean send(NodeName to, @Nullable NodeName hintFor) {
+    long id = shard.calls().ask(to, stamped.merge(part, owners, to, hintFor), this);
     if (id != 0) {
       calls = callCount == calls.length ? Arrays.copyOf(calls, 2 * callCount) : calls;
       calls[callCount++] = id;
@@ -246,16 +213,18 @@ final class Replication implements Calls.TimedAnswer {
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
     if (reply instanceof Message.Merged merged) {
-      shard.reports().onTold(owners.partition(), from, merged.current());
       if (!merged.held().isEmpty()) {
         learn(merged.held());
       }
-      if (quorum.onStored(from)) {
-        onProgress.run();
+      onStored(from, merged.current());
+    } else if (reply instanceof Message.RowsMerged merged) {
+      if (merged.heldMore()) {
+        shard.freshness().onMissed(owners.partition());
       }
+      onStored(from, merged.current());
     } else if (reply instanceof Message.StaleEpoch stale) {
       shard.ring().learn(stale.partition(), stale.entry());
-      Owners now = shard.ring().owners(owners.partition(), copies);
+      Owners now = shard.ring().owners(owners.partition(), copies());
       if (now.epoch() != owners.epoch() && !ended) {
         owners = now;
         quorum.onMoved(now.committed(), now.standIns());
@@ -268,6 +237,13 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
+  private void onStored(NodeName at, boolean isCurrent) {
+    shard.reports().onTold(owners.partition(), at, isCurrent);
+    if (quorum.onStored(at)) {
+      onProgress.run();
+    }
+  }
+
   /** The owner did not know yet that it is one. */
   private void sendAgain(NodeName owner) {
     if (!ended && owners.include(owner) && !quorum.hasStored(owner)) {
@@ -275,7 +251,7 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  /** The peer held live siblings that the row did not cover: this node had missed them. */
+  /** The peer held live siblings that the only row did not cover: this node had missed them. */
   private void learn(Row held) {
     shard.freshness().onMissed(owners.partition());
     if (!held.isWhole()) {
@@ -286,11 +262,13 @@ final class Replication implements Calls.TimedAnswer {
     shard
         .rows()
         .update(
-            List.of(entry),
+            List.of(part.rows().get(0).entry()),
             rows -> {
               // A row that has been handed on meanwhile must not come back.
               boolean isWanted = owns || !rows.get(0).isAbsent();
-              return isWanted && shard.isRecent(readTime) ? List.of(rows.get(0).merge(held)) : rows;
+              return isWanted && shard.isRecent(stamped.readTime())
+                  ? List.of(rows.get(0).merge(held))
+                  : rows;
             },
             Durability.BUFFERED,
             () -> {});

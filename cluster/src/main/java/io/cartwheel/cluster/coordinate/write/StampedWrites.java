@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite.Stage;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +24,11 @@ final class StampedWrites extends Operation {
   private final WriteGroup writes;
   private final PutRow[] rows;
   private final long begunMachineNanos;
+  private final List<Replication> replications = new ArrayList<>(1);
+
+  /** How many bytes it holds for the last owners. */
+  private long heldBytes;
+
   private boolean begun;
   private boolean storedHere;
   private boolean lingers;
@@ -57,7 +63,9 @@ final class StampedWrites extends Operation {
             new WriteGroup(List.of(write)),
             new PutRow[] {row},
             stamped.begunMachineNanos());
-    row.onStamped(stamped.before(), stamped.after(), stamped.readTime(), goesOn::onProgress);
+    StampedRows changed = new StampedRows(shard.ring(), stamped.readTime());
+    row.onStamped(stamped.before(), stamped.after(), changed);
+    goesOn.onStamped(changed);
     goesOn.begun = true;
     goesOn.storedHere = storedHere;
     goesOn.lingers = lingers;
@@ -65,6 +73,18 @@ final class StampedWrites extends Operation {
       row.replication().onOwnStored();
     }
     return goesOn;
+  }
+
+  /** These rows have been changed. */
+  void onStamped(StampedRows changed) {
+    heldBytes = changed.sizeBytes();
+    for (StampedRows.Part part : changed.parts()) {
+      Replication replication = new Replication(shard, changed, part, this::onProgress);
+      replications.add(replication);
+      for (PutRow row : rows) {
+        row.onReplicated(replication);
+      }
+    }
   }
 
   /** The replication of the only row. */
@@ -97,11 +117,7 @@ final class StampedWrites extends Operation {
         write.end(Ended.done(write.reply()));
       }
     }
-    for (PutRow row : rows) {
-      if (row.isChanged()) {
-        row.replication().onOwnStored();
-      }
-    }
+    replications.forEach(Replication::onOwnStored);
     onProgress();
   }
 
@@ -122,7 +138,7 @@ final class StampedWrites extends Operation {
     if (isComplete()) {
       finish();
     } else if (!lingers) {
-      lingers = turns.mayLinger(heldBytes());
+      lingers = turns.mayLinger(heldBytes);
       if (!lingers) {
         finish();
       }
@@ -131,21 +147,12 @@ final class StampedWrites extends Operation {
 
   /** Whether all owners have the changed rows, or somebody keeps them for the owners. */
   private boolean isComplete() {
-    for (PutRow row : rows) {
-      if (row.isChanged() && !row.replication().isComplete()) {
+    for (Replication replication : replications) {
+      if (!replication.isComplete()) {
         return false;
       }
     }
     return true;
-  }
-
-  /** How many bytes it holds for the last owners. */
-  private long heldBytes() {
-    long bytes = 0;
-    for (PutRow row : rows) {
-      bytes += row.isChanged() ? row.replication().sizeBytes() : 0;
-    }
-    return bytes;
   }
 
   private boolean isMet(PendingWrite write) {
@@ -162,8 +169,8 @@ final class StampedWrites extends Operation {
    */
   private boolean sendAll() {
     boolean hasLeft = true;
-    for (PutRow row : rows) {
-      hasLeft &= !row.isChanged() || row.replication().send();
+    for (Replication replication : replications) {
+      hasLeft &= replication.send();
     }
     return hasLeft;
   }
@@ -179,7 +186,7 @@ final class StampedWrites extends Operation {
     if (hasLeft) {
       // More messages do not help a busy node: each pause is twice as long as the one before.
       pauseNanos =
-          shard.settings().replicaTimeoutNanos(heldBytes()) << Math.min(timesSent, MOST_DOUBLINGS);
+          shard.settings().replicaTimeoutNanos(heldBytes) << Math.min(timesSent, MOST_DOUBLINGS);
       timesSent++;
     }
     setTimer(nowNanos, Math.min(pauseNanos, writes.nextDeadlineNanos() - nowNanos));
@@ -217,13 +224,9 @@ final class StampedWrites extends Operation {
   void finish() {
     if (lingers) {
       lingers = false;
-      turns.onLingered(heldBytes());
+      turns.onLingered(heldBytes);
     }
-    for (PutRow row : rows) {
-      if (row.isChanged()) {
-        row.replication().end();
-      }
-    }
+    replications.forEach(Replication::end);
     for (PendingWrite write : writes.all()) {
       if (write.stage == Stage.UNCHANGED) {
         // If this node's store has not answered in time, nobody else will end it.
@@ -235,10 +238,6 @@ final class StampedWrites extends Operation {
 
   @Override
   protected void onReachable(NodeName peer) {
-    for (PutRow row : rows) {
-      if (row.isChanged()) {
-        row.replication().onReachable(peer);
-      }
-    }
+    replications.forEach(replication -> replication.onReachable(peer));
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write;
 
+import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Update;
@@ -44,14 +45,23 @@ final class Stamping {
     /** There is no room for its reply; nothing has changed. */
     ROOMLESS,
     /** It would store a value, but disks have no room for it; nothing has changed. */
-    NO_SPACE
+    NO_SPACE,
+    /** Its rows would not fit into one message; nothing has changed. */
+    TOO_LARGE
   }
 
   /**
    * @param live how many live siblings stamping may give a row; a merge may make more
    * @param rowBytes how long stamping may make a row with siblings
    */
-  record Limits(int live, long rowBytes) {}
+  record Limits(int live, long rowBytes) {
+    /**
+     * How long the rows of one write may be together: a message has room for two of the longest.
+     */
+    long writeBytes() {
+      return Math.max(rowBytes, 2 * rowBytes - HEADER_BYTES);
+    }
+  }
 
   /**
    * What is known of one key.
@@ -65,6 +75,9 @@ final class Stamping {
 
   /** Live and dead siblings together may number this many times the limit for live ones. */
   private static final int DEAD_FACTOR = 2;
+
+  /** More than a message takes besides its rows. */
+  private static final int HEADER_BYTES = 4 << 10;
 
   private final Minter minter;
   private final HybridClock clock;
@@ -138,7 +151,10 @@ final class Stamping {
     if (!pending.onDecided(reply)) {
       return Verdict.ROOMLESS;
     }
-    Verdict verdict = stampAll(write, decision.changes(), nowMillis);
+    Verdict verdict =
+        stored.length == 1
+            ? stampAll(write, decision.changes(), nowMillis)
+            : stampAllOrNone(pending, decision.changes(), nowMillis);
     // An earlier attempt may have done what this one finds done, and be hidden by later writes.
     return verdict == Verdict.UNCHANGED && write.retry() && hasLater(write.firstSent())
         ? Verdict.REPLY_LOST
@@ -178,12 +194,27 @@ final class Stamping {
     return false;
   }
 
-  private Verdict stampAll(Write write, List<Update.Change> changes, long nowMillis) {
-    // A single key is left as it is if its value is refused.
-    boolean isAlone = stored.length == 1;
-    StoredRow[] before = isAlone ? stored : stored.clone();
-    Row[] knownBefore = isAlone ? known : known.clone();
+  private Verdict stampAllOrNone(
+      PendingWrite pending, List<Update.Change> changes, long nowMillis) {
+    StoredRow[] before = stored.clone();
+    Row[] knownBefore = known.clone();
     boolean[] touchedBefore = touched.clone();
+    Verdict verdict = stampAll(pending.write(), changes, nowMillis);
+    long bytes = 0;
+    for (int k = 0; k < stored.length; k++) {
+      bytes += touched[k] ? KeyedRow.sizeOf(pending.entries().get(k), stored[k].row()) : 0;
+    }
+    if (verdict != Verdict.TOO_MANY_SIBLINGS && bytes <= limits.writeBytes()) {
+      return verdict;
+    }
+    System.arraycopy(before, 0, stored, 0, stored.length);
+    System.arraycopy(knownBefore, 0, known, 0, known.length);
+    System.arraycopy(touchedBefore, 0, touched, 0, touched.length);
+    return verdict == Verdict.TOO_MANY_SIBLINGS ? verdict : Verdict.TOO_LARGE;
+  }
+
+  /** Stops at the first key whose value is refused, and leaves that one as it is. */
+  private Verdict stampAll(Write write, List<Update.Change> changes, long nowMillis) {
     boolean stampedAny = false;
     boolean foundAny = false;
     for (int k = 0; k < stored.length; k++) {
@@ -198,6 +229,7 @@ final class Stamping {
       if (value == null) {
         continue;
       }
+      boolean wasTouched = touched[k];
       stampedAny = true;
       touched[k] = true;
       if (value.value() == null && isDeleted(write, k)) {
@@ -210,9 +242,7 @@ final class Stamping {
               ? 0
               : siblingsInTheWay(known[k].discard(past), value, k, nowMillis);
       if (siblingsInTheWay > 0) {
-        System.arraycopy(before, 0, stored, 0, before.length);
-        System.arraycopy(knownBefore, 0, known, 0, known.length);
-        System.arraycopy(touchedBefore, 0, touched, 0, touched.length);
+        touched[k] = wasTouched;
         return Verdict.TOO_MANY_SIBLINGS;
       }
       stored[k] = minter.stamp(stored[k], past, value, clock);

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,11 @@ final class ColdRows {
     final List<? extends EntryId> ids;
     final Set<EntryId> distinctIds;
     final Consumer<List<StoredRow>> body;
+
+    /**
+     * So many of its first rows are there, and it heads their queues; that stays so until it runs.
+     */
+    int ready;
 
     Operation(List<? extends EntryId> ids, Consumer<List<StoredRow>> body) {
       this.ids = ids;
@@ -131,8 +137,11 @@ final class ColdRows {
     Operation operation = new Operation(ids, body);
     waiting++;
     metrics.waiting.inc();
-    for (EntryId id : operation.distinctIds) {
-      enqueue(id, rows.get(ids.indexOf(id)), operation);
+    Set<EntryId> joined = new HashSet<>();
+    for (int i = 0; i < ids.size(); i++) {
+      if (joined.add(ids.get(i))) {
+        enqueue(ids.get(i), rows.get(i), operation);
+      }
     }
     return true;
   }
@@ -199,8 +208,8 @@ final class ColdRows {
   }
 
   private boolean mayRun(Operation operation) {
-    for (EntryId id : operation.distinctIds) {
-      Slot slot = slotOf(id);
+    for (; operation.ready < operation.ids.size(); operation.ready++) {
+      Slot slot = slotOf(operation.ids.get(operation.ready));
       if (slot.row == null || slot.queue.element() != operation) {
         return false;
       }

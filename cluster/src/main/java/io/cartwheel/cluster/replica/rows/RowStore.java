@@ -263,9 +263,7 @@ public final class RowStore {
    *     writes; nothing is then called
    */
   public boolean tryUpdate(EntryId id, long bytes, Step step, boolean toDisk, Runnable stored) {
-    boolean isFull = isStalled() || table.stagedBytes() >= limits.merges.maxBytes();
-    if (isFull || !limits.merges.take(bytes)) {
-      disk.metrics().overloads.inc();
+    if (!takeRoom(bytes)) {
       return false;
     }
     boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
@@ -289,6 +287,42 @@ public final class RowStore {
       limits.merges.giveBack(bytes);
     }
     return accepted;
+  }
+
+  /**
+   * Like {@link #update}, as durable as the strictest of the rows' keyspaces asks; refuses as
+   * {@link #tryUpdate(EntryId, long, Step, boolean, Runnable)} does.
+   */
+  public boolean tryUpdateAll(
+      List<? extends EntryId> ids,
+      long bytes,
+      UnaryOperator<List<StoredRow>> step,
+      Runnable stored) {
+    if (!takeRoom(bytes)) {
+      return false;
+    }
+    boolean isAnySynced =
+        ids.stream().anyMatch(id -> keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS);
+    Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
+    Consumer<List<StoredRow>> body =
+        rows -> {
+          apply(ids, rows, step.apply(rows), durability, stored);
+          commit.holdRoom(bytes);
+        };
+    boolean accepted = cold.submit(ids, body, true);
+    if (!accepted) {
+      limits.merges.giveBack(bytes);
+    }
+    return accepted;
+  }
+
+  private boolean takeRoom(long bytes) {
+    boolean isFull = isStalled() || table.stagedBytes() >= limits.merges.maxBytes();
+    if (isFull || !limits.merges.take(bytes)) {
+      disk.metrics().overloads.inc();
+      return false;
+    }
+    return true;
   }
 
   /** The current row, if a step can be made with what is on the heap of it; else null. */

@@ -45,6 +45,9 @@ public final class Failures {
     } else if (failure instanceof Failure.TooManySiblings many) {
       return new Reply.Error(
           "ERR key has " + many.count() + " concurrent values; resolve them first");
+    } else if (failure instanceof Failure.TooLarge) {
+      return Reply.err(
+          "too large for one step: more than four times max-value-size; nothing was written");
     }
     throw new AssertionError(failure);
   }
