@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
@@ -15,6 +16,8 @@ import io.cartwheel.cluster.coordinate.write.WriteTurns;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Coordinator.Copies;
+import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
@@ -98,6 +101,13 @@ public final class CoordinatorShard implements Part {
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
     if (admit(done)) {
       new ScanOperation(shard, request, done).start();
+    }
+  }
+
+  /** How many owners hold the writes of some keys, of any shards. */
+  void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
+    if (admit(done)) {
+      new CopiesOperation(shard, request, done).start();
     }
   }
 

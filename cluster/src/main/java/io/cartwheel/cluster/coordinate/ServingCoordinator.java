@@ -117,6 +117,16 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
+  public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
+    Failure closed = closed();
+    if (closed != null) {
+      done.accept(new Result<>(null, closed));
+    } else {
+      behind.copies(request, done);
+    }
+  }
+
+  @Override
   public Keyspace keyspaceOf(Key key) {
     return behind.keyspaceOf(key);
   }

@@ -99,6 +99,12 @@ public final class ShardedCoordinator implements Coordinator {
   }
 
   @Override
+  public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
+    CoordinatorShard home = anyShard();
+    onLoopOf(home, () -> home.copies(request, done));
+  }
+
+  @Override
   public Keyspace keyspaceOf(Key key) {
     return ring.keyspaces().of(key.bytes());
   }

@@ -156,6 +156,12 @@ public sealed interface Message {
    */
   record RowsMerged(long id, boolean current, boolean heldMore) implements Reply {}
 
+  /** Asks to bring all that the receiver has stored of a partition to its disk. */
+  record Sync(long id, int partition, long epoch) implements Request {}
+
+  /** It is on the disk. */
+  record Synced(long id) implements Reply {}
+
   /**
    * Tells an owner that a later owner, or a fallback, has coordinated a write: its replica may have
    * missed the write, whatever the state of its connection to that coordinator. There is no answer.
@@ -259,7 +265,10 @@ public sealed interface Message {
 
     @Override
     public boolean isLike(Common other) {
-      return other instanceof Forwarded that && Arrays.equals(reply, that.reply);
+      return other instanceof Forwarded that
+          && answered == that.answered
+          && needed == that.needed
+          && Arrays.equals(reply, that.reply);
     }
 
     @Override
@@ -269,7 +278,10 @@ public sealed interface Message {
 
     /** How an attempt ended. */
     public enum Outcome {
-      /** Enough nodes stored it; {@code reply} is the front end's. */
+      /**
+       * The {@code needed} nodes stored it, 0 if it changed nothing; {@code answered} owners have
+       * it themselves. {@code reply} is the front end's.
+       */
       DONE,
       /** Too few stored it in time; it may still take effect. */
       NO_QUORUM,

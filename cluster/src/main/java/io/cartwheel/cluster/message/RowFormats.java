@@ -142,6 +142,16 @@ final class RowFormats {
                   out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.heldMore()),
               in -> new Message.RowsMerged(in.readLong(), in.readBoolean(), in.readBoolean())),
           new Format<>(
+              37,
+              Message.Sync.class,
+              Fields::request,
+              in -> new Message.Sync(in.readLong(), partition(in), in.readVarint())),
+          new Format<>(
+              38,
+              Message.Synced.class,
+              (out, m) -> out.writeLong(m.id()),
+              in -> new Message.Synced(in.readLong())),
+          new Format<>(
               28,
               PassedOver.class,
               Fields::request,

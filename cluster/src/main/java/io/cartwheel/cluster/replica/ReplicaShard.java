@@ -45,6 +45,9 @@ public final class ReplicaShard implements Part, OwnRows {
   /** The most pages at once; more would only wait for each other on the I/O threads. */
   static final int MAX_SCANS = 64;
 
+  /** The most answers that wait for the disk; they would pile up while it hangs. */
+  private static final int MAX_SYNCS = 16_384;
+
   private static final Logger log = LoggerFactory.getLogger(ReplicaShard.class);
 
   private final Shard shard;
@@ -55,6 +58,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private final Freshness freshness;
   private final PeerMerges merges;
   private int scans;
+  private int syncs;
 
   /**
    * @param oldestMergeMillis what was read longer ago than this is not merged
@@ -158,6 +162,8 @@ public final class ReplicaShard implements Part, OwnRows {
       onMerge(from, asked);
     } else if (message instanceof MergeRows asked) {
       onMergeRows(from, asked);
+    } else if (message instanceof Message.Sync asked) {
+      onSync(from, asked);
     } else if (message instanceof PassedOver told) {
       onPassedOver(from, told);
     } else if (message instanceof Scan asked) {
@@ -228,6 +234,23 @@ public final class ReplicaShard implements Part, OwnRows {
             .allMatch(row -> belongs(row.entry(), asked, from) && isWhole(row.row(), from))) {
       merges.onMergeRows(from, asked);
     }
+  }
+
+  /** A client waits for its writes to be on the disk. */
+  private void onSync(NodeName from, Message.Sync asked) {
+    if (refuses(from, asked)) {
+      return;
+    }
+    if (syncs >= MAX_SYNCS) {
+      shard.send(from, new Overloaded(asked.id()));
+      return;
+    }
+    syncs++;
+    rows.whenOnDisk(
+        () -> {
+          syncs--;
+          shard.send(from, new Message.Synced(asked.id()));
+        });
   }
 
   /** A write has passed this node over. */

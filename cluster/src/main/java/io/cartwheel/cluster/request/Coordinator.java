@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
@@ -35,6 +36,9 @@ public interface Coordinator {
 
   /** Some live key of these partitions, or null if there is none. */
   void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done);
+
+  /** How many owners certainly hold what was acknowledged, before this call, of some keys. */
+  void copies(CopiesRequest request, Consumer<Result<Copies>> done);
 
   /** The keyspace that the key belongs to. */
   Keyspace keyspaceOf(Key key);
@@ -98,4 +102,29 @@ public interface Coordinator {
    * @param next where the next page starts, 0 if there is none
    */
   record ScanPage(List<byte[]> keys, long next) {}
+
+  /**
+   * The keys in a range whose keyspaces keep {@code n} copies.
+   *
+   * @param to exclusive
+   * @param only the key if it is a single one, else null
+   */
+  record Span(Place from, Place to, int n, @Nullable Key only) {
+    public static Span of(Key key, int n) {
+      return new Span(Place.of(key), Place.afterKeyOf(key), n, key);
+    }
+  }
+
+  /**
+   * @param known so many owners had stored each of the writes in question, as {@link Result#owners}
+   * @param wanted it need not count further
+   * @param onDisk whether owners are to sync, and count only once they have
+   */
+  record CopiesRequest(Span span, int known, int wanted, boolean onDisk) {}
+
+  /**
+   * @param owners at least so many hold the writes
+   * @param rest the end of the span, if that has not been looked at; else null
+   */
+  record Copies(int owners, @Nullable Span rest) {}
 }

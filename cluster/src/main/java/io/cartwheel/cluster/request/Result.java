@@ -7,8 +7,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null if the request failed
  * @param failure why it failed, else null
+ * @param owners how many owners, not counting stand-ins, had stored a write when it was
+ *     acknowledged; {@link #NOT_WRITTEN} for everything else
  */
-public record Result<T extends @Nullable Object>(@Nullable T value, @Nullable Failure failure) {
+public record Result<T extends @Nullable Object>(
+    @Nullable T value, @Nullable Failure failure, int owners) {
+  /** The request has failed, or has changed nothing. */
+  public static final int NOT_WRITTEN = -1;
+
+  public Result(@Nullable T value, @Nullable Failure failure) {
+    this(value, failure, NOT_WRITTEN);
+  }
+
   /** What was asked for; only if the request has not failed. */
   @Override
   @SuppressWarnings("NullAway")

@@ -58,10 +58,7 @@ class SeveralKeysTest {
     }
     cluster.startAll();
     cluster.time.advanceMillis(1_000);
-    nodes =
-        cluster.owners("{t}").preferenceList().stream()
-            .map(name -> cluster.machine(Integer.parseInt(name.value().substring(1))))
-            .toList();
+    nodes = cluster.preferenceList("{t}");
   }
 
   @AfterEach

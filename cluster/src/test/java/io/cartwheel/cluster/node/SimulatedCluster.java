@@ -340,6 +340,13 @@ final class SimulatedCluster implements AutoCloseable {
     return ownership.of(ownership.partitionOf(TestUpdates.key(key)));
   }
 
+  /** The owners of a key, then its fallbacks. */
+  List<Machine> preferenceList(String key) {
+    return owners(key).preferenceList().stream()
+        .map(name -> machine(Integer.parseInt(name.value().substring(1))))
+        .toList();
+  }
+
   /** Lets a call run to its end, in virtual time. */
   <T> T call(Consumer<Consumer<T>> begin, String what) {
     List<T> result = new ArrayList<>(1);

@@ -14,6 +14,9 @@ final class StallingEngine implements StorageEngine {
   private final StorageEngine engine;
   volatile boolean stalls;
 
+  /** Whether a turn has been committed since the last sync. */
+  volatile boolean isDirty;
+
   /** Told of each batch that is stored. */
   Consumer<List<WriteBatch.Operation>> onStored = operations -> {};
 
@@ -23,6 +26,7 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public boolean tryWrite(WriteBatch batch, Durability durability) {
+    isDirty |= !stalls;
     boolean isStored = !stalls && engine.tryWrite(batch, durability);
     if (isStored) {
       onStored.accept(batch.operations());
@@ -58,6 +62,7 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public void sync() {
+    isDirty = false;
     engine.sync();
   }
 

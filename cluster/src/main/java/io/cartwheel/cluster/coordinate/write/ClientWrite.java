@@ -59,7 +59,7 @@ public final class ClientWrite implements Consumer<Ended> {
   @Override
   public void accept(Ended ended) {
     if (ended.outcome() == Outcome.DONE) {
-      end(new Result<>(ended.reply(), null));
+      end(ended.toResult());
     } else {
       endWithoutQuorum(ended.answered(), ended.needed(), true);
     }

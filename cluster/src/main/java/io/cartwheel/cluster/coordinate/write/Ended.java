@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.Arrays;
 
@@ -14,8 +15,16 @@ import java.util.Arrays;
 record Ended(Outcome outcome, byte[] reply, int answered, int needed, long clock) {
   private static final byte[] NO_REPLY = new byte[0];
 
+  /** It has changed nothing. */
   static Ended done(byte[] reply) {
     return new Ended(Outcome.DONE, reply, 0, 0, 0);
+  }
+
+  /**
+   * @param owners how many have stored it themselves
+   */
+  static Ended stored(byte[] reply, int owners, int needed) {
+    return new Ended(Outcome.DONE, reply, owners, needed, 0);
   }
 
   static Ended noQuorum(int answered, int needed) {
@@ -50,6 +59,11 @@ record Ended(Outcome outcome, byte[] reply, int answered, int needed, long clock
         && needed == other.needed
         && clock == other.clock
         && Arrays.equals(reply, other.reply);
+  }
+
+  /** What the client is told of a write that is done. */
+  Result<byte[]> toResult() {
+    return new Result<>(reply, null, needed == 0 ? Result.NOT_WRITTEN : answered);
   }
 
   Message.Forwarded toMessage(long id, HybridClock own) {

@@ -279,7 +279,7 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
       return;
     }
     if (ended.outcome() == Outcome.DONE) {
-      finish(new Result<>(ended.reply(), null));
+      finish(ended.toResult());
       return;
     }
     if (number != attempts.number() || attempts.state() == Attempts.State.READY) {

@@ -205,17 +205,17 @@ final class PendingWrite {
   }
 
   /** What the {@link #forwarder} is told if all goes well. */
-  Message.Forwarded successFor(HybridClock own) {
-    return Ended.done(reply).toMessage(forwardId, own);
+  Message.Forwarded successFor(Ended success, HybridClock own) {
+    return success.toMessage(forwardId, own);
   }
 
   /** It ends well, and the {@link #forwarder} knows. */
-  void endKnown() {
+  void endKnown(Ended success) {
     answer = null;
     if (replyRoom != null) {
       replyRoom.giveBack();
     }
-    end(Ended.done(reply));
+    end(success);
   }
 
   /**

@@ -80,6 +80,15 @@ final class Replication implements Calls.TimedAnswer {
     return quorum.count();
   }
 
+  /** How many owners have stored the rows themselves. */
+  int storedByOwners() {
+    int count = 0;
+    for (int i = 0; i < owners.copies(); i++) {
+      count += quorum.hasStored(owners.committed().get(i)) ? 1 : 0;
+    }
+    return count;
+  }
+
   /** Whether there is nothing left to send: owners that lack the rows will be handed them later. */
   boolean isComplete() {
     List<NodeName> all = owners.committed();

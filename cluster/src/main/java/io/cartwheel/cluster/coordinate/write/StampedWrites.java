@@ -128,7 +128,7 @@ final class StampedWrites extends Operation {
     boolean isAnyAwaited = false;
     for (PendingWrite write : writes.all()) {
       if (write.awaitsOwners() && isMet(write)) {
-        write.end(Ended.done(write.reply()));
+        write.end(Ended.stored(write.reply(), fewestOwners(), rows[0].needed(write)));
       }
       isAnyAwaited |= write.awaitsOwners();
     }
@@ -153,6 +153,14 @@ final class StampedWrites extends Operation {
       }
     }
     return true;
+  }
+
+  private int fewestOwners() {
+    int fewest = Integer.MAX_VALUE;
+    for (Replication replication : replications) {
+      fewest = Math.min(fewest, replication.storedByOwners());
+    }
+    return fewest;
   }
 
   private boolean isMet(PendingWrite write) {

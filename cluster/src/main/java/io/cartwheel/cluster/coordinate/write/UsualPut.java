@@ -218,7 +218,7 @@ final class UsualPut extends Operation
         false,
         null,
         false,
-        storedHere ? write.successFor(shard.hybrid()) : null);
+        storedHere ? write.successFor(storedBy(WITH_ANSWERER), shard.hybrid()) : null);
   }
 
   /** The row has been stored here. */
@@ -255,9 +255,9 @@ final class UsualPut extends Operation
     }
     int others = Long.bitCount(answered);
     if (write.awaitsOwners() && answerer == NOBODY && others + 1 >= needed) {
-      write.end(Ended.done(write.reply()));
+      write.end(storedBy(others + 1));
     } else if (write.awaitsOwners() && hasStored(answerer)) {
-      write.endKnown();
+      write.endKnown(storedBy(WITH_ANSWERER));
     }
     if (others == calls.length) {
       finish();
@@ -267,6 +267,10 @@ final class UsualPut extends Operation
         successor().finish();
       }
     }
+  }
+
+  private Ended storedBy(int count) {
+    return Ended.stored(write.reply(), count, needed);
   }
 
   private boolean hasStored(int place) {

@@ -356,6 +356,11 @@ public final class RowStore {
     commit.atBoundary(task);
   }
 
+  /** Runs {@code task} when every change so far is on the disk, whatever its keyspace asks. */
+  public void whenOnDisk(Runnable task) {
+    commit.thenOnDisk(task);
+  }
+
   /** Whether rows that must be on the disk have been waiting for that for long. */
   public boolean isDiskSlow() {
     return commit.isDiskSlow();

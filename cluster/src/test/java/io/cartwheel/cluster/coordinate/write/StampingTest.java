@@ -11,7 +11,6 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.message.Message.Write.Kind;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
@@ -54,7 +53,7 @@ class StampingTest {
     Write write = new Write(kind, past, 0, new RequestId(1, request), firstSent, deadline, retry);
     return new PendingWrite(
         write,
-        List.of(new Key(new byte[] {'k'})),
+        List.of(TestUpdates.key("{k}1"), TestUpdates.key("{k}2")),
         TestUpdates.of(update),
         Long.MAX_VALUE,
         Long.MAX_VALUE);

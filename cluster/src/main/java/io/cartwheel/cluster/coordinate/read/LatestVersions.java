@@ -1,0 +1,56 @@
+package io.cartwheel.cluster.coordinate.read;
+
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.version.Row;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What nodes have told of the keys at the beginning of a range, merged, and who holds all of that.
+ * Pure.
+ */
+final class LatestVersions {
+  private final Map<EntryId, Row> merged = new LinkedHashMap<>();
+  private Place until;
+
+  LatestVersions(Place until) {
+    this.until = until;
+  }
+
+  /** Everything here concerns the keys before this place only. */
+  Place until() {
+    return until;
+  }
+
+  /** A node's page has ended here. */
+  void cut(Place end) {
+    until = Place.earlier(until, end);
+  }
+
+  void add(List<KeyedRow> page) {
+    page.forEach(row -> merged.merge(row.entry(), row.row(), Row::merge));
+  }
+
+  /**
+   * Whether a node with this page holds these versions, or later ones. It need not have a row in
+   * which nothing lives: it may have reaped that, and repair does not bring it.
+   */
+  boolean areIn(List<KeyedRow> page, long nowMillis) {
+    Map<EntryId, Row> held = new LinkedHashMap<>();
+    page.forEach(row -> held.put(row.entry(), row.row()));
+    for (Map.Entry<EntryId, Row> latest : merged.entrySet()) {
+      Row own = held.getOrDefault(latest.getKey(), Row.EMPTY);
+      boolean holds =
+          own.isEmpty()
+              ? latest.getValue().liveCount(nowMillis) == 0
+              : own.includes(latest.getValue());
+      if (!holds && until.isAfter(latest.getKey())) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
