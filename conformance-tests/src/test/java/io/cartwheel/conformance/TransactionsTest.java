@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Transactions at several nodes at once, on real processes. */
+/** Transactions at several nodes at once, and WAIT, on real processes. */
 @Timeout(120)
 class TransactionsTest {
   private static final int CLIENTS = 6;
@@ -116,5 +116,33 @@ class TransactionsTest {
   private void awaitMore(int transactions) {
     int before = counted.get();
     Await.until("transactions go on", 30_000, () -> counted.get() >= before + transactions);
+  }
+
+  @Test
+  void waitCountsTheOwnersThatHaveAllWrites_andEndsWhenTheLastIsBack() throws Exception {
+    try (TestCluster cluster = TestCluster.start(3, SETTINGS);
+        RawClient client = new RawClient(cluster.node(0).port(), TIMEOUT_MILLIS)) {
+      FaultyCluster.awaitReachable(cluster, 3);
+      client.call("MSET", "{w}a", "1", "{w}b", "2");
+      assertEquals(":2\r\n", client.call("WAIT", "2", "0"));
+      cluster.node(2).kill();
+      for (int i = 0; i < 500; i++) {
+        assertEquals("+OK\r\n", client.call("SET", "w" + i, "v"));
+      }
+      assertEquals("*2\r\n:1\r\n:1\r\n", client.call("WAITAOF", "1", "1", "0"));
+      assertEquals(":1\r\n", client.call("WAIT", "2", "50"));
+
+      client.send("WAITAOF", "1", "2", "0");
+      cluster.node(2).start().awaitServing();
+      assertEquals("*2\r\n:1\r\n:2\r\n", client.read());
+
+      cluster.node(0).kill();
+      cluster.node(1).kill();
+      try (RawClient last = new RawClient(cluster.node(2).port(), TIMEOUT_MILLIS)) {
+        for (int i = 0; i < 500; i++) {
+          assertEquals("v", RawClient.text(last.call("GET", "w" + i, "R", "1")));
+        }
+      }
+    }
   }
 }

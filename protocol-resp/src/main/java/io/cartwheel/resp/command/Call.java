@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.WriteLedger;
 import java.util.List;
 
 /** One command as a client has sent it. */
@@ -37,6 +38,11 @@ public interface Call {
 
   /** The connection that sent it. */
   Client client();
+
+  /** Where a {@code Plan.Task} notes what it writes. */
+  default WriteLedger ledger() {
+    return client().ledger();
+  }
 
   /** What commands may use of the node. */
   Services services();

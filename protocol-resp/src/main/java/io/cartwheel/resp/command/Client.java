@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.resp.command.plan.WriteLedger;
+
 /**
  * What commands may know and change of the connection they came by. On its loop only, except for
  * {@link #id} and {@link #run}.
@@ -18,6 +20,12 @@ public interface Client {
 
   /** What it has sent since MULTI, and the keys that it watches. */
   Transaction transaction();
+
+  /** What it has written. */
+  WriteLedger ledger();
+
+  /** The command in which it waits. */
+  Blocking blocking();
 
   /** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
   void run(Runnable task);

@@ -66,7 +66,9 @@ public record CommandSpec(
     /** The same for EXEC and WATCH, which take along a {@link Transaction.Block}. */
     BLOCK,
     /** Waits for all earlier commands, and all later ones wait for it. */
-    ALL
+    ALL,
+    /** The same for a command that may block for any time; it can be part of a transaction. */
+    WAITING
   }
 
   /**

@@ -18,7 +18,7 @@ public final class Transaction {
    * What EXEC carries out, or WATCH adds to.
    *
    * @param isOpen whether there was a MULTI
-   * @param isRefused whether one of the commands was
+   * @param isRefused whether one of the commands was, or the WATCH is
    * @param commands in their order
    * @param watched what has been watched until EXEC
    * @param sizeBytes of the commands
@@ -29,6 +29,12 @@ public final class Transaction {
       List<Command> commands,
       WatchedKeys watched,
       long sizeBytes) {
+
+    /** Whether one of its commands speaks of all that the connection has written before. */
+    public boolean hasWaiting() {
+      return commands.stream()
+          .anyMatch(command -> command.spec.order() == CommandSpec.Order.WAITING);
+    }
 
     /** All that it reads and writes, each once. */
     public List<Key> keys() {
@@ -105,8 +111,11 @@ public final class Transaction {
     sizeBytes = 0;
   }
 
-  /** EXEC: ends the transaction. */
+  /** EXEC: ends the transaction; without one, keys stay watched. */
   public Block take() {
+    if (!isOpen()) {
+      return new Block(false, false, List.of(), new WatchedKeys(), 0);
+    }
     Block taken = new Block(isOpen(), isRefused, commands, watched, sizeBytes);
     end();
     return taken;
@@ -117,8 +126,12 @@ public final class Transaction {
     if (isOpen()) {
       return new Block(true, false, List.of(), new WatchedKeys(), 0);
     }
-    watched.expect(keys);
-    return new Block(false, false, List.of(), watched, 0);
+    return new Block(false, !watched.expect(keys, maxBytes), List.of(), watched, 0);
+  }
+
+  /** About how many bytes the watched keys take. */
+  public long watchedBytes() {
+    return watched.sizeBytes();
   }
 
   /** UNWATCH. */

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.command.Blocking;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.Transaction;
+import io.cartwheel.resp.command.plan.WriteLedger;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,6 +14,8 @@ final class ClientState implements Client {
 
   private final Connection connection;
   private final Transaction transaction;
+  private final WriteLedger ledger;
+  private final Blocking blocking;
   private final NodeServices services;
   final Identity identity;
   private final long createdNanos;
@@ -46,6 +50,8 @@ final class ClientState implements Client {
     this.transaction = new Transaction(transactionBytes);
     this.services = connection.services();
     this.identity = identity;
+    this.ledger = new WriteLedger(services.coordinator());
+    this.blocking = new Blocking(connection.loop());
     this.authenticated = !services.config().passwordRequired();
     this.createdNanos = services.clock().monotonicNanos();
     this.lastCommandNanos = createdNanos;
@@ -79,6 +85,16 @@ final class ClientState implements Client {
   @Override
   public Transaction transaction() {
     return transaction;
+  }
+
+  @Override
+  public WriteLedger ledger() {
+    return ledger;
+  }
+
+  @Override
+  public Blocking blocking() {
+    return blocking;
   }
 
   @Override
@@ -139,9 +155,9 @@ final class ClientState implements Client {
     return noEvict;
   }
 
-  /** Whether a command of it waits for the end of CLIENT PAUSE. */
+  /** Whether a command of it blocks, or waits for the end of CLIENT PAUSE. */
   boolean isBlocked() {
-    return blocked;
+    return blocked || blocking.isOn();
   }
 
   void blocked(boolean on) {
@@ -165,7 +181,7 @@ final class ClientState implements Client {
     String flags =
         (monitoring ? "O" : "")
             + (transaction.isOpen() ? "x" : "")
-            + (blocked ? "b" : "")
+            + (isBlocked() ? "b" : "")
             + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;

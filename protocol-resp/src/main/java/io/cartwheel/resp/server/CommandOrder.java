@@ -74,7 +74,7 @@ final class CommandOrder {
           use(key, ticket);
         }
       }
-      case ALL -> {
+      case ALL, WAITING -> {
         for (Ticket earlier : unfinished) {
           if (earlier != lastAll) {
             waitForEnd(earlier, ticket);

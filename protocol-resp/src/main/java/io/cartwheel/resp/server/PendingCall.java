@@ -133,7 +133,7 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
       byte[][] argv,
       List<Key> keys,
       Transaction.Block block) {
-    super(Order.KEYS, block.isOpen(), keys);
+    super(block.hasWaiting() ? Order.ALL : Order.KEYS, block.isOpen(), keys);
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
@@ -193,9 +193,17 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
     return state == State.WAITING || state == State.POSTPONED || state == State.BY_ITEMS;
   }
 
-  /** Whether it concerns more than this connection and this node. */
+  /** Whether it concerns more than this connection and this node, and ends in time. */
   boolean travels() {
-    return spec != null && spec.order() != Order.READING && spec.order() != Order.LOCAL;
+    return spec != null
+        && spec.order() != Order.READING
+        && spec.order() != Order.LOCAL
+        && !mayBlock();
+  }
+
+  /** Whether its client decides how long it takes. */
+  boolean mayBlock() {
+    return spec != null && spec.order() == Order.WAITING;
   }
 
   /**

@@ -52,6 +52,12 @@ final class Refusals {
     return client.transaction().isOpen() && !AT_ONCE.contains(spec.name());
   }
 
+  /** A refused EXEC ends its transaction, and says so. */
+  static Reply.Error ofExec(Reply.Error reason) {
+    return new Reply.Error(
+        "EXECABORT Transaction discarded because of: " + reason.text().replaceFirst("^ERR ", ""));
+  }
+
   /** Whether this node can have given this error without asking others. */
   static boolean isQuick(Reply reply) {
     return reply instanceof Reply.Error error && !error.text().startsWith("NOQUORUM");
@@ -102,6 +108,7 @@ final class Refusals {
     boolean isStep =
         spec.order() == Order.KEYS
             || spec.order() == Order.LOCAL
+            || spec.order() == Order.WAITING
             || ALSO_STEPS.contains(spec.name());
     return isQueued(spec, client) && !isStep ? NOT_IN_TRANSACTIONS : null;
   }

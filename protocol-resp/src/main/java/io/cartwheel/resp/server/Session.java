@@ -283,6 +283,10 @@ final class Session implements Connection, LoopShare.Member {
       running = false;
     }
     pauseOrRead();
+    if (finishing && client.blocking().isOn()) {
+      // It might wait for ever, for a client that has probably gone. Redis, too, hangs up.
+      kill();
+    }
     boolean allRead = closing || (finishing && input.isParsed() && !commands.paused().isThere());
     if (allRead && replies.first() == null) {
       closing = true;
@@ -396,6 +400,8 @@ final class Session implements Connection, LoopShare.Member {
             + replies.wordBytes()
             + replies.replyBytes()
             + output.waitingBytes()
+            + client.ledger().extraBytes()
+            + client.transaction().watchedBytes()
             + client.transaction().sizeBytes());
   }
 

@@ -66,7 +66,7 @@ final class SessionCommands {
     this.share = share;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
-    this.executor = new PlanExecutor(services.coordinator(), metrics);
+    this.executor = new PlanExecutor(services.coordinator(), metrics, client.ledger());
     this.replies = replies;
     this.room = room;
     this.paused = new PausedCall(services.pause(), client);
@@ -170,8 +170,11 @@ final class SessionCommands {
     if (refusal != null) {
       if (spec != null) {
         metrics.of(spec.name()).rejected().inc();
+        if (spec.name().equals("exec")) {
+          client.transaction().end();
+          refusal = Refusals.ofExec(refusal);
+        }
       }
-      client.transaction().onRefused();
       refuse(call, refusal);
       return;
     }
@@ -231,6 +234,7 @@ final class SessionCommands {
   }
 
   private void refuse(PendingCall call, Reply.Error reply) {
+    client.transaction().onRefused();
     metrics.error(reply.text());
     answerAtOnce(call, reply);
   }
@@ -436,6 +440,7 @@ final class SessionCommands {
     if (call.items == null) {
       onValue(call, bytes);
     }
+    call.silent |= dropped && call.mayBlock();
     replies.answer(call, reply, bytes);
   }
 
@@ -445,6 +450,7 @@ final class SessionCommands {
     if (first != null
         && first.state == PendingCall.State.BEGUN
         && share.time.nanos() - first.begunNanos > slowMillis * NANOS_PER_MILLI
+        && !first.mayBlock()
         && !first.slowReported) {
       first.slowReported = true;
       LOG.error(
@@ -460,6 +466,7 @@ final class SessionCommands {
     if (!dropped) {
       dropped = true;
       paused.drop();
+      client.blocking().unblock(false);
       order.forgetAll();
       replies.dropUnbegun(
           call -> {

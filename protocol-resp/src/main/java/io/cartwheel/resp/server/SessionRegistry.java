@@ -96,6 +96,12 @@ final class SessionRegistry implements Clients {
         .forEach(session -> session.loop().execute(session::await));
   }
 
+  @Override
+  public boolean unblock(long id, boolean withError) {
+    Session session = sessions.get(id);
+    return session != null && session.client().blocking().unblock(withError);
+  }
+
   /** Checks once a second whether memory is short, and closes connections if need be. */
   void onSecond() {
     long mostInput = 0;

@@ -12,6 +12,9 @@ final class SlowCalls {
 
   /** A command has been answered. */
   static void onAnswered(PendingCall call, ClientState client, NodeServices services, long micros) {
+    if (call.mayBlock()) {
+      return;
+    }
     ServerConfig config = services.config();
     long slowMicros = config.slowLogMicros();
     CommandSpec command = call.spec();

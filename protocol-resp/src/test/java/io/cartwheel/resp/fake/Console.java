@@ -21,6 +21,7 @@ import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.plan.Recipient;
+import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
@@ -98,7 +99,7 @@ public final class Console implements Services {
       return Reply.err("wrong number of arguments for '" + spec.name() + "' command");
     }
     ConsoleCall call = new ConsoleCall(argv, spec);
-    new PlanExecutor(faults, frontMetrics).run(spec.plan(call), call);
+    new PlanExecutor(faults, frontMetrics, call.ledger()).run(spec.plan(call), call);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_SECONDS);
     while (call.reply == null) {
       if (System.nanoTime() > deadline) {
@@ -152,6 +153,11 @@ public final class Console implements Services {
     @Override
     public Client client() {
       throw new UnsupportedOperationException("there is no connection");
+    }
+
+    @Override
+    public WriteLedger ledger() {
+      return new WriteLedger(faults);
     }
 
     @Override
@@ -212,6 +218,11 @@ public final class Console implements Services {
       @Override
       public void pause(long millis, boolean all) {
         throw new UnsupportedOperationException("there is no connection");
+      }
+
+      @Override
+      public boolean unblock(long id, boolean withError) {
+        return false;
       }
 
       @Override

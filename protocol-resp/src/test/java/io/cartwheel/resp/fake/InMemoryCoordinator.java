@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,10 @@ public final class InMemoryCoordinator implements Coordinator {
   private final AtomicLong requests = new AtomicLong();
   private final int copies;
   private Failure failure;
+  public volatile WriteRequest lastWrite;
+
+  /** How many owners hold what is asked about; two have stored a write when it is acknowledged. */
+  public volatile ToIntFunction<CopiesRequest> holders = request -> 2;
 
   /** Three copies, siblings shown, the machine's clock. */
   public InMemoryCoordinator(Update.Decoder decoder) {
@@ -80,6 +85,11 @@ public final class InMemoryCoordinator implements Coordinator {
     this.copies = copies;
   }
 
+  /** The row is gone, as a tombstone is once it has been reaped. */
+  public synchronized void reap(Key key) {
+    rows.remove(key);
+  }
+
   /** From now on every request fails like this; null ends it. */
   public synchronized void failWith(Failure reason) {
     failure = reason;
@@ -98,6 +108,7 @@ public final class InMemoryCoordinator implements Coordinator {
 
   @Override
   public void write(WriteRequest request, Consumer<Result<byte[]>> done) {
+    lastWrite = request;
     done.accept(writeNow(request));
   }
 
@@ -130,7 +141,8 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     after.values().removeIf(StoredRow::isAbsent);
     rows.putAll(after);
-    return new Result<>(decision.reply(), null);
+    boolean isUnchanged = decision.changes().stream().allMatch(Update.Change.NONE::equals);
+    return new Result<>(decision.reply(), null, isUnchanged ? Result.NOT_WRITTEN : 2);
   }
 
   private StoredRow apply(Key key, Update.Change change, WriteRequest request, RequestId id) {
@@ -214,6 +226,11 @@ public final class InMemoryCoordinator implements Coordinator {
 
   private synchronized Result<byte[]> randomKeyNow(PartitionSet partitions) {
     return new Result<>(live(partitions).findFirst().map(Key::bytes).orElse(null), failure);
+  }
+
+  @Override
+  public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
+    done.accept(new Result<>(new Copies(holders.applyAsInt(request), null), null));
   }
 
   @Override

@@ -73,6 +73,11 @@ public final class PartlyFailing implements Coordinator {
   }
 
   @Override
+  public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
+    healthy.copies(request, done);
+  }
+
+  @Override
   public Keyspace keyspaceOf(Key key) {
     return healthy.keyspaceOf(key);
   }

@@ -68,7 +68,7 @@ final class TestServer implements AutoCloseable {
                 faults,
                 ring,
                 config,
-                new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory", "", 2, 1),
+                new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory-log", "", 2, 1),
                 process,
                 metrics,
                 new SystemClock()),

@@ -55,6 +55,11 @@ class TransactionDifferentialTest {
           "echo V",
           "touch K",
           "set K",
+          "exec",
+          "exec now",
+          "wait x 0",
+          "wait 0 -1",
+          "wait 0 x",
           "unwatch",
           "watch K",
           "incrby K x",
@@ -97,7 +102,7 @@ class TransactionDifferentialTest {
   private static String command(SplittableRandom random) {
     StringBuilder command = new StringBuilder();
     // What is refused at once ends the whole transaction, and should be rare.
-    int kinds = random.nextInt(8) == 0 ? COMMANDS.size() : COMMANDS.size() - 7;
+    int kinds = random.nextInt(8) == 0 ? COMMANDS.size() : COMMANDS.size() - 12;
     for (char c : COMMANDS.get(random.nextInt(kinds)).toCharArray()) {
       if (c == 'K') {
         command.append("{k}").append(1 + random.nextInt(3));

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.Key;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,5 +128,73 @@ class TransactionTest {
       stranger.send("MULTI\r\nAUTH secret\r\nGET k\r\n");
       stranger.expect("-NOAUTH Authentication required.\r\n+OK\r\n$-1\r\n");
     }
+  }
+
+  @Test
+  void valueThatIsTooLong_discardsTheWholeTransaction() throws Exception {
+    server.config.maxValueSizeBytes = 1_000;
+    try (RawClient other = server.client()) {
+      other.send("MULTI\r\nSET k v\r\n").expect("+OK\r\n" + QUEUED);
+      assertTrue(
+          other.send(RawClient.array("SET", "k", "x".repeat(100_000))).line().startsWith("-ERR"));
+      other.send("EXEC\r\nGET k\r\n").expect(ABORTED + "$-1\r\n");
+    }
+  }
+
+  @Test
+  void shortCommandsThatWouldWriteOrAnswerTooMuch_doNothing() throws Exception {
+    server.config.maxValueSizeBytes = 1_000_000;
+    for (String command : List.of("GET k", "SETRANGE {k}# 999999 x")) {
+      client.send("MULTI\r\nSETRANGE k 999999 x\r\n").expect("+OK\r\n" + QUEUED);
+      for (int i = 0; i < 5; i++) {
+        client.send(command.replace("#", "" + i) + "\r\n").expect(QUEUED);
+      }
+      assertTrue(client.send("EXEC\r\n").line().startsWith("-ERR too large for one step"));
+      client.send("DBSIZE\r\n").expect(":0\r\n");
+    }
+  }
+
+  @Test
+  void watchOutlastsAnExecWithoutMulti_andSeesFlushAllAndAKeyThatCameAndWent() throws Exception {
+    String nothingDone = "+OK\r\n*-1\r\n";
+    client.send("SET k v\r\nWATCH k\r\nEXEC\r\nFLUSHALL\r\nMULTI\r\nEXEC\r\n");
+    client.expect("+OK\r\n+OK\r\n-ERR EXEC without MULTI\r\n+OK\r\n" + nothingDone);
+    client.send("WATCH k\r\nSET k v\r\nDEL k\r\nMULTI\r\nEXEC\r\n");
+    client.expect("+OK\r\n+OK\r\n:1\r\n" + nothingDone);
+  }
+
+  @Test
+  void tombstoneThatIsReaped_isNoChange() throws Exception {
+    client.send("SET k v\r\nDEL k\r\nWATCH k\r\n").expect("+OK\r\n:1\r\n+OK\r\n");
+    server.coordinator.reap(new Key(new byte[] {'k'}));
+    client.send("MULTI\r\nEXEC\r\n").expect("+OK\r\n*0\r\n");
+  }
+
+  @Test
+  void tooManyWatchedKeys_areRefused_andExecDoesNothing() throws Exception {
+    server.config.maxValueSizeBytes = 1_000;
+    server.config.clientsMaxMemoryBytes = 2_000_000;
+    try (RawClient other = server.client()) {
+      String last = "";
+      for (int i = 0; i < 2_000 && !last.startsWith("-"); i++) {
+        last = other.send("WATCH {k}" + "x".repeat(900) + i + "\r\n").line();
+      }
+      assertEquals("-ERR too many keys are watched", last);
+      other.send("MULTI\r\nEXEC\r\n").expect("+OK\r\n*-1\r\n");
+    }
+  }
+
+  @Test
+  void lowQuorumOfOneCommand_doesNotWeakenTheOthers() throws Exception {
+    client.send("MULTI\r\nSET {k}a 1 W 1\r\nSET {k}b 2\r\nEXEC\r\n");
+    client.expect("+OK\r\n" + QUEUED.repeat(2) + "*2\r\n+OK\r\n+OK\r\n");
+    assertEquals(2, server.coordinator.lastWrite.w());
+  }
+
+  @Test
+  void msetWithinOneSlot_isOnePlainWrite() throws Exception {
+    client.send("MSET {k}a 1 {k}b 2 {k}a 3\r\nGET {k}a\r\n").expect("+OK\r\n$1\r\n3\r\n");
+    assertEquals(2, server.coordinator.lastWrite.entries().size());
+    assertEquals(Message.Write.Kind.PLAIN, server.coordinator.lastWrite.kind());
   }
 }

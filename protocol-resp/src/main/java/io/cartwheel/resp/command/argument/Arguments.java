@@ -82,4 +82,20 @@ public final class Arguments {
     }
     return word;
   }
+
+  /**
+   * A timeout in milliseconds.
+   *
+   * @throws ReplyException if it is no integer, or negative
+   */
+  public static long timeoutMillis(byte[] word) throws ReplyException {
+    OptionalLong millis = RedisNumbers.parseLong(word);
+    if (millis.isEmpty()) {
+      throw new ReplyException(Reply.err("timeout is not an integer or out of range"));
+    }
+    if (millis.getAsLong() < 0) {
+      throw new ReplyException(Reply.err("timeout is negative"));
+    }
+    return millis.getAsLong();
+  }
 }

@@ -11,7 +11,15 @@ public final class OneSlot {
   public static final Reply.Error CROSS_SLOT =
       new Reply.Error("CROSSSLOT Keys in request don't hash to the same slot");
 
+  /** A message between nodes always has room for so many of the longest values. */
+  private static final long FULL_VALUES = 4;
+
   private OneSlot() {}
+
+  /** How many bytes of values one step may write, or answer. */
+  public static long maxValueBytes(Call call) {
+    return FULL_VALUES * call.services().config().maxValueSizeBytes();
+  }
 
   /**
    * @throws ReplyException if the keys of the call are in several slots

@@ -6,10 +6,9 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
-import java.util.OptionalLong;
 
 /** CLIENT PAUSE, UNPAUSE and UNBLOCK: whose commands wait. */
 final class PauseCommands {
@@ -29,7 +28,7 @@ final class PauseCommands {
                 "Wakes a client that waits in a blocking command.", local(PauseCommands::unblock)));
   }
 
-  private static Reply pause(Call call) {
+  private static Reply pause(Call call) throws ReplyException {
     if (call.argc() > 4) {
       return Arguments.wrongSubcommand("CLIENT", call.arg(1));
     }
@@ -37,14 +36,7 @@ final class PauseCommands {
     if (call.argc() == 4 && !onlyWrites && !Words.is(call.arg(3), "all")) {
       return Reply.err("CLIENT PAUSE mode must be WRITE or ALL");
     }
-    OptionalLong millis = RedisNumbers.parseLong(call.arg(2));
-    if (millis.isEmpty()) {
-      return Reply.err("timeout is not an integer or out of range");
-    }
-    if (millis.getAsLong() < 0) {
-      return Reply.err("timeout is negative");
-    }
-    call.services().clients().pause(millis.getAsLong(), !onlyWrites);
+    call.services().clients().pause(Arguments.timeoutMillis(call.arg(2)), !onlyWrites);
     return Reply.OK;
   }
 
@@ -53,14 +45,16 @@ final class PauseCommands {
     return Reply.OK;
   }
 
-  /** There are no blocking commands, and those that a pause holds are not woken, as in Redis. */
-  private static Reply unblock(Call call) {
+  /** Commands that a pause holds are not woken, as in Redis. */
+  private static Reply unblock(Call call) throws ReplyException {
     if (call.argc() > 4) {
       return Arguments.wrongSubcommand("CLIENT", call.arg(1));
     }
     if (call.argc() == 4 && !Words.is(call.arg(3), "timeout") && !Words.is(call.arg(3), "error")) {
       return Reply.err("CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
-    return RedisNumbers.parseLong(call.arg(2)).isEmpty() ? Arguments.NOT_AN_INTEGER : Reply.ZERO;
+    long id = Arguments.integer(call.arg(2));
+    boolean withError = call.argc() == 4 && Words.is(call.arg(3), "error");
+    return call.services().clients().unblock(id, withError) ? Reply.ONE : Reply.ZERO;
   }
 }

@@ -159,4 +159,11 @@ public sealed interface Plan {
    * @param begin begins it, and is given what takes the reply: once, on any thread
    */
   record Task(Consumer<Consumer<Reply>> begin) implements Plan {}
+
+  /**
+   * Waits for something, for as long as the client has said.
+   *
+   * @param atOnce what is done instead in a transaction, where nothing may wait
+   */
+  record Waiting(Task task, Local atOnce) implements Plan {}
 }

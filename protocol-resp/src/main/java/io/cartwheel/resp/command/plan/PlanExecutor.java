@@ -4,21 +4,28 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Carries out plans. Safe for use by all threads. */
 public final class PlanExecutor {
   private final Coordinator coordinator;
   private final FrontMetrics metrics;
+  private final WriteLedger ledger;
 
-  public PlanExecutor(Coordinator coordinator, FrontMetrics metrics) {
+  /**
+   * @param ledger is told of every write
+   */
+  public PlanExecutor(Coordinator coordinator, FrontMetrics metrics, WriteLedger ledger) {
     this.coordinator = coordinator;
     this.metrics = metrics;
+    this.ledger = ledger;
   }
 
   /** Begins a plan and returns; the reply may come before that or later. */
@@ -33,6 +40,8 @@ public final class PlanExecutor {
       new CombinedReads(this::runSingle, combine, to).run();
     } else if (plan instanceof Plan.Task task) {
       task.begin().accept(to);
+    } else if (plan instanceof Plan.Waiting waiting) {
+      waiting.task().begin().accept(to);
     } else {
       throw new AssertionError(plan);
     }
@@ -71,11 +80,14 @@ public final class PlanExecutor {
   }
 
   private void write(Plan.Write write, Consumer<Reply> to) {
-    if (write.update().answersValue()) {
-      coordinator.write(request(write), result -> to.accept(replyWithValue(result)));
-    } else {
-      coordinator.write(request(write), result -> to.accept(replyToWrite(result)));
-    }
+    List<Key> keys = write.keys();
+    boolean answersValue = write.update().answersValue();
+    coordinator.write(
+        request(write),
+        result -> {
+          ledger.note(keys, result);
+          to.accept(answersValue ? replyWithValue(result) : replyToWrite(result));
+        });
   }
 
   private static WriteRequest request(Plan.Write write) {

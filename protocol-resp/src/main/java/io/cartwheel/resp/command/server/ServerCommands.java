@@ -100,6 +100,6 @@ public final class ServerCommands {
     Coordinator coordinator = call.services().coordinator();
     int partitions = call.services().ownership().partitions();
     PartitionSet scope = call.services().scope();
-    return new Plan.Task(done -> Flush.run(coordinator, partitions, scope, done));
+    return new Plan.Task(done -> Flush.run(coordinator, call.ledger(), partitions, scope, done));
   }
 }

@@ -13,12 +13,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * MSETNX on keys of one slot: sets all of them if none exists, else none.
+ * MSET and MSETNX on keys of one slot: sets all of them, or none.
  *
  * @param items in the order of the keys of the request
+ * @param ifNone whether none of the keys may exist
  */
-public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
-  public static final Opcode OPCODE = new Opcode(11, SetAllIfNoneUpdate::read);
+public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandUpdate {
+  public static final Opcode OPCODE = new Opcode(11, SetAllUpdate::read);
 
   /**
    * @param expiryMillis absolute, or {@link io.cartwheel.cluster.version.Sibling#NO_EXPIRY}
@@ -26,23 +27,28 @@ public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
   public record Item(byte[] value, long expiryMillis) {}
 
   @Override
+  public boolean isPlain() {
+    return !ifNone;
+  }
+
+  @Override
   public Decision decide(List<Reading> current, long nowMillis) {
     if (current.size() != items.size()) {
       throw new IllegalArgumentException(items.size() + " values, " + current.size() + " keys");
     }
     for (Reading reading : current) {
-      if (reading.isConflict()) {
+      if (ifNone && reading.isConflict()) {
         return nothing(KeyUpdate.conflict(reading.live().size()));
       }
     }
-    if (current.stream().anyMatch(Reading::exists)) {
+    if (ifNone && current.stream().anyMatch(Reading::exists)) {
       return nothing(Reply.ZERO);
     }
     List<Change> changes = new ArrayList<>(items.size());
     for (Item item : items) {
       changes.add(StringValue.put(item.value, item.expiryMillis, nowMillis));
     }
-    return new Decision(changes, ReplyBytes.encode(Reply.ONE));
+    return new Decision(changes, ReplyBytes.encode(ifNone ? Reply.ONE : Reply.OK));
   }
 
   private Decision nothing(Reply reply) {
@@ -61,15 +67,15 @@ public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
     for (Item item : items) {
       out.bytes(item.value).i64(item.expiryMillis);
     }
-    return out.toBytes();
+    return out.u8(ifNone ? 1 : 0).toBytes();
   }
 
-  private static SetAllIfNoneUpdate read(FieldReader in) {
+  private static SetAllUpdate read(FieldReader in) {
     int count = in.i32();
     List<Item> items = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       items.add(new Item(in.bytes(), in.i64()));
     }
-    return new SetAllIfNoneUpdate(List.copyOf(items));
+    return new SetAllUpdate(List.copyOf(items), in.u8() != 0);
   }
 }

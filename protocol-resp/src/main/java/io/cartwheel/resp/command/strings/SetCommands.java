@@ -19,6 +19,9 @@ import java.util.List;
 
 /** SET, SETNX, SETEX, PSETEX, GETSET, MSET, MSETNX. */
 final class SetCommands {
+  /** A longer MSET is a bulk load: as one step it would hold up all else on its shard. */
+  private static final int MOST_KEYS_IN_ONE_STEP = 1_024;
+
   private SetCommands() {}
 
   static List<CommandSpec> specs() {
@@ -64,7 +67,7 @@ final class SetCommands {
             .tips("request_policy:multi_shard", "response_policy:all_succeeded")
             .complexity("O(N), N the number of keys")
             .arguments("key value [key value ...]")
-            .build("Sets the values of several keys; not atomic.", SetCommands::mset),
+            .build("Sets the values of several keys; atomic within one slot.", SetCommands::mset),
         command("msetnx", -3, "string", "1.0.1")
             .flags("write", "denyoom")
             .keys(1, -1, 2, "OW", "insert")
@@ -112,33 +115,41 @@ final class SetCommands {
   }
 
   private static Plan mset(Call call) throws ReplyException {
+    List<Plan.Write> writes = pairs(call);
+    boolean isOneStep =
+        writes.size() > 1
+            && writes.size() <= MOST_KEYS_IN_ONE_STEP
+            && call.keys().stream().allMatch(key -> key.slot() == call.key().slot())
+            && writes.stream().mapToLong(write -> write.update().valueBytes()).sum()
+                <= OneSlot.maxValueBytes(call);
+    return isOneStep ? together(writes, false) : new Plan.Each(writes, Join.OK, "set");
+  }
+
+  private static Plan msetnx(Call call) throws ReplyException {
+    List<Plan.Write> writes = pairs(call);
+    OneSlot.check(call);
+    return together(writes, true);
+  }
+
+  /** A write for each key, of the last value that is given for it. */
+  private static List<Plan.Write> pairs(Call call) throws ReplyException {
     checkPairs(call);
     List<Plan.Write> writes = new ArrayList<>();
     for (int i = 0; i < call.keys().size(); i++) {
       writes.add(new Plan.Write(call.keys().get(i), newValue(call, i, 0)));
     }
-    return new Plan.Each(Plan.Write.lastOfEachKey(writes), Join.OK, "set");
+    return Plan.Write.lastOfEachKey(writes);
   }
 
-  private static Plan msetnx(Call call) throws ReplyException {
-    checkPairs(call);
-    List<Plan.Write> writes = new ArrayList<>();
-    for (int i = 0; i < call.keys().size(); i++) {
-      Key key = call.keys().get(i);
-      SetUpdate update = newValue(call, i, 0);
-      if (key.slot() != call.key().slot()) {
-        throw new ReplyException(OneSlot.CROSS_SLOT);
-      }
-      writes.add(new Plan.Write(key, update));
-    }
+  private static Plan together(List<Plan.Write> writes, boolean ifNone) {
     List<Key> keys = new ArrayList<>();
-    List<SetAllIfNoneUpdate.Item> values = new ArrayList<>();
-    for (Plan.Write write : Plan.Write.lastOfEachKey(writes)) {
+    List<SetAllUpdate.Item> values = new ArrayList<>();
+    for (Plan.Write write : writes) {
       SetUpdate set = (SetUpdate) write.update();
       keys.add(write.keys().get(0));
-      values.add(new SetAllIfNoneUpdate.Item(set.value(), set.expiryMillis()));
+      values.add(new SetAllUpdate.Item(set.value(), set.expiryMillis()));
     }
-    return new Plan.Write(keys, new SetAllIfNoneUpdate(values), null, 0);
+    return new Plan.Write(keys, new SetAllUpdate(values, ifNone), null, 0);
   }
 
   /**

@@ -25,7 +25,7 @@ public final class StringCommands {
         SetUpdate.OPCODE,
         SetIfUpdate.OPCODE,
         DeleteIfUpdate.OPCODE,
-        SetAllIfNoneUpdate.OPCODE,
+        SetAllUpdate.OPCODE,
         GetDeleteUpdate.OPCODE,
         GetExpireUpdate.OPCODE,
         AppendUpdate.OPCODE,

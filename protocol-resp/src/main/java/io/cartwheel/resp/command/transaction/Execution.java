@@ -1,20 +1,22 @@
 package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Transaction;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.transaction.TransactionUpdate.Step;
 import io.cartwheel.resp.command.transaction.TransactionUpdate.Watched;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class Execution {
       Reply.err(
           "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
 
+  /** For short replies and versions; a message between nodes has room for twice as much. */
+  private static final int BESIDE_VALUES_BYTES = 512 << 10;
+
   /** Makes a command's reply; on the connection's loop. */
   private interface Part {
     Reply reply(StepAnswers answers);
@@ -38,7 +43,11 @@ final class Execution {
   private final Transaction.Block block;
   private final Map<Key, Integer> places = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
+
+  /** The greatest W that a command asks for, and the greatest of those that ask for none. */
   private int w;
+
+  private int keyspaceW;
 
   Execution(Call exec, Transaction.Block block) {
     this.exec = exec;
@@ -46,6 +55,9 @@ final class Execution {
   }
 
   Plan plan() {
+    if (block.watched().isIncomplete()) {
+      return new Plan.Local(() -> Reply.NULL_ARRAY);
+    }
     List<Watched> watched = new ArrayList<>();
     for (Key key : block.watched().keys()) {
       Reading seen = block.watched().seen(key);
@@ -53,7 +65,7 @@ final class Execution {
         // Nobody can say that it has not changed.
         return new Plan.Local(() -> Reply.NULL_ARRAY);
       }
-      watched.add(new Watched(placeOf(key), withoutValues(seen)));
+      watched.add(new Watched(placeOf(key), seen));
     }
     List<Part> parts = new ArrayList<>();
     for (Transaction.Command command : block.commands()) {
@@ -69,33 +81,45 @@ final class Execution {
     if (keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       return new Plan.Local(() -> OneSlot.CROSS_SLOT);
     }
-    TransactionUpdate update = new TransactionUpdate(watched, List.copyOf(steps));
+    long maxBytes = OneSlot.maxValueBytes(exec) + BESIDE_VALUES_BYTES;
+    TransactionUpdate update = new TransactionUpdate(watched, List.copyOf(steps), maxBytes);
+    WriteLedger ledger = exec.ledger();
     return new Plan.Task(
         done ->
             exec.services()
                 .coordinator()
                 .write(
-                    WriteRequest.readModifyWrite(keys, update, w),
-                    result -> exec.client().run(() -> done.accept(reply(result, parts)))));
+                    WriteRequest.readModifyWrite(keys, update, quorum()),
+                    result -> {
+                      ledger.note(keys, result);
+                      exec.client().run(() -> done.accept(reply(result, parts)));
+                    }));
   }
 
   private int placeOf(Key key) {
     return places.computeIfAbsent(key, k -> places.size());
   }
 
-  /** Whether a key has changed is seen by its versions. */
-  private static Reading withoutValues(Reading seen) {
-    return new Reading(seen.context(), seen.live().stream().map(Sibling::versionOnly).toList());
+  /** A command's own W must not weaken what the keyspaces promise to the others. */
+  private int quorum() {
+    return w == 0 ? 0 : Math.max(w, keyspaceW);
   }
 
   private Part part(Plan plan) {
     if (plan instanceof Plan.Local local) {
       return answers -> answer(local);
+    } else if (plan instanceof Plan.Waiting waiting) {
+      return part(waiting.atOnce());
     } else if (plan instanceof Plan.Read read && read.r() == 0) {
       steps.add(new TransactionUpdate.Read(placeOf(read.key())));
       return answers -> read.view().of(read.key(), answers.reading());
     } else if (plan instanceof Plan.Write write && write.past() == null) {
       w = Math.max(w, write.w());
+      if (write.w() == 0) {
+        for (Key key : write.keys()) {
+          keyspaceW = Math.max(keyspaceW, exec.services().coordinator().keyspaceOf(key).w());
+        }
+      }
       int[] keys = write.keys().stream().mapToInt(this::placeOf).toArray();
       steps.add(new TransactionUpdate.Change(keys, write.update()));
       return StepAnswers::reply;
@@ -130,10 +154,14 @@ final class Execution {
   private static Reply reply(Result<byte[]> result, List<Part> parts) {
     return Failures.orReply(
         result,
-        answer ->
-            StepAnswers.isNothingDone(answer)
-                ? Reply.NULL_ARRAY
-                : replies(parts, new StepAnswers(answer)));
+        answer -> {
+          if (Arrays.equals(answer, StepAnswers.TOO_LARGE)) {
+            return Failures.reply(new Failure.TooLarge());
+          }
+          return StepAnswers.isNothingDone(answer)
+              ? Reply.NULL_ARRAY
+              : replies(parts, new StepAnswers(answer));
+        });
   }
 
   private static Reply replies(List<Part> parts, StepAnswers answers) {

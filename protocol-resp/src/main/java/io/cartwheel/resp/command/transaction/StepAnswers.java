@@ -22,6 +22,9 @@ final class StepAnswers {
   /** A watched key had changed. */
   static final byte[] NOTHING_DONE = {0};
 
+  /** Nothing was done, because the steps would write or answer too much. */
+  static final byte[] TOO_LARGE = {2};
+
   private static final int DONE = 1;
   private static final int LEAST_SIBLING_BYTES = 27;
   private static final RequestId NO_REQUEST = new RequestId(0, 1);
@@ -29,7 +32,7 @@ final class StepAnswers {
   private final ByteReader in;
 
   /**
-   * @param answer any but {@link #NOTHING_DONE}
+   * @param answer of steps that were carried out
    */
   StepAnswers(byte[] answer) {
     this.in = new ByteReader(answer);
@@ -60,6 +63,10 @@ final class StepAnswers {
 
     void add(byte[] reply) {
       out.writeBytes(reply);
+    }
+
+    int sizeBytes() {
+      return out.size();
     }
 
     byte[] toBytes() {

@@ -84,6 +84,9 @@ public final class TransactionCommands {
     if (block.isOpen()) {
       return new Plan.Local(() -> Reply.err("WATCH inside MULTI is not allowed"));
     }
+    if (block.isRefused()) {
+      return new Plan.Local(() -> Reply.err("too many keys are watched"));
+    }
     List<Plan.Read> reads =
         call.keys().stream()
             .map(

@@ -22,8 +22,11 @@ import java.util.List;
  *
  * @param watched what was there when the keys began to be watched
  * @param steps in their order
+ * @param maxBytes of the values that it writes, and of its answer: short commands can make both
+ *     long
  */
-record TransactionUpdate(List<Watched> watched, List<Step> steps) implements CommandUpdate {
+record TransactionUpdate(List<Watched> watched, List<Step> steps, long maxBytes)
+    implements CommandUpdate {
   static final Opcode OPCODE = new Opcode(50, TransactionUpdate::read);
 
   private static final int READ = 0;
@@ -40,11 +43,17 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
    * @param reading without its values
    */
   record Watched(int key, Reading reading) {
-    /** Also a value that has expired is a change, as in Redis. */
+    /**
+     * A value that has expired is a change, as in Redis, and so is one that came and went. A
+     * context that has shrunk is none: it was cut, or a tombstone was reaped.
+     */
     private boolean hasChanged(Reading now) {
-      return !reading.context().covers(now.context())
-          || !now.context().covers(reading.context())
-          || reading.live().size() != now.live().size();
+      return !dots(reading).equals(dots(now))
+          || (!now.exists() && !reading.context().covers(now.context()));
+    }
+
+    private static List<Dot> dots(Reading of) {
+      return of.live().stream().map(Sibling::dot).toList();
     }
   }
 
@@ -67,6 +76,7 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
     }
     List<Reading> now = new ArrayList<>(current);
     StepAnswers.Writer answers = new StepAnswers.Writer();
+    long writtenBytes = 0;
     for (Step step : steps) {
       if (step instanceof Read read) {
         answers.add(now.get(read.key));
@@ -77,14 +87,23 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
           int key = change.keys[i];
           Update.Change made = decision.changes().get(i);
           if (!(made instanceof Update.Change.None)) {
+            writtenBytes += bytesOf(made) - bytesOf(changes[key]);
             changes[key] = made;
             now.set(key, new Reading(now.get(key).context(), shownBy(made, nowMillis)));
           }
         }
         answers.add(decision.reply());
       }
+      if (Math.max(writtenBytes, answers.sizeBytes()) > maxBytes) {
+        return new Decision(
+            Collections.nCopies(changes.length, Update.Change.NONE), StepAnswers.TOO_LARGE);
+      }
     }
     return new Decision(Arrays.asList(changes), answers.toBytes());
+  }
+
+  private static long bytesOf(Update.Change change) {
+    return change instanceof Update.Change.Put put ? put.value().length : 0;
   }
 
   private static List<Sibling> shownBy(Update.Change made, long nowMillis) {
@@ -131,7 +150,7 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
         out.bytes(change.update.encode());
       }
     }
-    return out.toBytes();
+    return out.i64(maxBytes).toBytes();
   }
 
   private static TransactionUpdate read(FieldReader in) {
@@ -143,7 +162,7 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
     for (int left = in.i32(); left > 0; left--) {
       steps.add(in.u8() == READ ? new Read(in.i32()) : readChange(in));
     }
-    return new TransactionUpdate(List.copyOf(watched), List.copyOf(steps));
+    return new TransactionUpdate(List.copyOf(watched), List.copyOf(steps), in.i64());
   }
 
   private static Change readChange(FieldReader in) {

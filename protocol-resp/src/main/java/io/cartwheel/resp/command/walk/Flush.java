@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -38,13 +39,16 @@ public final class Flush {
   private static final long BUSY_DELAY_MILLIS = 20;
 
   private final Coordinator coordinator;
+  private final WriteLedger ledger;
   private final int ringPartitions;
   private final List<Integer> partitions;
   private final AtomicInteger flushed = new AtomicInteger();
   private final AtomicInteger failed = new AtomicInteger();
 
-  private Flush(Coordinator coordinator, int ringPartitions, List<Integer> partitions) {
+  private Flush(
+      Coordinator coordinator, WriteLedger ledger, int ringPartitions, List<Integer> partitions) {
     this.coordinator = coordinator;
+    this.ledger = ledger;
     this.ringPartitions = ringPartitions;
     this.partitions = partitions;
   }
@@ -56,9 +60,13 @@ public final class Flush {
    * @param scope the partitions to flush
    */
   public static void run(
-      Coordinator coordinator, int ringPartitions, PartitionSet scope, Consumer<Reply> done) {
+      Coordinator coordinator,
+      WriteLedger ledger,
+      int ringPartitions,
+      PartitionSet scope,
+      Consumer<Reply> done) {
     List<Integer> partitions = scope.list(ringPartitions);
-    Flush flush = new Flush(coordinator, ringPartitions, partitions);
+    Flush flush = new Flush(coordinator, ledger, ringPartitions, partitions);
     Fanout.run(
         partitions.size(),
         PARTITIONS_AT_ONCE,
@@ -128,7 +136,8 @@ public final class Flush {
   }
 
   private void delete(byte[] key, AtomicBoolean all, Runnable end) {
-    WriteRequest request = WriteRequest.plain(List.of(new Key(key)), DeleteUpdate.ALL, 0);
+    List<Key> keys = List.of(new Key(key));
+    WriteRequest request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
     Retries retries = new Retries();
     Repetition.run(
         again -> {
@@ -140,6 +149,7 @@ public final class Flush {
               request,
               result -> {
                 if (result.failure() == null) {
+                  ledger.note(keys, result);
                   end.run();
                 } else {
                   retries.after(

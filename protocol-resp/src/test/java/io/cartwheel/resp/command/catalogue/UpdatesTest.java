@@ -27,7 +27,7 @@ import io.cartwheel.resp.command.strings.GetDeleteUpdate;
 import io.cartwheel.resp.command.strings.GetExpireUpdate;
 import io.cartwheel.resp.command.strings.IncrementFloatUpdate;
 import io.cartwheel.resp.command.strings.IncrementUpdate;
-import io.cartwheel.resp.command.strings.SetAllIfNoneUpdate;
+import io.cartwheel.resp.command.strings.SetAllUpdate;
 import io.cartwheel.resp.command.strings.SetIfUpdate;
 import io.cartwheel.resp.command.strings.SetRangeUpdate;
 import io.cartwheel.resp.command.strings.SetUpdate;
@@ -69,7 +69,8 @@ class UpdatesTest {
         new IncrementFloatUpdate("1.5".getBytes(ISO_8859_1), 5000),
         new ExpireUpdate(ExpireUpdate.IF_LATER, -5),
         new PersistUpdate(),
-        new SetAllIfNoneUpdate(List.of(new SetAllIfNoneUpdate.Item(VALUE, 5000))),
+        new SetAllUpdate(List.of(new SetAllUpdate.Item(VALUE, 5000)), true),
+        new SetAllUpdate(List.of(new SetAllUpdate.Item(VALUE, 5000)), false),
         new FieldsUpdate(
             List.of(
                 new FieldOperation(Action.GET, 3, 64, true, 0, Overflow.WRAP),
@@ -142,7 +143,7 @@ class UpdatesTest {
     assertEquals(
         "{1=SetUpdate, 2=DeleteUpdate, 3=GetDeleteUpdate, 4=GetExpireUpdate, 5=AppendUpdate,"
             + " 6=SetRangeUpdate, 7=IncrementUpdate, 8=IncrementFloatUpdate, 9=ExpireUpdate,"
-            + " 10=PersistUpdate, 11=SetAllIfNoneUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
+            + " 10=PersistUpdate, 11=SetAllUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
             + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate}",
         codes.toString());
     List<Opcode> twice = List.of(SetUpdate.OPCODE, SetUpdate.OPCODE);
