@@ -22,7 +22,6 @@ public final class WaitCommands {
                 "Waits until so many more owners than one have stored this connection's writes.",
                 WaitCommands::stored),
         waiting("waitaof", 4, "7.2.0")
-            .flags("noscript")
             .arguments("numlocal numreplicas timeout")
             .build(
                 "Waits until owners have this connection's writes on their disks.",
@@ -31,6 +30,7 @@ public final class WaitCommands {
 
   private static CommandSpec.Builder waiting(String name, int arity, String since) {
     return CommandSpec.command(name, arity, "generic", since)
+        .flags("noscript")
         .order(Order.WAITING)
         .acl("connection")
         .tips("request_policy:all_shards", "response_policy:agg_min");
