@@ -93,7 +93,7 @@ class FloorsTest {
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
         .definedBy("io.cartwheel.cluster.reap..")
-        .layer("node")
+        .layer("notice").definedBy("io.cartwheel.cluster.notice..").layer("node")
         .definedBy("io.cartwheel.cluster.node..")
         .whereLayer("node")
         .mayNotBeAccessedByAnyLayer()
@@ -103,17 +103,17 @@ class FloorsTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "node")
+        .whereLayer("notice").mayOnlyBeAccessedByLayers("node").whereLayer("request")
+        .mayOnlyBeAccessedByLayers("coordinate", "notice", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
+        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "notice", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers(
-            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")
+            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "notice", "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
             "transport",
@@ -125,7 +125,7 @@ class FloorsTest {
             "handoff",
             "antientropy",
             "reap",
-            "node")
+            "notice", "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(
             "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
@@ -31,8 +32,7 @@ final class NodeConfig implements ServerConfig {
           "clients.max-memory",
           "clients.stall-timeout",
           "latency-monitor-threshold",
-          "maxclients",
-          "proto-max-bulk-len",
+          "maxclients", "notify-keyspace-events", "proto-max-bulk-len",
           "protected-mode",
           "requirepass",
           "slowlog-log-slower-than",
@@ -88,8 +88,7 @@ final class NodeConfig implements ServerConfig {
           "0",
           "maxmemory-policy",
           "noeviction",
-          "notify-keyspace-events",
-          "",
+          
           "enable-debug-command",
           "no",
           "save",
@@ -117,6 +116,7 @@ final class NodeConfig implements ServerConfig {
   private volatile long clientsMaxMemoryBytes;
   private volatile long stallTimeoutMillis;
   private volatile OutputLimits outputLimits;
+private volatile EventFilter keyspaceEvents;
 
   NodeConfig(Settings settings) {
     this(settings, null);
@@ -136,6 +136,7 @@ final class NodeConfig implements ServerConfig {
     idleTimeoutMillis = settings.number("timeout") * 1000L;
     clientsMaxMemoryBytes = settings.bytes("clients.max-memory");
     stallTimeoutMillis = settings.number("clients.stall-timeout");
+keyspaceEvents = new EventFilter(settings.text("notify-keyspace-events"));
     outputLimits = OutputLimits.DEFAULT.with(settings.text("client-output-buffer-limit"));
   }
 
@@ -154,7 +155,8 @@ final class NodeConfig implements ServerConfig {
     all.put("clients.max-memory", Long.toString(clientsMaxMemoryBytes));
     all.put("clients.stall-timeout", stallTimeoutMillis + "ms");
     all.put(MAX_MEMORY_CLIENTS, Long.toString(clientsMaxMemoryBytes));
-    SECRET.forEach(all::remove);
+    all.put("notify-keyspace-events", keyspaceEvents.toString());
+SECRET.forEach(all::remove);
     return all;
   }
 
@@ -211,7 +213,8 @@ final class NodeConfig implements ServerConfig {
         password = value.getBytes(StandardCharsets.ISO_8859_1);
         passwordChanged = true;
       }
-      case "maxclients" -> maxClients = Integer.parseInt(value);
+      case "notify-keyspace-events" -> keyspaceEvents = new EventFilter(value);
+case "maxclients" -> maxClients = Integer.parseInt(value);
       case "protected-mode" -> protectedMode = value.equals("yes");
       case "timeout" -> idleTimeoutMillis = Long.parseLong(value) * 1000L;
       case "clients.max-memory" -> clientsMaxMemoryBytes = parsed(name, value);
@@ -249,7 +252,7 @@ final class NodeConfig implements ServerConfig {
       case SIZE -> wrongSize(setting, value);
       case MEMORY, DURATION ->
           isParsed(setting, value) ? null : "argument must be " + setting.allowed();
-      case TEXT -> wrongLimits(value);
+      case TEXT -> wrongText(setting, value);
       default -> null;
     };
   }
@@ -268,9 +271,7 @@ final class NodeConfig implements ServerConfig {
     }
   }
 
-  private static @Nullable String wrongLimits(String value) {
-    try {
-      OutputLimits.DEFAULT.with(value);
+  private static @Nullable String wrongText(Setting setting, String value) { try { Object unused = setting.name().equals("notify-keyspace-events") ? new EventFilter(value) : OutputLimits.DEFAULT.with(value);
       return null;
     } catch (IllegalArgumentException e) {
       return e.getMessage();
@@ -332,7 +333,9 @@ final class NodeConfig implements ServerConfig {
     return outputLimits;
   }
 
-  @Override
+  @Override public EventFilter keyspaceEvents() { return keyspaceEvents; }
+
+@Override
   public boolean protectedMode() {
     return protectedMode;
   }

@@ -127,7 +127,7 @@ final class Server implements AutoCloseable {
       throws IOException {
     Backend backend =
         new Backend(
-            node.coordinator(),
+            node.coordinator(), node.notices(),
             node.ring(),
             new NodeConfig(
                 settings, facts.configFile().isEmpty() ? null : Path.of(facts.configFile())),

@@ -243,7 +243,8 @@ final class SettingTable {
               0,
               Integer.MAX_VALUE,
               "seconds after which a silent client is probed; 0 for never"),
-          number(
+          text("notify-keyspace-events", "", "which keyspace notifications this node's subscribers get, in Redis's letters"),
+number(
               "slowlog-log-slower-than",
               10_000,
               -1,

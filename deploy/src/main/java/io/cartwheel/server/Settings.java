@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.resp.push.EventFilter;
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -222,7 +223,8 @@ final class Settings {
     } catch (IllegalArgumentException e) {
       throw wrong("client-output-buffer-limit", "class hard soft seconds, as normal 1gb 64mb 60");
     }
-    if (peerPort() > 65535) {
+    try { EventFilter unused = new EventFilter(text("notify-keyspace-events")); } catch (IllegalArgumentException e) { throw wrong("notify-keyspace-events", "letters of Ag$lshzxeKEtmdn, as in Redis"); }
+if (peerPort() > 65535) {
       throw wrong(
           "resp.port",
           "up to 55535, or set cartwheel.peer.port, which is resp.port + 10000 otherwise");

@@ -34,13 +34,13 @@ class ArchitectureTest {
         .definedBy("io.cartwheel.resp.command..")
         .layer("metrics")
         .definedBy("io.cartwheel.resp.metrics..")
-        .layer("protocol")
+        .layer("push").definedBy("io.cartwheel.resp.push..").layer("protocol")
         .definedBy("io.cartwheel.resp.protocol..")
         .whereLayer("server")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("command")
         .mayOnlyBeAccessedByLayers("server")
-        .whereLayer("metrics")
+        .whereLayer("push").mayOnlyBeAccessedByLayers("server", "command").whereLayer("metrics")
         .mayOnlyBeAccessedByLayers("server", "command")
         .check(CLASSES);
   }

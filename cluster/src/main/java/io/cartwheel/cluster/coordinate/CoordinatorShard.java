@@ -86,7 +86,8 @@ public final class CoordinatorShard implements Part {
   void write(WriteRequest request, Consumer<Result<byte[]>> done) {
     if (admit(done)) {
       RequestId id = new RequestId(process, ++sequence << Message.SHARD_BITS | index);
-      writes.take(new ClientWrite(shard, request, id, done));
+      request.update().onNamed(id);
+writes.take(new ClientWrite(shard, request, id, done));
     }
   }
 

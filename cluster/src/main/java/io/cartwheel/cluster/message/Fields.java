@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.message;
 
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.LargeRow;
 import io.cartwheel.cluster.ring.ElementId;
@@ -28,6 +30,19 @@ final class Fields {
     out.writeLong(request.id()).writeVarint(request.partition()).writeVarint(request.epoch());
   }
 
+  static <T> void list(ByteWriter out, List<T> items, BiConsumer<ByteWriter, T> item) {
+    out.writeVarint(items.size());
+    items.forEach(one -> item.accept(out, one));
+  }
+
+  static <T> List<T> list(ByteReader in, Function<ByteReader, T> item) {
+    List<T> items = new ArrayList<>();
+    for (int left = in.readCount(1); left > 0; left--) {
+      items.add(item.apply(in));
+    }
+    return List.copyOf(items);
+  }
+
   static int partition(ByteReader in) {
     return in.readVarint(Position.SLOTS - 1);
   }
@@ -38,12 +53,7 @@ final class Fields {
   }
 
   static List<Integer> partitions(ByteReader in) {
-    int count = in.readCount(1);
-    List<Integer> partitions = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      partitions.add(partition(in));
-    }
-    return List.copyOf(partitions);
+    return list(in, Fields::partition);
   }
 
   static void longs(ByteWriter out, List<Long> longs) {

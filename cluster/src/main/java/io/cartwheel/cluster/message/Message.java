@@ -342,6 +342,27 @@ public sealed interface Message {
   /** The request was not executed: the receiver's queues are full, or it came far too late. */
   record Overloaded(long id) implements Reply {}
 
+  /**
+   * A batch of notices; it is sent again until it is answered.
+   *
+   * @param stream drawn by the sending shard at its start
+   * @param number greater with each batch of the stream
+   */
+  record Notify(long id, long stream, long number, List<Notice> notices) implements Message {}
+
+  /** How many clients each of the notices has reached. */
+  record Notified(long id, List<Integer> receivers) implements Reply {}
+
+  /**
+   * Asks to be told once when an entry changes.
+   *
+   * @param nowMillis the sender's time of expiry: what expires later is a change
+   */
+  record Track(long id, int partition, long epoch, EntryId entry, long nowMillis) implements Request {}
+
+  /** The sender will tell. */
+  record Tracked(long id) implements Reply {}
+
   /** Asks for the partition table. */
   record AskTable() implements Control {}
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.request.Notices;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
@@ -219,4 +220,7 @@ public final class NettyNode implements AutoCloseable {
         shared,
         secret == null || secret.isEmpty() ? null : secret);
   }
+
+/** As {@link Node#notices}. */
+public Notices notices() { return node.notices(); }
 }

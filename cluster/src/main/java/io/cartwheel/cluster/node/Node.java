@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.notice.NodeNotices;
+import io.cartwheel.cluster.request.Notices;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.antientropy.AntiEntropy;
@@ -82,6 +84,7 @@ public final class Node {
   private final Handoff handoff;
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
+private final NodeNotices notices;
   private final ServingCoordinator coordinator;
   private final Member self;
   private final List<Runnable> whenReady = new ArrayList<>();
@@ -143,7 +146,8 @@ public final class Node {
     this.load =
         new OwnLoad(ports.control(), disk, replica, clock.expiry(), membership.heartbeats());
     ShardAssembly assembly = new ShardAssembly(settings, all, replica, freshness, metrics);
-    this.coordinators = assembly.coordinators(decoder, rooms, ports.random().split());
+    this.notices = assembly.notices();
+this.coordinators = assembly.coordinators(decoder, rooms, notices, ports.random().split());
     List<HandoffShard> handoffs = assembly.handoffs(budget);
     List<SuccessionShard> successions = assembly.successions(budget);
     this.handoff = new Handoff(handoffs, successions, settings.partitions());
@@ -174,7 +178,7 @@ public final class Node {
               successions.get(i),
               reapers.get(i),
               exchanges.get(i),
-              replica.liveKeys(i),
+              replica.liveKeys(i), notices.part(i),
               checkpoints.part()));
     }
     this.shards = new Shards(all, parts);
@@ -318,7 +322,10 @@ public final class Node {
     return coordinator;
   }
 
-  /** The copies of what this node and others store. */
+  /** What a front end tells and hears; safe for all threads. */
+public Notices notices() { return notices; }
+
+/** The copies of what this node and others store. */
   public Checkpoints checkpoints() {
     return checkpoints;
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.notice.NoticeMetrics;
 import static io.cartwheel.cluster.metric.Metric.Unit.MILLISECONDS;
 import static io.cartwheel.cluster.metric.Metric.gauge;
 
@@ -36,7 +37,7 @@ public final class NodeMetrics {
               CoordinatorMetrics.ALL,
               StorageMetrics.ALL,
               RepairMetrics.ALL,
-              ReapMetrics.ALL,
+              ReapMetrics.ALL, NoticeMetrics.ALL,
               TransportMetrics.ALL)
           .flatMap(List::stream)
           .toList();

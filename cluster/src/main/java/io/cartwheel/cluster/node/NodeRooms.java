@@ -46,7 +46,10 @@ record NodeRooms(
         parts(limits, 3));
   }
 
-  /** The transport's share. */
+  /** What notices for clients may take on top of all that, where clients ask for any. */
+static long ofNotices(NodeSettings.Limits limits) { return limits.waitingBytes() / PARTS * 4; }
+
+/** The transport's share. */
   static long ofTransport(NodeSettings.Limits limits) {
     return limits.waitingBytes() / PARTS * 13;
   }

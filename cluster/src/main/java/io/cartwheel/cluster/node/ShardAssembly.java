@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.notice.NodeNotices;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.antientropy.RepairPorts;
@@ -39,7 +40,7 @@ record ShardAssembly(
   }
 
   List<CoordinatorShard> coordinators(
-      Update.Decoder decoder, NodeRooms rooms, SplittableRandom random) {
+      Update.Decoder decoder, NodeRooms rooms, NodeNotices notices, SplittableRandom random) {
     CoordinatorSettings coordination = coordination(rooms);
     long process = random.nextLong();
     return each(
@@ -50,8 +51,7 @@ record ShardAssembly(
                     shard,
                     replica.part(shard.index()),
                     freshness,
-                    new Minter(random.split(), process),
-                    random.split()),
+                    new Minter(random.split(), process), random.split(), notices.events(shard.index())),
                 coordination,
                 decoder,
                 metrics));
@@ -77,7 +77,11 @@ record ShardAssembly(
                 rooms.reads())));
   }
 
-  List<HandoffShard> handoffs(HintBudget budget) {
+  NodeNotices notices() {
+return new NodeNotices(new NodeNotices.Settings(settings.partitions(), settings.timeouts().replica(), NodeRooms.ofNotices(settings.limits())), shards, replica, metrics);
+}
+
+List<HandoffShard> handoffs(HintBudget budget) {
     return each(
         shard ->
             new HandoffShard(

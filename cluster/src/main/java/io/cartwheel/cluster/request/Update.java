@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.request;
 
+import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Reading;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,22 @@ public interface Update {
    * @param reply in the front end's encoding; returned to it unchanged
    */
   record Decision(List<Change> changes, byte[] reply) {}
+
+  /**
+   * What has happened to the keys, in order, for those who listen. Asked only if somebody does.
+   *
+   * @param decision what {@link #decide} has made of {@code current} at that time
+   */
+  default List<Event> events(List<Reading> current, Decision decision, long nowMillis) { return List.of(); }
+
+  /**
+   * @param key its place among those of the request
+   * @param number as {@link Notices} counts them
+   */
+  record Event(int key, int number) {}
+
+  /** Its request has got the id that its values will bear; at the node that the client speaks to. */
+  default void onNamed(RequestId request) {}
 
   /** The update as bytes, for another node, where a {@link Decoder} reads them. */
   byte[] encode();

@@ -109,7 +109,10 @@ public interface Ring {
     return table() != null && !ownersOf(entry).isSelfKeeper();
   }
 
-  /** Whether a row that brings a value may be sent to a node. */
+  /** Whether this node is the first owner of the entry that can be reached. */
+default boolean heads(EntryId entry) { return table() != null && ownersOf(entry).head(this::isReachable).equals(self()); }
+
+/** Whether a row that brings a value may be sent to a node. */
   default boolean takesValues(NodeName node) {
     return !isDiskLow(node) && isReachable(node);
   }

@@ -31,6 +31,7 @@ public final class Shard {
   private final Node node;
   private final StepClock time;
   private final Calls calls;
+private final long incarnation;
   private final Admission admission;
 
   /**
@@ -40,6 +41,7 @@ public final class Shard {
     this.share = share;
     this.loop = loop;
     this.node = node;
+this.incarnation = random;
     this.time = new StepClock(loop, node.clock);
     this.admission = new Admission(time::nanos);
     this.calls =
@@ -57,7 +59,10 @@ public final class Shard {
     return share.shard();
   }
 
-  /** Its partitions. */
+  /** Tells it from all other shards, of any node and any start. */
+public long incarnation() { return incarnation; }
+
+/** Its partitions. */
   public Share share() {
     return share;
   }

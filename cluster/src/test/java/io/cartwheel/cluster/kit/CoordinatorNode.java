@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WriteEvents;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
@@ -74,7 +76,7 @@ public final class CoordinatorNode extends FakeRing {
     this.shard =
         new CoordinatorShard(
             process,
-            new CoordinatorPorts(floor, rows, freshness, minter, random.split()),
+            new CoordinatorPorts(floor, rows, freshness, minter, random.split(), new NoEvents()),
             cluster.settings,
             new TestUpdates(),
             metrics);
@@ -166,4 +168,10 @@ public final class CoordinatorNode extends FakeRing {
     }
     return reachable.contains(to) && !refused.contains(to) && cluster.send(this, to, message);
   }
+
+private static final class NoEvents implements WriteEvents {
+@Override public boolean areWanted() { return false; }
+
+@Override public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) { throw new AssertionError("nobody wants " + events); }
+}
 }

@@ -130,7 +130,10 @@ final class RandomMessages {
     } else if (type instanceof Class<?> known && known.isEnum()) {
       Object[] constants = known.getEnumConstants();
       return constants[random.nextInt(constants.length)];
-    } else if (type instanceof Class<?> known && known.isRecord()) {
+    } else if (type instanceof Class<?> known && known.isSealed()) {
+Class<?>[] kinds = known.getPermittedSubclasses();
+return record(kinds[random.nextInt(kinds.length)]);
+} else if (type instanceof Class<?> known && known.isRecord()) {
       return record(known);
     }
     throw new AssertionError("teach this test to make a " + type);

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
 /**
  * What commands may know and change of the connection they came by. On its loop only, except for
  * {@link #id} and {@link #run}.
@@ -19,7 +21,14 @@ public interface Client {
   /** What it has sent since MULTI, and the keys that it watches. */
   Transaction transaction();
 
-  /** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
+  Subscriptions subscriptions();
+
+Tracker tracker();
+
+/** Whether it has subscribed in RESP2, where replies cannot be told from messages. */
+boolean isOnlyListening();
+
+/** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
   void run(Runnable task);
 
   /** Empty for none. */

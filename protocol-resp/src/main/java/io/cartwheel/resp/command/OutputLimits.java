@@ -93,7 +93,10 @@ public record OutputLimits(Limit normal, Limit replica, Limit pubsub) {
     return limits;
   }
 
-  private static long bytes(String text) {
+  /** Those of a client that has subscribed to something, or of one that has not. */
+public Limit of(boolean isSubscribed) { return isSubscribed ? pubsub : normal; }
+
+private static long bytes(String text) {
     String unit = text.replaceFirst("^[0-9]{1,12}", "");
     Long factor = UNITS.get(unit);
     if (factor == null || unit.length() == text.length()) {

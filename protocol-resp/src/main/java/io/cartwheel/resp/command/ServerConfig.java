@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.resp.push.EventFilter;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,10 @@ public interface ServerConfig {
   /** How much may wait for a client that does not read. */
   OutputLimits outputLimits();
 
-  /** Whether clients from other machines are refused while no password is set. */
+  /** Which keyspace notifications the subscribers at this node get. */
+EventFilter keyspaceEvents();
+
+/** Whether clients from other machines are refused while no password is set. */
   boolean protectedMode();
 
   /** SLOWLOG keeps commands that took at least so many microseconds; negative for none. */

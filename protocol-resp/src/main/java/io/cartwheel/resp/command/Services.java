@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.resp.push.Switchboard;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
@@ -39,7 +40,10 @@ public interface Services {
    */
   PartitionSet scope();
 
-  /** All connections of this node. */
+  /** What clients are told without having asked. */
+Switchboard switchboard();
+
+/** All connections of this node. */
   Clients clients();
 
   /** The settings that CONFIG shows and sets. */

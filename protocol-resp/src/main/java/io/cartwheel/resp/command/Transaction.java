@@ -30,7 +30,12 @@ public final class Transaction {
       WatchedKeys watched,
       long sizeBytes) {
 
-    /** All that it reads and writes, each once. */
+    /** How it keeps its place: by its keys, unless one of its commands needs more. */
+public CommandSpec.Order order() {
+ return commands.stream().map(command -> command.spec.order()).anyMatch(order -> order == CommandSpec.Order.MESSAGE || order == CommandSpec.Order.ALONE) ? CommandSpec.Order.ALONE : CommandSpec.Order.KEYS;
+}
+
+/** All that it reads and writes, each once. */
     public List<Key> keys() {
       Set<Key> keys = new LinkedHashSet<>(watched.keys());
       commands.forEach(command -> keys.addAll(command.call.keys()));

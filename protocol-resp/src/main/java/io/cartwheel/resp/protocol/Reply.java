@@ -45,7 +45,10 @@ public sealed interface Reply {
   /** Out of band; in RESP2 an array. */
   record Push(List<Reply> items) implements Reply {}
 
-  /** A float in Redis's format; in RESP2 a bulk. */
+  /** Pushes that take the place of a reply, one after the other; so SUBSCRIBE is answered. */
+record Pushes(List<Reply> pushes) implements Reply {}
+
+/** A float in Redis's format; in RESP2 a bulk. */
   record Double(double value) implements Reply {}
 
   /** In RESP2 an integer. */

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.cluster.request.Notices;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
@@ -12,6 +13,7 @@ import io.cartwheel.resp.command.ServerFacts;
  * What a server stands on. Each part is safe for use by all threads.
  *
  * @param coordinator reads and writes keys
+ * @param notices what nodes tell each other for their clients
  * @param ring who owns what
  * @param config the settings that concern clients
  * @param facts what INFO says of the process
@@ -20,7 +22,7 @@ import io.cartwheel.resp.command.ServerFacts;
  * @param clock of the machine
  */
 public record Backend(
-    Coordinator coordinator,
+    Coordinator coordinator, Notices notices,
     RingView ring,
     ServerConfig config,
     ServerFacts facts,

@@ -1,5 +1,13 @@
 package io.cartwheel.resp.server;
 
+import java.util.function.Supplier;
+import io.cartwheel.resp.push.Receiver;
+import io.cartwheel.resp.push.Channels;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.resp.push.TrackingMode;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.Transaction;
 import java.util.concurrent.TimeUnit;
@@ -8,11 +16,13 @@ import java.util.concurrent.TimeUnit;
  * What a connection has said about itself. Changed on its loop; {@link #infoLine} may be called
  * from any thread, and then shows each field as it was at some moment.
  */
-final class ClientState implements Client {
+final class ClientState implements Client, Receiver {
 
   private final Connection connection;
   private final Transaction transaction;
   private final NodeServices services;
+private final Subscriptions subscriptions;
+private final Tracker tracker;
   final Identity identity;
   private final long createdNanos;
 
@@ -46,6 +56,8 @@ final class ClientState implements Client {
     this.transaction = new Transaction(transactionBytes);
     this.services = connection.services();
     this.identity = identity;
+this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
+this.tracker = new Tracker(services.switchboard(), this);
     this.authenticated = !services.config().passwordRequired();
     this.createdNanos = services.clock().monotonicNanos();
     this.lastCommandNanos = createdNanos;
@@ -81,7 +93,19 @@ final class ClientState implements Client {
     return transaction;
   }
 
-  @Override
+  @Override public Subscriptions subscriptions() { return subscriptions; }
+
+@Override public Tracker tracker() { return tracker; }
+
+@Override public boolean isSubscribed() { return subscriptions.sizeBytes() > 0; }
+
+@Override public boolean isOnlyListening() { return isSubscribed() && protocolVersion == 2; }
+
+@Override public boolean isClusterClient() { return services.clusterFace(); }
+
+@Override public void push(long sizeBytes, Supplier<@Nullable Reply> push) { connection.push(sizeBytes, push); }
+
+@Override
   public void run(Runnable task) {
     if (connection.loop().inLoop()) {
       task.run();
@@ -162,11 +186,12 @@ final class ClientState implements Client {
   }
 
   private String flags() {
-    String flags =
-        (monitoring ? "O" : "")
+    TrackingMode tracking = tracker.mode();
+String flags =
+        (monitoring ? "O" : "") + (isSubscribed() ? "P" : "")
             + (transaction.isOpen() ? "x" : "")
             + (blocked ? "b" : "")
-            + (noEvict ? "e" : "")
+            + (tracking != null ? "t" : "") + (tracker.isRedirectBroken() ? "R" : "") + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "") + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
   }
@@ -190,7 +215,7 @@ final class ClientState implements Client {
         + secondsSince(lastCommandNanos)
         + " flags="
         + flags()
-        + " db=0 sub=0 psub=0 ssub=0 multi="
+        + " db=0 sub=" + subscriptions.count(Channels.Kind.CHANNEL) + " psub=" + subscriptions.count(Channels.Kind.PATTERN) + " ssub=" + subscriptions.count(Channels.Kind.SHARD) + " multi="
         + transaction.count()
         + " qbuf="
         + memory.query()
@@ -208,7 +233,7 @@ final class ClientState implements Client {
         + memory.total()
         + " events=r cmd="
         + lastCommand
-        + " user=default redir=-1 resp="
+        + " user=default redir=" + tracker.redirect() + " resp="
         + protocolVersion
         + " lib-name="
         + libraryName

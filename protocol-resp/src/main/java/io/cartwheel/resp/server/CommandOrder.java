@@ -35,12 +35,18 @@ final class CommandOrder {
   private final List<Ticket> unfinished = new ArrayList<>();
   private @Nullable Ticket lastAll;
 
+/** The latest message, until it begins. */
+private @Nullable Ticket lastMessage;
+
+private boolean isAfterMessage;
+
   /** One command's place. */
   static class Ticket {
     private final Order order;
     private final boolean write;
     private final List<Key> keys;
     private int waitsFor;
+private boolean isAwaitedByMessage;
     private List<Ticket> whenBegun = List.of();
     private List<Ticket> whenFinished = List.of();
     private int unbegunAt;
@@ -56,7 +62,10 @@ final class CommandOrder {
       this.keys = keys;
     }
 
-    /** The command's keys, possibly with repeats. */
+    /** Whether it may cause pushes to its own connection. */
+final boolean causesPushes() { return order == Order.MESSAGE || order == Order.ALONE; }
+
+/** The command's keys, possibly with repeats. */
     public final List<Key> keys() {
       return keys;
     }
@@ -74,7 +83,8 @@ final class CommandOrder {
           use(key, ticket);
         }
       }
-      case ALL -> {
+      case MESSAGE -> arriveMessage(ticket);
+case ALL, ALONE -> {
         for (Ticket earlier : unfinished) {
           if (earlier != lastAll) {
             waitForEnd(earlier, ticket);
@@ -84,20 +94,34 @@ final class CommandOrder {
       }
       case LOCAL -> {
         for (Ticket earlier : unbegun) {
-          earlier.whenBegun = with(earlier.whenBegun, ticket);
-          ticket.waitsFor++;
+          waitForBeginning(earlier, ticket);
         }
       }
       case READING -> throw new IllegalArgumentException("a command that never waits");
     }
-    ticket.unbegunAt = add(unbegun, ticket);
+    isAfterMessage = ticket.order == Order.MESSAGE;
+ticket.unbegunAt = add(unbegun, ticket);
     ticket.unfinishedAt = add(unfinished, ticket);
     if (ticket.waitsFor == 0) {
       ready.add(ticket);
     }
   }
 
-  /** The next command that may begin; null if all have to wait. */
+  private void arriveMessage(Ticket ticket) {
+// Otherwise the message before it has waited for the same commands.
+if (!isAfterMessage) {
+  for (Ticket earlier : unfinished) {
+    if (earlier.order != Order.MESSAGE && !earlier.isAwaitedByMessage) { earlier.isAwaitedByMessage = true; waitForEnd(earlier, ticket); }
+  }
+}
+if (lastMessage != null) { waitForBeginning(lastMessage, ticket); }
+lastMessage = ticket;
+}
+
+/** Whether no further command is to be read for now. */
+boolean isHeld() { return lastAll != null && lastAll.order == Order.ALONE; }
+
+/** The next command that may begin; null if all have to wait. */
   @Nullable Ticket peek() {
     return ready.peek();
   }
@@ -108,7 +132,8 @@ final class CommandOrder {
     if (ticket == null) {
       return null;
     }
-    Ticket moved = removeAt(unbegun, ticket.unbegunAt);
+    if (ticket == lastMessage) { lastMessage = null; }
+Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     moved.unbegunAt = ticket.unbegunAt;
     release(ticket.whenBegun);
     ticket.whenBegun = List.of();
@@ -139,7 +164,7 @@ final class CommandOrder {
     useCount = 0;
     ready.clear();
     unbegun.clear();
-    unfinished.clear();
+    unfinished.clear(); lastMessage = null;
     lastAll = null;
   }
 
@@ -158,7 +183,9 @@ final class CommandOrder {
     }
   }
 
-  private static void waitForEnd(Ticket earlier, Ticket later) {
+  private static void waitForBeginning(Ticket earlier, Ticket later) { earlier.whenBegun = with(earlier.whenBegun, later); later.waitsFor++; }
+
+private static void waitForEnd(Ticket earlier, Ticket later) {
     earlier.whenFinished = with(earlier.whenFinished, later);
     later.waitsFor++;
   }

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.server;
 
+import java.util.function.Supplier;
+import io.cartwheel.resp.protocol.Reply;
+import org.jspecify.annotations.Nullable;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.Client.ReplyMode;
 
@@ -19,7 +22,13 @@ interface Connection {
   /** There may be something to begin. */
   void await();
 
-  /** CLIENT REPLY. */
+  /** As {@link io.cartwheel.resp.push.Receiver#push}. */
+void push(long sizeBytes, Supplier<@Nullable Reply> push);
+
+/** Reports how much memory it takes now. */
+void count();
+
+/** CLIENT REPLY. */
   void onReplyMode(ReplyMode mode);
 
   /** MONITOR, or its end. */

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.push.Switchboard;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
@@ -31,7 +32,7 @@ record NodeServices(
     NodeProcess process,
     Clock clock,
     Pause pause,
-    Monitors monitors,
+    Monitors monitors, Switchboard switchboard,
     boolean clusterFace)
     implements Services {
 
@@ -54,7 +55,6 @@ record NodeServices(
         process,
         clock,
         pause,
-        monitors,
-        true);
+        monitors, switchboard, true);
   }
 }

@@ -47,7 +47,7 @@ final class Pause {
   boolean holds(CommandSpec command) {
     Term now = term;
     return now != null
-        && (now.all || command.isWrite() || command.has("may_replicate"))
+        && (now.all || command.isWrite() || command.has("may_replicate") || command.order() == CommandSpec.Order.MESSAGE)
         && !isOver(now);
   }
 

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Client;
@@ -85,7 +86,13 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
   /** The version that its reply is written in. */
   int protocolVersion;
 
-  /** Whether CLIENT REPLY suppresses its reply. */
+  /** Its place among the commands of its session, from 1. */
+long number;
+
+/** Whether its client is to be told when what it reads changes. */
+boolean isTracked;
+
+/** Whether CLIENT REPLY suppresses its reply. */
   boolean silent;
 
   /** Whether it has been logged that it gets no answer. */
@@ -133,7 +140,7 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
       byte[][] argv,
       List<Key> keys,
       Transaction.Block block) {
-    super(Order.KEYS, block.isOpen(), keys);
+    super(block.order(), block.isOpen(), keys);
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
@@ -180,7 +187,9 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
 
   /** What it wants done. */
   Plan plan() {
-    return item != null ? item : spec().plan(this);
+    Plan plan = item != null ? item : spec().plan(this);
+Tracker tracker = client().tracker();
+return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
   }
 
   /** Whether it reads keys and does nothing else, so that it may be carried out once more. */
@@ -237,7 +246,12 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
     return argv;
   }
 
-  /** What it carries out if it is an EXEC. */
+  /** Its keys if it has this flag; for EXEC, those of such commands. */
+List<Key> keysIf(String flag) {
+ return spec().has(flag) ? keys() : queued().stream().filter(one -> one.spec().has(flag)).flatMap(one -> one.call().keys().stream()).toList();
+}
+
+/** What it carries out if it is an EXEC. */
   List<Transaction.Command> queued() {
     return block == null ? List.of() : block.commands();
   }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.push.Switchboard;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
@@ -38,6 +40,9 @@ public final class RespServer implements AutoCloseable {
 
   private static final long SWEEP_MILLIS = 1000;
 
+/** Which keys clients have read may take one part in this many on top of what they take themselves. */
+private static final int TRACKED_SHARE = 8;
+
   /** A command that has had no answer for this long is logged: the deadlines are far shorter. */
   private static final long SLOW_MILLIS = 60_000;
 
@@ -55,7 +60,10 @@ public final class RespServer implements AutoCloseable {
     ClientRoom room = new ClientRoom(backend.config()::clientsMaxMemoryBytes);
     Pause pause = new Pause(backend.clock());
     this.registry = new SessionRegistry(room, pause);
-    this.services =
+    ServerConfig config = backend.config();
+Switchboard switchboard = new Switchboard(backend.notices(), config::keyspaceEvents, () -> room.maxBytes() / TRACKED_SHARE, registry::client);
+switchboard.start();
+this.services =
         new NodeServices(
             backend.coordinator(),
             backend.ring(),
@@ -68,7 +76,7 @@ public final class RespServer implements AutoCloseable {
             backend.process(),
             backend.clock(),
             pause,
-            new Monitors(backend.clock()),
+            new Monitors(backend.clock()), switchboard,
             false);
     for (NettyEventLoop loop : loops.all()) {
       Window window = new Window(limits.window(), backend.clock().monotonicNanos());

@@ -1,5 +1,8 @@
 package io.cartwheel.resp.server;
 
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.ServerConfig;
@@ -36,7 +39,8 @@ final class Session implements Connection, LoopShare.Member {
   private final SessionOutput output;
   private final SessionReplies replies;
   private final SessionCommands commands;
-  private final SessionMonitor monitor;
+  private final SessionPushes pushes;
+private final SessionMonitor monitor;
   private final SessionWatch watch;
 
   /** Whether it is having its turn. */
@@ -46,6 +50,7 @@ final class Session implements Connection, LoopShare.Member {
   private boolean waiting;
 
   private boolean finishing;
+private boolean hasClosed;
 
   /** Whether the client has said, in good order, that it will send no more. */
   private boolean saidAll;
@@ -84,7 +89,8 @@ final class Session implements Connection, LoopShare.Member {
     this.output = new SessionOutput(channel, share, metrics, this::onOutputSent);
     this.replies = new SessionReplies(output);
     this.commands = new SessionCommands(this, client, share, replies, room);
-    this.monitor = new SessionMonitor(this, share, replies, output);
+    this.pushes = new SessionPushes(this, client, share.room, replies, output);
+this.monitor = new SessionMonitor(this, replies, pushes);
     this.watch = new SessionWatch(config, input, output);
   }
 
@@ -148,7 +154,7 @@ final class Session implements Connection, LoopShare.Member {
    * after them. But if the client had said that it would send no more, it may just have closed
    * without waiting for the replies, and all of them are carried out.
    */
-  void onClosed() {
+  void onClosed() { hasClosed = true;
     if (!saidAll) {
       gone = true;
     }
@@ -156,7 +162,6 @@ final class Session implements Connection, LoopShare.Member {
       closing = true;
       drop();
     }
-    monitor.end();
     share.remove(this);
     count();
   }
@@ -335,7 +340,7 @@ final class Session implements Connection, LoopShare.Member {
     }
     long outputBytes = output.waitingBytes() + replies.replyBytes();
     if (closing
-        || !input.isReadable()
+        || !input.isReadable() || commands.isHeld()
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
@@ -385,14 +390,21 @@ final class Session implements Connection, LoopShare.Member {
     await();
   }
 
-  /** Reports how much memory this connection takes now. */
-  private void count() {
+  @Override public void push(long sizeBytes, Supplier<@Nullable Reply> push) { pushes.offer(sizeBytes, push); }
+
+@Override public void count() {
+if (hasClosed) {
+  // Not just once: commands may still be carried out after the connection has closed.
+  monitor.end();
+  client.subscriptions().end();
+  client.tracker().end();
+}
     room.count(
         input.queryBytes()
             + input.freeBytes()
             + input.wordBytes()
             + commands.paused().bytes()
-            + monitor.lineBytes()
+            + (hasClosed ? 0 : pushes.waitingBytes()) + client.subscriptions().sizeBytes() + client.tracker().sizeBytes()
             + replies.wordBytes()
             + replies.replyBytes()
             + output.waitingBytes()
@@ -403,7 +415,7 @@ final class Session implements Connection, LoopShare.Member {
   public void onSecond(long slowMillis) {
     commands.reportSlow(slowMillis);
     boolean hasCommands = replies.first() != null;
-    String reason = watch.onSecond(hasCommands);
+    String reason = watch.onSecond(hasCommands, client.isSubscribed());
     if (reason != null && !closing) {
       metrics.connectionsClosedOutput.inc();
       breakOff(reason);
@@ -413,7 +425,7 @@ final class Session implements Connection, LoopShare.Member {
         !hasCommands
             && !waiting
             && !commands.paused().isThere()
-            && !monitor.isOn()
+            && !monitor.isOn() && !client.isSubscribed()
             && input.isParsed()
             && idleTimeoutMillis > 0
             && TimeUnit.NANOSECONDS.toMillis(share.time.nanos() - client.lastCommandNanos)

@@ -66,8 +66,8 @@ final class SessionCommands {
     this.share = share;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
-    this.executor = new PlanExecutor(services.coordinator(), metrics);
-    this.replies = replies;
+    this.executor = new PlanExecutor(services.coordinator(), metrics, services.switchboard()::onMiss);
+this.replies = replies;
     this.room = room;
     this.paused = new PausedCall(services.pause(), client);
   }
@@ -121,7 +121,10 @@ final class SessionCommands {
     return gate.admitsValue(outputBytes, isFirst ? 0 : values, replies.recentBytes());
   }
 
-  /** Whether the oldest command's reply is made by items. */
+  /** As {@link CommandOrder#isHeld}. */
+boolean isHeld() { return order.isHeld(); }
+
+/** Whether the oldest command's reply is made by items. */
   boolean isByItems() {
     return replies.byItems() != null;
   }
@@ -186,6 +189,7 @@ final class SessionCommands {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
+call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call);
     enter(call);
     if (call.spec().order() == Order.READING) {
       execute(call);
@@ -247,7 +251,6 @@ final class SessionCommands {
   }
 
   private void execute(PendingCall call) {
-    executing = call;
     if (call.state == PendingCall.State.WAITING && !call.isItem()) {
       if (call.spec().order() == Order.BLOCK) {
         call.queued().forEach(queued -> tellMonitors(queued.spec(), queued.call()));
@@ -260,6 +263,16 @@ final class SessionCommands {
       share.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
+List<Key> tracked = call.isTracked ? call.keysIf("readonly") : List.of();
+if (call.causesPushes() || !tracked.isEmpty()) {
+  // An invalidation that came before the value would leave that in the client's cache.
+  replies.holdPushes(call);
+}
+if (tracked.isEmpty()) { run(call); } else { TrackedCalls.track(client, tracked, () -> { run(call); connection.onAnswered(); }); }
+}
+
+private void run(PendingCall call) {
+executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
         call.accept(Reply.NULL); // Nobody waits for it.
@@ -437,6 +450,10 @@ final class SessionCommands {
       onValue(call, bytes);
     }
     replies.answer(call, reply, bytes);
+if (client.tracker().mode() != null) {
+  replies.holdPushes(call);
+  call.keysIf("write").forEach(client.tracker()::onWritten);
+}
   }
 
   /** Logs the command whose reply is due if it has had no answer for this long; once. */

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import org.jspecify.annotations.Nullable;
 import io.cartwheel.resp.command.Services.ClientFilter;
 import io.cartwheel.resp.command.Services.Clients;
 import io.cartwheel.resp.server.Eviction.Holder;
@@ -54,7 +55,10 @@ final class SessionRegistry implements Clients {
     }
   }
 
-  List<Session> all() {
+  /** The client of this id, or null. */
+@Nullable ClientState client(long id) { Session session = sessions.get(id); return session == null ? null : session.client(); }
+
+List<Session> all() {
     return List.copyOf(sessions.values());
   }
 
@@ -148,7 +152,7 @@ final class SessionRegistry implements Clients {
         && (filter.localAddress() == null
             || filter.localAddress().equals(client.identity.localAddress()))
         && (filter.user() == null || filter.user().equals("default"))
-        && (filter.type() == null || filter.type().equals("normal"))
+        && (filter.type() == null || filter.type().equals(client.isSubscribed() ? "pubsub" : "normal"))
         && client.ageSeconds() >= filter.maxAgeSeconds();
   }
 }

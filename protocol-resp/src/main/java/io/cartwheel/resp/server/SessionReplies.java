@@ -28,7 +28,16 @@ final class SessionReplies {
   /** The items of the oldest command's reply that have begun: they leave before anything else. */
   private final ArrayDeque<PendingCall> items = new ArrayDeque<>();
 
-  private long wordBytes;
+  /** What is to be sent once the reply of this number has been. */
+private record Between(long after, Runnable send) {}
+
+private final ArrayDeque<Between> between = new ArrayDeque<>(1);
+private long entered;
+
+/** Nothing is sent between replies before that of this number. */
+private long holding;
+
+private long wordBytes;
   private long replyBytes;
   private boolean anyValue;
   private long recentBytes = UNKNOWN_BYTES;
@@ -41,7 +50,8 @@ final class SessionReplies {
 
   /** Gives the next command its place. */
   void enter(PendingCall call) {
-    call.silent = off || skipNext;
+    call.number = ++entered;
+call.silent = off || skipNext;
     skipNext = false;
     pending.add(call);
     wordBytes += call.bytes;
@@ -90,14 +100,28 @@ final class SessionReplies {
       (first.isItem() ? items : pending).poll();
       wordBytes -= first.bytes;
       replyBytes -= first.replyBytes;
-      if (!first.silent) {
-        output.write(first.reply, first.protocolVersion);
-      }
+      if (!first.silent || first.reply instanceof Reply.Pushes) { output.write(first.reply, first.protocolVersion); }
+sendBetween();
     }
     output.onMoreToCome(first != null && first.state == PendingCall.State.BEGUN);
   }
 
-  /** Forgets the commands that have not begun, after a call with each. */
+  /** What is pushed from now on leaves after the reply to this command. */
+void holdPushes(PendingCall call) { holding = Math.max(holding, call.number); }
+
+/** Runs {@code send} as soon as it may write to the output; several in their order. */
+void whenBetween(Runnable send) {
+ between.add(new Between(holding, send));
+ sendBetween();
+}
+
+private void sendBetween() {
+ while (!between.isEmpty() && !isInsideArray() && (pending.isEmpty() || pending.element().number > between.element().after)) {
+   between.remove().send.run();
+ }
+}
+
+/** Forgets the commands that have not begun, after a call with each. */
   void dropUnbegun(Consumer<PendingCall> onDropped) {
     dropUnbegun(items, onDropped);
     dropUnbegun(pending, onDropped);
@@ -141,13 +165,10 @@ final class SessionReplies {
     return output.waitingBytes();
   }
 
-  /** Whether this command's reply has not been handed over. */
-  boolean isPending(PendingCall call) {
-    return pending.contains(call);
-  }
+  
 
   /** Whether part of an array has been handed over, so that nothing else may come now. */
-  boolean isInsideArray() {
+  private boolean isInsideArray() {
     PendingCall array = byItems();
     return array != null && array.items().begun() > 0;
   }

@@ -51,7 +51,7 @@ final class SessionWatch {
    * @param hasCommands whether commands of the client are under way
    * @return null, or why the client is to be disconnected
    */
-  @Nullable String onSecond(boolean hasCommands) {
+  @Nullable String onSecond(boolean hasCommands, boolean isSubscribed) {
     long moved = output.sentBytes() + input.readBytes();
     boolean isItsTurn = output.isStuck() || (!hasCommands && input.isHalfACommand());
     secondsStill = isItsTurn && moved == movedAtSecond ? secondsStill + 1 : 0;
@@ -61,7 +61,7 @@ final class SessionWatch {
           + secondsStill
           + " s (clients.stall-timeout)";
     }
-    OutputLimits.Limit limit = config.outputLimits().normal();
+    OutputLimits.Limit limit = config.outputLimits().of(isSubscribed);
     secondsPastSoftLimit = limit.isPastSoft(output.waitingBytes()) ? secondsPastSoftLimit + 1 : 0;
     return limit.isPassed(output.waitingBytes(), secondsPastSoftLimit)
         ? "has left more replies unread than client-output-buffer-limit allows"

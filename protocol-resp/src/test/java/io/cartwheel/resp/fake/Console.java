@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.resp.push.Switchboard;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
@@ -98,7 +99,7 @@ public final class Console implements Services {
       return Reply.err("wrong number of arguments for '" + spec.name() + "' command");
     }
     ConsoleCall call = new ConsoleCall(argv, spec);
-    new PlanExecutor(faults, frontMetrics).run(spec.plan(call), call);
+    new PlanExecutor(faults, frontMetrics, key -> {}).run(spec.plan(call), call);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_SECONDS);
     while (call.reply == null) {
       if (System.nanoTime() > deadline) {
@@ -183,7 +184,9 @@ public final class Console implements Services {
     return faults;
   }
 
-  @Override
+  @Override public Switchboard switchboard() { return new Switchboard(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null); }
+
+@Override
   public RingView ring() {
     return ring;
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 
 /** Settings that a test changes as it goes. */
 public class FakeConfig implements ServerConfig {
+private static final EventFilter NO_EVENTS = new EventFilter("");
   public volatile String password;
   public volatile long maxValueSizeBytes = 1 << 20;
   public volatile long protoMaxBulkLenBytes = 4 << 20;
@@ -124,4 +126,6 @@ public class FakeConfig implements ServerConfig {
   public long idleTimeoutMillis() {
     return idleTimeoutMillis;
   }
+
+@Override public EventFilter keyspaceEvents() { return NO_EVENTS; }
 }

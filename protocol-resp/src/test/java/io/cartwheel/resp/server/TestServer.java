@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.fake.LocalNotices;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
@@ -48,7 +49,8 @@ final class TestServer implements AutoCloseable {
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
   final NettyLoops loops = new NettyLoops(2, broken::set);
-  final RespServer server;
+  final LocalNotices notices = new LocalNotices();
+final RespServer server;
   final InetSocketAddress address;
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();
 
@@ -65,8 +67,7 @@ final class TestServer implements AutoCloseable {
     server =
         new RespServer(
             new Backend(
-                faults,
-                ring,
+                faults, notices, ring,
                 config,
                 new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory", "", 2, 1),
                 process,

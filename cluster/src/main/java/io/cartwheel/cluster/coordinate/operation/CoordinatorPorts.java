@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.request.WriteEvents;
 import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.OwnRows;
 import io.cartwheel.cluster.shard.Shard;
@@ -13,6 +14,7 @@ import java.util.SplittableRandom;
  * @param freshness of this node's replicas
  * @param minter of the shard's dots
  * @param random the shard's own random stream
+ * @param events takes those of the writes
  */
 public record CoordinatorPorts(
-    Shard shard, OwnRows rows, Freshness freshness, Minter minter, SplittableRandom random) {}
+    Shard shard, OwnRows rows, Freshness freshness, Minter minter, SplittableRandom random, WriteEvents events) {}

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.request.WriteEvents;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
@@ -77,7 +78,9 @@ public final class RequestShard {
     return ports.freshness();
   }
 
-  public Minter minter() {
+  public WriteEvents events() { return ports.events(); }
+
+public Minter minter() {
     return ports.minter();
   }
 

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.coordinate.write;
 
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.request.WriteEvents;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -62,7 +64,10 @@ final class PendingWrite {
   /** Of the partition's entry when it began to wait for its turn; 0 before. */
   long epoch;
 
-  /** What the update replied when it was stamped. */
+  /** Takes its events; null if nobody wants them. */
+@Nullable WriteEvents events;
+
+/** What the update replied when it was stamped. */
   private byte[] reply = NO_REPLY;
 
   /** Where the reply must find room; null if it goes to a client of this node. */
@@ -231,7 +236,15 @@ final class PendingWrite {
     return true;
   }
 
-  boolean isEnded() {
+  /** What its update has decided from {@code current} is stamped. */
+void onStamped(List<Reading> current, Update.Decision decision, long nowMillis) {
+ if (events != null) {
+   Runnable tell = events.onStamped(entries, update().events(current, decision, nowMillis));
+   whenEnded(how -> tell.run());
+ }
+}
+
+boolean isEnded() {
     return ended != null;
   }
 

@@ -139,6 +139,7 @@ final class Stamping {
       return Verdict.ROOMLESS;
     }
     Verdict verdict = stampAll(write, decision.changes(), nowMillis);
+if (verdict == Verdict.STAMPED) { pending.onStamped(Arrays.asList(readings), decision, nowMillis); }
     // An earlier attempt may have done what this one finds done, and be hidden by later writes.
     return verdict == Verdict.UNCHANGED && write.retry() && hasLater(write.firstSent())
         ? Verdict.REPLY_LOST

@@ -169,12 +169,13 @@ final class UsualPut extends Operation
   private static Update.Change.@Nullable Put decide(
       PendingWrite write, Row before, Keyspace keyspace, long nowMillis) {
     boolean newest = keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
-    Update.Decision decision =
-        write.update().decide(List.of(Reading.of(before, newest, nowMillis)), nowMillis);
-    return decision.changes().get(0) instanceof Update.Change.Put put
-            && write.onDecided(decision.reply())
-        ? put
-        : null;
+    List<Reading> current = List.of(Reading.of(before, newest, nowMillis));
+Update.Decision decision = write.update().decide(current, nowMillis);
+if (decision.changes().get(0) instanceof Update.Change.Put put && write.onDecided(decision.reply())) {
+  write.onStamped(current, decision, nowMillis);
+  return put;
+}
+return null;
   }
 
   /** Which of the other owners a node is, or {@link #NOBODY}. */

@@ -145,6 +145,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
   private void arrive(PendingWrite pending) {
     pendingWrites++;
     pending.isQueued = true;
+pending.events = shard.events().areWanted() ? shard.events() : null;
     if (arrived.isEmpty()) {
       shard.loop().atTurnEnd(Phase.STAMP, this::beginArrived);
     }

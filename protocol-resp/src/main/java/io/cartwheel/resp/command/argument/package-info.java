@@ -1,5 +1,5 @@
 /**
- * Reads the words of commands: numbers, times, tokens, patterns, and the errors for words that make
+ * Reads the words of commands: numbers, times, tokens, and the errors for words that make
  * no sense.
  *
  * <p>May import {@code command}, {@code command.plan}, {@code protocol}, and the cluster's {@code

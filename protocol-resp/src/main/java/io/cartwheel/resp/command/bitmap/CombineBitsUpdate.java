@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.Coded;
@@ -113,7 +114,9 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
     }
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.SET); }
+
+@Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(13 + 4 * sources.size());
     out.u8(operator.code()).i64(expiryMillis).i32(sources.size());

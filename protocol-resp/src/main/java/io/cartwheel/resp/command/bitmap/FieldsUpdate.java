@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -53,7 +54,9 @@ public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long n
     return (int) ((endBits + 7) >>> 3);
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.SETBIT); }
+
+@Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(13 + FieldOperation.ENCODED_BYTES * operations.size());
     out.u8(bare ? 1 : 0).i64(newExpiryMillis).i32(operations.size());

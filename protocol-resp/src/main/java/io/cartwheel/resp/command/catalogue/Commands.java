@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.catalogue;
 
+import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.bitmap.BitmapCommands;
@@ -32,7 +33,8 @@ public final class Commands {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
     all.addAll(TransactionCommands.specs());
-    all.addAll(StringCommands.specs());
+    all.addAll(PubSubCommands.specs());
+all.addAll(StringCommands.specs());
     all.addAll(BitmapCommands.specs());
     all.addAll(HyperLogLogCommands.specs());
     all.addAll(KeyCommands.specs());

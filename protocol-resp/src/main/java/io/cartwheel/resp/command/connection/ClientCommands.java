@@ -31,7 +31,7 @@ final class ClientCommands {
   private static final List<String> HELP =
       List.of(
           "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-          "GETNAME",
+          "CACHING (YES|NO)", "    Track the keys of the next command in mode OPTIN, or not in mode OPTOUT.", "GETREDIR", "    Return the ID of the connection that is told of changes.", "GETNAME",
           "    Return the name of the current connection.",
           "ID",
           "    Return the ID of the current connection.",
@@ -75,7 +75,7 @@ final class ClientCommands {
           "    * LIB-VER: the client lib version.",
           "UNBLOCK <clientid> [TIMEOUT|ERROR]",
           "    Unblock the specified blocked client.",
-          "NO-EVICT (ON|OFF)",
+          "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]", "         [OPTIN] [OPTOUT] [NOLOOP]", "    Be told when keys change that the client may have kept.", "TRACKINGINFO", "    Return how the keys of the current connection are tracked.", "NO-EVICT (ON|OFF)",
           "    Protect current client connection from eviction.",
           "NO-TOUCH (ON|OFF)",
           "    Shown, and of no effect: no read touches a key.",
@@ -89,7 +89,7 @@ final class ClientCommands {
         .since("2.4.0")
         .group("connection")
         .complexity("Depends on subcommand.")
-        .subcommands(Stream.of(subcommands(), PauseCommands.specs()).flatMap(List::stream).toList())
+        .subcommands(Stream.of(subcommands(), PauseCommands.specs(), TrackingCommands.specs()).flatMap(List::stream).toList())
         .build("Commands on connections.", null);
   }
 

@@ -8,7 +8,7 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.GlobPattern;
+import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -40,7 +41,9 @@ public record MergeUpdate(long newExpiryMillis) implements CommandUpdate {
     }
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.PFADD); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(8).i64(newExpiryMillis).toBytes();
   }

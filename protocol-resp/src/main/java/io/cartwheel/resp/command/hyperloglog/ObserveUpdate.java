@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
@@ -40,7 +41,9 @@ public record ObserveUpdate(List<Observation> observations, long newExpiryMillis
     }
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.PFADD); }
+
+@Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(12 + 5 * observations.size());
     out.i64(newExpiryMillis).i32(observations.size());

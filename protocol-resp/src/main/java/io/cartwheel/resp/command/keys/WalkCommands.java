@@ -11,7 +11,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.GlobPattern;
+import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;

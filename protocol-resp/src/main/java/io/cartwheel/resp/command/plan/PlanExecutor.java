@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -15,8 +16,12 @@ import java.util.function.Consumer;
 public final class PlanExecutor {
   private final Coordinator coordinator;
   private final FrontMetrics metrics;
+private final Consumer<Key> onMiss;
 
-  public PlanExecutor(Coordinator coordinator, FrontMetrics metrics) {
+  /**
+ * @param onMiss told of each key that is read and does not exist
+ */
+public PlanExecutor(Coordinator coordinator, FrontMetrics metrics, Consumer<Key> onMiss) { this.onMiss = onMiss;
     this.coordinator = coordinator;
     this.metrics = metrics;
   }
@@ -67,6 +72,7 @@ public final class PlanExecutor {
       return Failures.reply(result.failure());
     }
     metrics.lookedUp(result.value().exists());
+if (!result.value().exists()) { onMiss.accept(read.key()); }
     return read.view().of(read.key(), result.value());
   }
 

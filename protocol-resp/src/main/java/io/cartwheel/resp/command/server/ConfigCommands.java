@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.server;
 
+import io.cartwheel.resp.push.EventFilter;
 import static io.cartwheel.resp.command.Handler.local;
 
 import com.codahale.metrics.Counter;
@@ -10,7 +11,7 @@ import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.GlobPattern;
+import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -43,7 +44,7 @@ final class ConfigCommands {
                         .arguments("setting value [setting value ...]")
                         .build(
                             "Changes settings of this node until it stops, all of them or none.",
-                            local(ConfigCommands::set)),
+                            call -> new Plan.Task(done -> set(call, done))),
                     config("resetstat", 2)
                         .build(
                             "Resets the statistics of INFO.",
@@ -98,7 +99,14 @@ final class ConfigCommands {
     return new Reply.Map(pairs);
   }
 
-  private static Reply set(Call call) throws ReplyException {
+  /** Other nodes must know which of their events are wanted here before the client goes on. */
+private static void set(Call call, Consumer<Reply> done) {
+ EventFilter before = call.services().config().keyspaceEvents();
+ try { set(call); } catch (ReplyException e) { done.accept(e.reply()); return; }
+ if (call.services().config().keyspaceEvents() == before) { done.accept(Reply.OK); } else { call.services().switchboard().announce(() -> done.accept(Reply.OK)); }
+}
+
+private static void set(Call call) throws ReplyException {
     if (call.argc() % 2 != 0) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
@@ -124,9 +132,7 @@ final class ConfigCommands {
     }
     ServerConfig.Refusal refusal = config.set(wanted);
     if (refusal != null) {
-      throw failed(refusal.name(), refusal.reason());
-    }
-    return Reply.OK;
+      throw failed(refusal.name(), refusal.reason()); }
   }
 
   private static String name(Call call, int index) {

@@ -112,7 +112,7 @@ final class InfoSections {
     fields.put("client_recent_max_input_buffer", services.clients().recentInputBytes());
     fields.put("client_recent_max_output_buffer", services.clients().recentOutputBytes());
     fields.put("blocked_clients", services.clients().blocked());
-    fields.put("tracking_clients", 0);
+    fields.put("tracking_clients", services.switchboard().trackers().counts().clients());
     fields.put("clients_in_timeout_table", 0);
     fields.put("total_blocking_keys", 0);
     fields.put("total_blocking_keys_on_nokey", 0);

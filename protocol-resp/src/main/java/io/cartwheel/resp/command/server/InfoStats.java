@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.server;
 
+import io.cartwheel.resp.push.Trackers;
+import io.cartwheel.resp.push.Channels;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.resp.command.Services;
@@ -21,9 +23,7 @@ final class InfoStats {
           "evicted_keys",
           "total_eviction_exceeded_time",
           "current_eviction_exceeded_time",
-          "pubsub_channels",
-          "pubsub_patterns",
-          "pubsubshard_channels",
+          
           "latest_fork_usec",
           "total_forks",
           "migrate_cached_sockets",
@@ -32,9 +32,7 @@ final class InfoStats {
           "active_defrag_misses",
           "active_defrag_key_hits",
           "active_defrag_key_misses",
-          "tracking_total_keys",
-          "tracking_total_items",
-          "tracking_total_prefixes",
+          
           "unexpected_error_replies",
           "dump_payload_sanitizations",
           "acl_access_denied_cmd",
@@ -70,7 +68,15 @@ final class InfoStats {
         "client_query_buffer_limit_disconnections", metrics.connectionsClosedQuery.getCount());
     fields.put(
         "client_output_buffer_limit_disconnections", metrics.connectionsClosedOutput.getCount());
-    NEVER.forEach(name -> fields.put(name, 0));
+    Channels channels = services.switchboard().channels();
+fields.put("pubsub_channels", channels.names(Channels.Kind.CHANNEL).size());
+fields.put("pubsub_patterns", channels.names(Channels.Kind.PATTERN).size());
+fields.put("pubsubshard_channels", channels.names(Channels.Kind.SHARD).size());
+Trackers.Counts tracked = services.switchboard().trackers().counts();
+fields.put("tracking_total_keys", tracked.keys());
+fields.put("tracking_total_items", tracked.items());
+fields.put("tracking_total_prefixes", tracked.prefixes());
+NEVER.forEach(name -> fields.put(name, 0));
     return fields;
   }
 

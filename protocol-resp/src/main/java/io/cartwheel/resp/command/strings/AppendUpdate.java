@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -40,7 +42,9 @@ public record AppendUpdate(byte[] suffix, long newExpiryMillis, long maxSizeByte
     return suffix.length;
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.APPEND); }
+
+@Override
   public byte[] encode() {
     return OPCODE
         .begin(20 + suffix.length)

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -35,7 +37,9 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
         : new Outcome(StringValue.put(current.value(), expiryMillis, nowMillis), value);
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(expiryMillis == Sibling.NO_EXPIRY ? KeyEvent.PERSIST : KeyEvent.EXPIRE); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(8).i64(expiryMillis).toBytes();
   }

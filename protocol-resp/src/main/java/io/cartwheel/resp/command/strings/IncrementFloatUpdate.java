@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -44,7 +46,9 @@ public record IncrementFloatUpdate(byte[] delta, long newExpiryMillis) implement
     return delta.length;
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.INCRBYFLOAT); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(12 + delta.length).bytes(delta).i64(newExpiryMillis).toBytes();
   }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.cluster.version.Sibling;
@@ -42,7 +44,9 @@ public record IncrementUpdate(long delta, long newExpiryMillis) implements KeyUp
     return new Outcome(StringValue.put(after, expiry, nowMillis), Reply.integer(sum));
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.INCRBY); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(16).i64(delta).i64(newExpiryMillis).toBytes();
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -54,7 +55,9 @@ public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
     return items.stream().mapToInt(item -> item.value().length).sum();
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.SET); }
+
+@Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(4 + 64 * items.size());
     out.i32(items.size());

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -41,7 +43,9 @@ public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements Ke
     return set.valueBytes();
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return set.eventsOfPut(); }
+
+@Override
   public byte[] encode() {
     FieldWriter out =
         OPCODE.begin(condition.encodedBytes() + SetUpdate.FIELDS_BYTES + set.value().length);

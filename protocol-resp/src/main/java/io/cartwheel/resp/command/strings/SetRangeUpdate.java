@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -46,7 +48,9 @@ public record SetRangeUpdate(long offset, byte[] part, long newExpiryMillis, lon
     return part.length;
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.SETRANGE); }
+
+@Override
   public byte[] encode() {
     return OPCODE
         .begin(28 + part.length)

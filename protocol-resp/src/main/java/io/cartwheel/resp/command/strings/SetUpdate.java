@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -90,7 +91,9 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
     return value.length;
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return expiryMillis == Sibling.NO_EXPIRY || has(KEEP_TTL) ? List.of(KeyEvent.SET) : List.of(KeyEvent.SET, KeyEvent.EXPIRE); }
+
+@Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(FIELDS_BYTES + value.length);
     write(out);

@@ -1,5 +1,10 @@
 package io.cartwheel.resp.command.transaction;
 
+import java.util.function.Consumer;
+import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.plan.Fanout;
+import java.util.HashMap;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
@@ -40,6 +45,9 @@ final class Execution {
   private final List<Step> steps = new ArrayList<>();
   private int w;
 
+/** The commands whose replies take time, though they concern no key, by their places. */
+private final Map<Integer, Plan.Task> tasks = new HashMap<>();
+
   Execution(Call exec, Transaction.Block block) {
     this.exec = exec;
     this.block = block;
@@ -57,26 +65,28 @@ final class Execution {
     }
     List<Part> parts = new ArrayList<>();
     for (Transaction.Command command : block.commands()) {
-      parts.add(
+      Plan plan = command.spec().plan(command.call());
+if (plan instanceof Plan.Task task && command.call().keys().isEmpty()) { tasks.put(parts.size(), task); }
+parts.add(
           command.spec().name().equals("unwatch")
               ? answers -> Reply.OK // After EXEC nothing is watched anyway.
-              : part(command.spec().plan(command.call())));
+              : part(plan));
     }
     List<Key> keys = List.copyOf(places.keySet());
     if (keys.isEmpty()) {
-      return new Plan.Local(() -> replies(parts, new StepAnswers(new byte[1])));
+      return new Plan.Task(done -> replies(parts, new StepAnswers(new byte[1]), done));
     }
     if (keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       return new Plan.Local(() -> OneSlot.CROSS_SLOT);
     }
-    TransactionUpdate update = new TransactionUpdate(watched, List.copyOf(steps));
+    CommandUpdate update = SignedUpdate.of(new TransactionUpdate(watched, List.copyOf(steps)), exec.client().tracker());
     return new Plan.Task(
         done ->
             exec.services()
                 .coordinator()
                 .write(
                     WriteRequest.readModifyWrite(keys, update, w),
-                    result -> exec.client().run(() -> done.accept(reply(result, parts)))));
+                    result -> exec.client().run(() -> onWritten(result, parts, done))));
   }
 
   private int placeOf(Key key) {
@@ -127,18 +137,20 @@ final class Execution {
     }
   }
 
-  private static Reply reply(Result<byte[]> result, List<Part> parts) {
-    return Failures.orReply(
-        result,
-        answer ->
-            StepAnswers.isNothingDone(answer)
-                ? Reply.NULL_ARRAY
-                : replies(parts, new StepAnswers(answer)));
-  }
+private void onWritten(Result<byte[]> result, List<Part> parts, Consumer<Reply> done) {
+if (result.failure() != null) { done.accept(Failures.reply(result.failure())); }
+else if (StepAnswers.isNothingDone(result.value())) { done.accept(Reply.NULL_ARRAY); }
+else { replies(parts, new StepAnswers(result.value()), done); }
+}
 
-  private static Reply replies(List<Part> parts, StepAnswers answers) {
-    List<Reply> replies = new ArrayList<>(parts.size());
-    parts.forEach(part -> replies.add(part.reply(answers)));
-    return new Reply.Array(replies);
-  }
+/** All begin in this step, in their order. */
+private void replies(List<Part> parts, StepAnswers answers, Consumer<Reply> done) {
+Reply[] replies = new Reply[parts.size()];
+Fanout.Step step = (i, end) -> {
+  Consumer<Reply> take = reply -> { replies[i] = reply; end.run(); };
+  Plan.Task task = tasks.get(i);
+  if (task == null) { take.accept(parts.get(i).reply(answers)); } else { task.begin().accept(take); }
+};
+Fanout.run(replies.length, replies.length, step, () -> done.accept(new Reply.Array(List.of(replies))));
+}
 }

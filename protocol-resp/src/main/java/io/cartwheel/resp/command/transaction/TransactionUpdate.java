@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
+import org.jspecify.annotations.Nullable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
@@ -57,7 +58,18 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
   record Change(int[] keys, Update update) implements Step {}
 
   @Override
-  public Decision decide(List<Reading> current, long nowMillis) {
+  public Decision decide(List<Reading> current, long nowMillis) { return run(current, nowMillis, null); }
+
+@Override public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+List<Event> events = new ArrayList<>();
+Decision unused = run(current, nowMillis, events);
+return events;
+}
+
+/**
+ * @param events gets those of all steps; null if nobody wants them
+ */
+private Decision run(List<Reading> current, long nowMillis, @Nullable List<Event> events) {
     Update.Change[] changes = new Update.Change[current.size()];
     Arrays.fill(changes, Update.Change.NONE);
     for (Watched key : watched) {
@@ -82,6 +94,7 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps) implements Com
           }
         }
         answers.add(decision.reply());
+if (events != null) { for (Event event : change.update.events(shown, decision, nowMillis)) { events.add(new Event(change.keys[event.key()], event.number())); } }
       }
     }
     return new Decision(Arrays.asList(changes), answers.toBytes());

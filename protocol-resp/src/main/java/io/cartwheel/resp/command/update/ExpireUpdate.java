@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.update;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,9 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
         && ((flags & IF_EARLIER) == 0 || none || expiryMillis < before);
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.EXPIRE); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(9).u8(flags).i64(expiryMillis).toBytes();
   }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.update;
 
+import java.util.List;
+import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,9 @@ public record PersistUpdate() implements KeyUpdate {
             new Change.Put(current.value(), current.type(), Sibling.NO_EXPIRY), Reply.ONE);
   }
 
-  @Override
+  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.PERSIST); }
+
+@Override
   public byte[] encode() {
     return OPCODE.begin(0).toBytes();
   }

@@ -1,4 +1,4 @@
-package io.cartwheel.resp.command.argument;
+package io.cartwheel.resp.protocol;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,4 +1,4 @@
-package io.cartwheel.resp.command.argument;
+package io.cartwheel.resp.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,0 +1,76 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.List;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.message.Message.Notified;
+import io.cartwheel.cluster.message.Message.Notify;
+import io.cartwheel.cluster.message.Message.Track;
+import io.cartwheel.cluster.message.Message.Tracked;
+
+/** The binary forms of notices, and of the messages that ask for them and bring them. */
+final class NoticeFormats {
+  private static final int PUBLISHED = 0;
+  private static final int HAPPENED = 1;
+  private static final int CHANGED = 2;
+  private static final int INTEREST = 3;
+  private static final int GAP = 4;
+
+  /** Tags never change; those of removed types are not used again. */
+  static final List<Format<?>> ALL = List.of(
+    new Format<>(100, Notify.class,
+      (out, m) -> {
+        out.writeLong(m.id()).writeLong(m.stream()).writeLong(m.number());
+        Fields.list(out, m.notices(), NoticeFormats::write);
+      },
+      in -> new Notify(in.readLong(), in.readLong(), in.readLong(), Fields.list(in, NoticeFormats::read))),
+    new Format<>(101, Notified.class,
+      (out, m) -> Fields.list(out.writeLong(m.id()), m.receivers(), (to, count) -> to.writeVarint(count)),
+      in -> new Notified(in.readLong(), Fields.list(in, from -> from.readVarint(Integer.MAX_VALUE)))),
+    new Format<>(102, Track.class,
+      (out, m) -> {
+        Fields.request(out, m);
+        Fields.entry(out, m.entry());
+        out.writeLong(m.nowMillis());
+      },
+      in -> new Track(in.readLong(), Fields.partition(in), in.readVarint(), Fields.entry(in), in.readLong())),
+    new Format<>(103, Tracked.class, (out, m) -> out.writeLong(m.id()), in -> new Tracked(in.readLong())));
+
+  private NoticeFormats() {}
+
+  private static void write(ByteWriter out, Notice notice) {
+    if (notice instanceof Notice.Published published) {
+      out.writeByte(PUBLISHED).writeBytes(published.channel()).writeBytes(published.payload());
+      out.writeBoolean(published.sharded());
+    } else if (notice instanceof Notice.Happened happened) {
+      Fields.entry(out.writeByte(HAPPENED), happened.entry());
+      out.writeVarint(happened.event());
+    } else if (notice instanceof Notice.Changed changed) {
+      Fields.entry(out.writeByte(CHANGED), changed.entry());
+      RequestId writer = changed.writer();
+      out.writeLong(changed.time()).writeBoolean(writer != null);
+      if (writer != null) {
+        out.writeLong(writer.process()).writeVarint(writer.sequence());
+      }
+    } else if (notice instanceof Notice.Interest interest) {
+      out.writeByte(INTEREST).writeLong(interest.events());
+      Fields.list(out, interest.prefixes(), ByteWriter::writeBytes);
+    } else {
+      out.writeByte(GAP);
+    }
+  }
+
+  private static Notice read(ByteReader in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case PUBLISHED -> new Notice.Published(in.readBytes(), in.readBytes(), in.readBoolean());
+      case HAPPENED -> new Notice.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
+      case CHANGED -> new Notice.Changed(Fields.entry(in), in.readLong(), in.readBoolean() ? new RequestId(in.readLong(), in.readVarint()) : null);
+      case INTEREST -> new Notice.Interest(in.readLong(), Fields.list(in, ByteReader::readBytes));
+      case GAP -> new Notice.Gap();
+      default -> throw new MalformedException("a notice of kind " + kind);
+    };
+  }
+}

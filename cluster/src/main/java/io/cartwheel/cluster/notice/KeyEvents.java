@@ -1,0 +1,77 @@
+package io.cartwheel.cluster.notice;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.message.Notice;
+import java.util.Map;
+import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.ring.Position;
+import java.util.ArrayDeque;
+import java.util.TreeMap;
+import java.util.List;
+import java.util.ArrayList;
+/**
+ * The events of one shard's keys. Those of a write are told when it has ended, so that who hears of it can read it; and in the order
+ * in which the writes of a slot were stamped, though they may end in another. On the shard's loop only.
+ */
+final class KeyEvents implements WriteEvents {
+  private static final class Held {
+    private final List<Notice.Happened> events = new ArrayList<>(2);
+    private boolean hasEnded;
+  }
+
+  private final Interests interests;
+  private final NoticeStreams streams;
+  private final Map<Integer, ArrayDeque<Held>> bySlot = new TreeMap<>();
+
+  KeyEvents(Interests interests, NoticeStreams streams) {
+    this.interests = interests;
+    this.streams = streams;
+  }
+
+  @Override
+  public boolean areWanted() { return interests.isAnyEventWanted(); }
+
+  @Override
+  public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) {
+    Held held = new Held();
+    for (Update.Event event : events) {
+      Notice.Happened happened = new Notice.Happened(entries.get(event.key()), event.number());
+      if (interests.isWanted(event.number()) && streams.takeRoom(happened)) {
+        held.events.add(happened);
+      }
+    }
+    if (held.events.isEmpty()) {
+      return () -> {};
+    }
+    int slot = Position.slot(entries.get(0).position());
+    ArrayDeque<Held> queue = bySlot.computeIfAbsent(slot, any -> new ArrayDeque<>(2));
+    queue.add(held);
+    return () -> {
+      held.hasEnded = true;
+      release(slot, queue);
+    };
+  }
+
+  private void release(int slot, ArrayDeque<Held> queue) {
+    while (!queue.isEmpty() && queue.element().hasEnded) {
+      for (Notice.Happened happened : queue.remove().events) {
+        streams.giveRoomBack(happened);
+        tellNow(happened);
+      }
+    }
+    if (queue.isEmpty()) {
+      bySlot.remove(slot);
+    }
+  }
+
+  /** Tells of an event after those of the writes that have been stamped. */
+  void tell(EntryId entry, int event) {
+    onStamped(List.of(entry), List.of(new Update.Event(0, event))).run();
+  }
+
+  /** Tells of an event before those of the writes that have not ended. */
+  void tellNow(Notice.Happened happened) {
+    interests.inEvent(happened.event(), node -> streams.tell(node, happened));
+  }
+}

@@ -1,0 +1,139 @@
+package io.cartwheel.cluster.notice;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.replica.ReplicaService;
+import java.util.List;
+import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.function.LongConsumer;
+import io.cartwheel.cluster.message.Notice;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.request.WriteEvents;
+import java.util.function.Consumer;
+import io.cartwheel.cluster.ring.Share;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.ring.Key;
+import java.util.ArrayList;
+/** The notices of one node, with a part for each of its shards. Threads as in {@link Notices}. */
+public final class NodeNotices implements Notices {
+  private final Interests interests = new Interests();
+  private final List<ShardNotices> parts = new ArrayList<>();
+  private final ShardNotices first;
+  private final Inbox inbox;
+  private final Settings settings;
+
+  /**
+   * @param partitions how many the ring has
+   * @param replicaTimeoutMillis how long a read waits for owners to track its key
+   * @param roomBytes half for tracked keys, a quarter each for alarms of expiry and for notices that wait
+   */
+  public record Settings(int partitions, int replicaTimeoutMillis, long roomBytes) {}
+
+  public NodeNotices(Settings settings, List<Shard> shards, ReplicaService replica, MetricRegistry metrics) {
+    this.settings = settings;
+    ByteBudget waiting = new ByteBudget(Math.max(1, settings.roomBytes / 4));
+    for (Shard shard : shards) {
+      NoticeStreams streams = new NoticeStreams(shard, waiting, metrics.counter(NoticeMetrics.DROPPED));
+      RowStore rows = replica.rows(shard.index());
+      ShardNotices part = new ShardNotices(shard, rows, streams, settings.roomBytes / shards.size());
+      rows.listen(part);
+      parts.add(part);
+    }
+    this.first = parts.get(0);
+    this.inbox = new Inbox(first.shard, interests, first.streams);
+  }
+
+  /** What takes a shard's messages. */
+  public Part part(int shard) { return parts.get(shard); }
+
+  /** What takes the events of a shard's writes. */
+  public WriteEvents events(int shard) { return parts.get(shard).events; }
+
+  @Override
+  public void listen(Listener listener) { inbox.listen(listener); }
+
+  @Override
+  public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
+    Notice published = new Notice.Published(channel, payload, sharded);
+    first.shard.loop().execute(() -> first.streams.tellAll(published, done));
+  }
+
+  @Override
+  public void want(long events, List<byte[]> prefixes, Runnable done) {
+    first.shard.loop().execute(() -> inbox.want(new Notice.Interest(events, prefixes), done));
+  }
+
+  @Override
+  public void track(Key key, Runnable done) {
+    Consumer<Boolean> onEnded = isTracked -> {
+      if (!isTracked) {
+        inbox.listener().onChanged(key, null);
+      }
+      done.run();
+    };
+    Shard shard = partOf(key).shard;
+    shard.loop().execute(() -> new TrackOperation(shard, settings.replicaTimeoutMillis, onEnded).start(key));
+  }
+
+  @Override
+  public void raise(Key key, int event) {
+    if (interests.isWanted(event)) {
+      ShardNotices part = partOf(key);
+      part.shard.loop().execute(() -> part.events.tell(key, event));
+    }
+  }
+
+  private ShardNotices partOf(Key key) {
+    return parts.get(Share.shardOf(key.partition(settings.partitions), parts.size()));
+  }
+
+  private final class ShardNotices implements Part, RowStore.Listener {
+    private final Shard shard;
+    private final NoticeStreams streams;
+    private final KeyEvents events;
+    private final Expiries expiries;
+    private final TrackedKeys tracked;
+
+    ShardNotices(Shard shard, RowStore rows, NoticeStreams streams, long roomBytes) {
+      this.shard = shard;
+      this.streams = streams;
+      this.events = new KeyEvents(interests, streams);
+      this.expiries = new Expiries(shard, interests, events, roomBytes / 4);
+      this.tracked = new TrackedKeys(shard, rows, interests, streams, roomBytes / 2);
+    }
+
+    @Override
+    public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+      expiries.onStaged(id, before.row(), after.row());
+      tracked.onStaged(id, before.row(), after.row());
+    }
+
+    @Override
+    public boolean onMessage(NodeName from, Message message) {
+      if (message instanceof Message.Track asked) {
+        tracked.onTrack(from, asked);
+      } else if (message instanceof Message.Notify batch) {
+        inbox.onNotify(from, batch);
+      } else {
+        return false;
+      }
+      return true;
+    }
+
+    @Override
+    public void onReachability(NodeName peer, boolean reachable) {
+      streams.onReachability(peer, reachable);
+      if (this == first) {
+        inbox.onReachability(peer, reachable);
+      }
+    }
+
+    @Override
+    public void onRing() { tracked.onRing(); }
+  }
+}

@@ -1,0 +1,100 @@
+package io.cartwheel.resp.command.pubsub;
+
+import java.util.List;
+import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.Help;
+import java.util.Locale;
+import java.util.ArrayList;
+import io.cartwheel.resp.push.Channels;
+import java.util.stream.Stream;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.protocol.GlobPattern;
+import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.plan.Plan;
+import static io.cartwheel.resp.command.Handler.local;
+import io.cartwheel.resp.push.Channels.Kind;
+import io.cartwheel.resp.command.CommandSpec.Order;
+
+/** SUBSCRIBE, UNSUBSCRIBE and PUBLISH in all their kinds, and PUBSUB, which tells of this node's subscribers. */
+public final class PubSubCommands {
+  private PubSubCommands() {}
+
+  public static List<CommandSpec> specs() {
+    List<CommandSpec> all = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      String noun = kind == Kind.SHARD ? "shardchannel" : kind.name().toLowerCase(Locale.ROOT);
+      String several = noun + " [" + noun + " ...]";
+      all.add(subscription(kind, "subscribe", -2).arguments(several)
+          .build("Listens for messages that are published at any node.", local(call -> call.client().subscriptions().subscribe(kind, names(call)))));
+      all.add(subscription(kind, "unsubscribe", -1).arguments("[" + several + "]")
+          .build("Stops listening for some messages, or for all.", local(call -> call.client().subscriptions().unsubscribe(kind, names(call)))));
+      if (kind != Kind.PATTERN) {
+        all.add(command(kind, "publish", 3).flags("pubsub", "loading", "stale", "fast").order(Order.MESSAGE)
+            .complexity("O(N), N the number of nodes, subscribers and patterns").arguments(noun + " message")
+            .build("Sends a message to the subscribers at all nodes.", call -> publish(call, kind)));
+      }
+    }
+    all.add(CommandSpec.command("pubsub", -2, "pubsub", "2.8.0").subcommands(subcommands()).build("Tells of the subscribers at this node.", null));
+    return all;
+  }
+
+  private static CommandSpec.Builder command(Kind kind, String name, int arity) {
+    CommandSpec.Builder command = CommandSpec.command(kind.word(name), arity, "pubsub", "2.0.0").acl("pubsub");
+    // Clients of Redis Cluster route a sharded channel as they do a key.
+    return kind == Kind.SHARD ? command.since("7.0.0").keys(1, arity < 0 ? -1 : 1, 1, "not_key") : command;
+  }
+
+  private static CommandSpec.Builder subscription(Kind kind, String name, int arity) {
+    return command(kind, name, arity).flags("pubsub", "noscript", "loading", "stale").order(Order.ALONE).complexity("O(N), N the number of names");
+  }
+
+  private static List<CommandSpec> subcommands() {
+    return List.of(
+      report("channels", -2, "2.8.0", "[pattern]").build("Lists the channels that have subscribers.", local(call -> list(call, Kind.CHANNEL))),
+      report("shardchannels", -2, "7.0.0", "[pattern]").build("Lists the sharded channels that have subscribers.", local(call -> list(call, Kind.SHARD))),
+      report("numsub", -2, "2.8.0", "[channel [channel ...]]").build("Counts the subscribers of channels.", local(call -> count(call, Kind.CHANNEL))),
+      report("shardnumsub", -2, "7.0.0", "[shardchannel [shardchannel ...]]").build("Counts the subscribers of sharded channels.", local(call -> count(call, Kind.SHARD))),
+      report("numpat", 2, "2.8.0", "").complexity("O(1)").build("Counts the patterns that have subscribers.", local(call -> Reply.integer(channels(call).names(Kind.PATTERN).size()))),
+      CommandSpec.subcommand("pubsub", "help", 2).flags("loading", "stale").group("pubsub").since("6.2.0").build("Lists the subcommands.", Help.of("PUBSUB",
+        "CHANNELS [<pattern>]", "List the channels that have subscribers at this node.",
+        "NUMPAT", "Count the patterns that have subscribers at this node.",
+        "NUMSUB [<channel> ...]", "Count the subscribers of channels at this node, without those of patterns.",
+        "SHARDCHANNELS [<pattern>]", "As CHANNELS, for sharded channels.",
+        "SHARDNUMSUB [<shardchannel> ...]", "As NUMSUB, for sharded channels.")));
+  }
+
+  private static CommandSpec.Builder report(String name, int arity, String since, String arguments) {
+    return CommandSpec.subcommand("pubsub", name, arity).flags("pubsub", "loading", "stale").acl("pubsub").group("pubsub").since(since).complexity("O(N), N the number of channels").arguments(arguments);
+  }
+
+  private static Plan publish(Call call, Kind kind) {
+    Notices notices = call.services().switchboard().notices();
+    return new Plan.Task(done -> notices.publish(call.arg(1), call.arg(2), kind == Kind.SHARD, reached -> done.accept(Reply.integer(reached))));
+  }
+
+  private static Reply list(Call call, Kind kind) {
+    if (call.argc() > 3) {
+      return Reply.err("unknown subcommand or wrong number of arguments for '" + Words.text(call.arg(1)) + "'. Try PUBSUB HELP.");
+    }
+    GlobPattern pattern = new GlobPattern(call.argc() == 3 ? call.arg(2) : new byte[] {'*'});
+    return new Reply.Array(channels(call).names(kind).stream().map(name -> name.getBytes(ISO_8859_1)).filter(pattern::matches).map(Reply::bulk).toList());
+  }
+
+  private static Reply count(Call call, Kind kind) {
+    List<Reply> counts = new ArrayList<>();
+    for (int i = 2; i < call.argc(); i++) {
+      counts.add(Reply.bulk(call.arg(i)));
+      counts.add(Reply.integer(channels(call).count(kind, Words.text(call.arg(i)))));
+    }
+    return new Reply.Array(counts);
+  }
+
+  private static Channels channels(Call call) { return call.services().switchboard().channels(); }
+
+  private static List<String> names(Call call) {
+    return Stream.of(call.argv()).skip(1).map(Words::text).toList();
+  }
+}

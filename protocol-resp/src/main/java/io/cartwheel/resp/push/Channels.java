@@ -1,0 +1,95 @@
+package io.cartwheel.resp.push;
+
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Collections;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.Set;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.GlobPattern;
+/** Who has subscribed to what at this node. Names have one char for each byte. Safe for use by all threads. */
+public final class Channels {
+  /** The three things to subscribe to; each has names of its own. */
+  public enum Kind {
+    CHANNEL(""), PATTERN("p"), SHARD("s");
+
+    private final String letter;
+
+    Kind(String letter) { this.letter = letter; }
+
+    /** Redis's word for this kind: {@code pmessage} for {@code message}. */
+    public String word(String plain) { return letter + plain; }
+  }
+
+  /** The subscribers to one name, and that name read as a pattern. */
+  private record Audience(GlobPattern pattern, Set<Receiver> receivers) {}
+
+  private final Map<String, Audience> channels = new ConcurrentHashMap<>();
+  private final Map<String, Audience> patterns = new ConcurrentHashMap<>();
+  private final Map<String, Audience> shards = new ConcurrentHashMap<>();
+
+  private Map<String, Audience> of(Kind kind) {
+    return switch (kind) {
+      case CHANNEL -> channels;
+      case PATTERN -> patterns;
+      case SHARD -> shards;
+    };
+  }
+
+  synchronized void add(Kind kind, String name, Receiver receiver) {
+    of(kind).computeIfAbsent(name, any -> new Audience(new GlobPattern(name.getBytes(ISO_8859_1)), ConcurrentHashMap.newKeySet(1))).receivers.add(receiver);
+  }
+
+  synchronized void remove(Kind kind, String name, Receiver receiver) {
+    Audience audience = of(kind).get(name);
+    if (audience != null && audience.receivers.remove(receiver) && audience.receivers.isEmpty()) {
+      of(kind).remove(name);
+    }
+  }
+
+  /** Those to which somebody has subscribed; a view. */
+  public Set<String> names(Kind kind) { return Collections.unmodifiableSet(of(kind).keySet()); }
+
+  /** How many have subscribed to this one. */
+  public int count(Kind kind, String name) {
+    Audience audience = of(kind).get(name);
+    return audience == null ? 0 : audience.receivers.size();
+  }
+
+  /** Sends a message to such of the subscribers as are meant; returns how many times. */
+  int deliver(byte[] channel, byte[] payload, boolean sharded, Predicate<Receiver> meant) {
+    Kind kind = sharded ? Kind.SHARD : Kind.CHANNEL;
+    Audience direct = of(kind).get(new String(channel, ISO_8859_1));
+    int sent = direct == null ? 0 : send(direct, meant, kind, channel, payload);
+    if (!sharded) {
+      for (Map.Entry<String, Audience> one : patterns.entrySet()) {
+        if (one.getValue().pattern.matches(channel)) {
+          sent += send(one.getValue(), meant, Kind.PATTERN, one.getKey().getBytes(ISO_8859_1), channel, payload);
+        }
+      }
+    }
+    return sent;
+  }
+
+  private static int send(Audience audience, Predicate<Receiver> meant, Kind kind, byte[]... words) {
+    List<Reply> items = new ArrayList<>(List.of(Reply.bulk(kind.word("message"))));
+    long bytes = 0;
+    for (byte[] word : words) {
+      items.add(Reply.bulk(word));
+      bytes += word.length;
+    }
+    Reply message = new Reply.Push(items);
+    int sent = 0;
+    for (Receiver receiver : audience.receivers) {
+      if (meant.test(receiver)) {
+        // Who has unsubscribed meanwhile would take it for a reply.
+        receiver.push(bytes, () -> audience.receivers.contains(receiver) ? message : null);
+        sent++;
+      }
+    }
+    return sent;
+  }
+}

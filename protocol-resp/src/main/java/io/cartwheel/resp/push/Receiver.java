@@ -1,0 +1,24 @@
+package io.cartwheel.resp.push;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.resp.protocol.Reply;
+/** A connection, as those see it who push something to it. From any thread. */
+public interface Receiver {
+  /** 2 or 3. */
+  int protocolVersion();
+
+  /** Whether it has subscribed to anything. */
+  boolean isSubscribed();
+
+  /** Whether it has connected at the port for clients of Redis Cluster. */
+  boolean isClusterClient();
+
+  /**
+   * Sends something between two replies. Pushes of one thread keep their order. A client that leaves too many untaken is disconnected.
+   *
+   * @param sizeBytes about how long it is
+   * @param push asked on the connection's loop when its time has come; returns null if nothing is to be sent after all
+   */
+  void push(long sizeBytes, Supplier<@Nullable Reply> push);
+}

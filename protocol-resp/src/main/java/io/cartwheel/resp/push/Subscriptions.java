@@ -1,0 +1,83 @@
+package io.cartwheel.resp.push;
+
+import java.util.Set;
+import java.util.List;
+import java.util.LinkedHashSet;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.resp.push.Channels.Kind;
+
+/** What one connection has subscribed to. On its loop; the numbers may be read by any thread, as of some moment. */
+public final class Subscriptions {
+  /** What a subscription takes besides two copies of its name. */
+  private static final int OVERHEAD_BYTES = 320;
+
+  private final Channels channels;
+  private final Receiver receiver;
+  private final Map<Kind, Set<String>> names = new EnumMap<>(Kind.class);
+  private long sizeBytes;
+
+  public Subscriptions(Channels channels, Receiver receiver) {
+    this.channels = channels;
+    this.receiver = receiver;
+  }
+
+  /** Subscribes, and returns the confirmations. */
+  public Reply subscribe(Kind kind, List<String> wanted) {
+    List<Reply> confirmations = new ArrayList<>();
+    for (String name : wanted) {
+      if (of(kind).add(name)) {
+        channels.add(kind, name, receiver);
+        sizeBytes += sizeOf(name);
+      }
+      confirmations.add(confirmation(kind, "subscribe", name));
+    }
+    return new Reply.Pushes(confirmations);
+  }
+
+  /**
+   * Unsubscribes, and returns the confirmations.
+   *
+   * @param unwanted none for all
+   */
+  public Reply unsubscribe(Kind kind, List<String> unwanted) {
+    List<Reply> confirmations = new ArrayList<>();
+    for (String name : unwanted.isEmpty() ? List.copyOf(of(kind)) : unwanted) {
+      if (of(kind).remove(name)) {
+        channels.remove(kind, name, receiver);
+        sizeBytes -= sizeOf(name);
+      }
+      confirmations.add(confirmation(kind, "unsubscribe", name));
+    }
+    return new Reply.Pushes(confirmations.isEmpty() ? List.of(confirmation(kind, "unsubscribe", null)) : confirmations);
+  }
+
+  /** Unsubscribes from everything without a word. */
+  public void end() {
+    names.forEach((kind, all) -> all.forEach(name -> channels.remove(kind, name, receiver)));
+    names.clear();
+    sizeBytes = 0;
+  }
+
+  public int count(Kind kind) {
+    Set<String> all = names.get(kind);
+    return all == null ? 0 : all.size();
+  }
+
+  /** About how much memory they take; 0 exactly if there are none. */
+  public long sizeBytes() { return sizeBytes; }
+
+  private Set<String> of(Kind kind) { return names.computeIfAbsent(kind, any -> new LinkedHashSet<>()); }
+
+  private static long sizeOf(String name) { return OVERHEAD_BYTES + 2L * name.length(); }
+
+  private Reply confirmation(Kind kind, String what, @Nullable String name) {
+    int left = kind == Kind.SHARD ? count(kind) : count(Kind.CHANNEL) + count(Kind.PATTERN);
+    Reply shown = name == null ? Reply.NULL : Reply.bulk(name.getBytes(ISO_8859_1));
+    return new Reply.Push(List.of(Reply.bulk(kind.word(what)), shown, Reply.integer(left)));
+  }
+}

@@ -1,0 +1,101 @@
+package io.cartwheel.resp.push;
+
+import io.cartwheel.cluster.ring.Key;
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.function.LongSupplier;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.request.Notices;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import io.cartwheel.cluster.version.RequestId;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+/** Joins the connections of this node to what all nodes tell. Safe for use by all threads. */
+public final class Switchboard implements Notices.Listener {
+  /** Owners compare every key that changes with the prefixes: rather than more than so many, all changes are asked for. */
+  private static final int MAX_PREFIXES = 64;
+
+  /** Of a longer prefix, owners get the beginning. */
+  private static final int MAX_PREFIX_BYTES = 256;
+
+  private final Notices notices;
+  private final Supplier<EventFilter> filter;
+  private final LongFunction<@Nullable Receiver> connections;
+  private final Channels channels = new Channels();
+  private final Trackers trackers;
+
+  /**
+   * @param filter the present value of notify-keyspace-events
+   * @param trackedBytes how much may be remembered of what connections have read
+   * @param connections finds them by their ids
+   */
+  public Switchboard(Notices notices, Supplier<EventFilter> filter, LongSupplier trackedBytes, LongFunction<@Nullable Receiver> connections) {
+    this.notices = notices;
+    this.filter = filter;
+    this.connections = connections;
+    this.trackers = new Trackers(trackedBytes);
+  }
+
+  /** Begins to listen. */
+  public void start() {
+    notices.listen(this);
+    announce(() -> {});
+  }
+
+  public Notices notices() { return notices; }
+
+  public Channels channels() { return channels; }
+
+  public Trackers trackers() { return trackers; }
+
+  /** The connection of this id, or null if there is none. */
+  public @Nullable Receiver connection(long id) { return connections.apply(id); }
+
+  /**
+   * Tells all nodes which events and prefixes are wanted here now.
+   *
+   * @param done run on any loop when they know
+   */
+  public synchronized void announce(Runnable done) {
+    List<String> all = trackers.prefixes();
+    List<byte[]> prefixes = new ArrayList<>();
+    for (String prefix : all.size() > MAX_PREFIXES ? List.of("") : all) {
+      prefixes.add(prefix.substring(0, Math.min(prefix.length(), MAX_PREFIX_BYTES)).getBytes(ISO_8859_1));
+    }
+    notices.want(filter.get().events(), prefixes, done);
+  }
+
+  /** A client of this node has read a key that does not exist. */
+  public void onMiss(Key key) { notices.raise(key, KeyEvent.KEYMISS.number()); }
+
+  @Override
+  public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
+    return channels.deliver(channel, payload, sharded, receiver -> true);
+  }
+
+  @Override
+  public void onEvent(EntryId key, int number, boolean isOwn) {
+    EventFilter wanted = filter.get();
+    KeyEvent event = wanted.published(number);
+    if (event == null) {
+      return;
+    }
+    // Clients of Redis Cluster subscribe at every node, and expect each event from one.
+    Predicate<Receiver> meant = receiver -> isOwn || !receiver.isClusterClient();
+    if (wanted.isByKey()) {
+      String channel = "__keyspace@0__:" + new String(key.key(), ISO_8859_1);
+      channels.deliver(channel.getBytes(ISO_8859_1), event.text().getBytes(ISO_8859_1), false, meant);
+    }
+    if (wanted.isByEvent()) {
+      channels.deliver(("__keyevent@0__:" + event.text()).getBytes(ISO_8859_1), key.key(), false, meant);
+    }
+  }
+
+  @Override
+  public void onChanged(EntryId key, @Nullable RequestId writer) { trackers.onChanged(key, writer); }
+
+  @Override
+  public void onLost() { trackers.onLost(); }
+}

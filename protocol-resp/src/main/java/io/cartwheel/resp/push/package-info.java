@@ -1,0 +1,9 @@
+/**
+ * What clients are told without having asked just then: published messages, keyspace notifications, and that what they have read is out of date.
+ *
+ * <p>A connection has its {@code Subscriptions} and its {@code Tracker}; the node finds them through {@code Channels} and {@code Trackers}.
+ * {@code Switchboard} joins these to the other nodes.
+ *
+ * <p>May import {@code protocol}, and the cluster's {@code request}, {@code ring} and {@code version}. Start with {@link io.cartwheel.resp.push.Switchboard}.
+ */
+package io.cartwheel.resp.push;
