@@ -33,4 +33,6 @@ final class ForeignEngine extends ForeignStore implements StorageEngine {
   public long waitingBytes() {
     return call(engine::waitingBytes);
   }
+
+@Override public long progress() { return call(engine::progress); }
 }

@@ -71,4 +71,9 @@ public interface StorageEngine extends BackingStore {
   default long waitingBytes() {
     return 0;
   }
+
+/**
+ * A number that keeps changing while the engine works off what makes {@link #tryWrite} refuse: by it a node tells a slow engine, for which clients wait, from one that stands still. Constant by default. From any thread.
+ */
+default long progress() { return 0; }
 }

@@ -37,6 +37,7 @@ public final class FakeEngine implements StorageEngine {
   public boolean stalls;
 
   public int refusedWrites;
+public long progress;
   public boolean failsReads;
 
   /** So many reads succeed before the engine can no longer be reached. */
@@ -179,4 +180,6 @@ public final class FakeEngine implements StorageEngine {
       openIterators--;
     }
   }
+
+@Override public long progress() { return progress; }
 }

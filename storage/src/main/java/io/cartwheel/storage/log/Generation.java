@@ -130,7 +130,10 @@ final class Generation {
     return sizeBytes == 0 ? 1 : Math.min(1, (double) handedOverBytes / sizeBytes);
   }
 
-  /** A walk over a snapshot begins; {@link #endWalk} follows. Under the lock of those who write. */
+  /** The same in bytes of keys and values. */
+long handedOverBytes() { return handedOverBytes; }
+
+/** A walk over a snapshot begins; {@link #endWalk} follows. Under the lock of those who write. */
   TableBuffer.Walk beginWalk(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     walks.incrementAndGet();
     return rows(table).snapshot(from, to);
@@ -152,7 +155,7 @@ final class Generation {
       buffer.clear();
     }
     sizeBytes = 0;
-    logBytes = 0;
+    logBytes = 0; handedOverBytes = 0;
   }
 
   /** What the rows take in memory. */

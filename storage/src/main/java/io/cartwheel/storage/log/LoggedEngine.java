@@ -285,7 +285,9 @@ public final class LoggedEngine implements StorageEngine {
     return pending.sizeBytes();
   }
 
-  /** Gives everything to the engine, so that the next opening finds an empty log. */
+  @Override public long progress() { return pending.progress(); }
+
+/** Gives everything to the engine, so that the next opening finds an empty log. */
   @Override
   public void close() {
     if (gate.shut()) {

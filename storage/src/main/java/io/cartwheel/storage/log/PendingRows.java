@@ -355,7 +355,13 @@ final class PendingRows implements AutoCloseable {
     return generations.sizeBytes();
   }
 
-  /** What this says of itself, as {@link BackingStore#gauges}. */
+  /** As {@link io.cartwheel.storage.StorageEngine#progress}; attempts at an engine that is away are none. */
+long progress() {
+Generation leaving = generations.leaving;
+return leaving == null || unavailable ? 0 : leaving.handedOverBytes();
+}
+
+/** What this says of itself, as {@link BackingStore#gauges}. */
   Map<String, Long> gauges() {
     synchronized (commits) {
       return Map.of(

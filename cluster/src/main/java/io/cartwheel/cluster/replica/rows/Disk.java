@@ -53,8 +53,10 @@ public final class Disk {
   /** Batches that the engine has not taken yet; each shard has at most one. */
   private volatile List<WriteBatch> refused = List.of();
 
-  /** When the engine last took a batch. */
-  private volatile long lastCommitNanos;
+  private volatile long lastProgressNanos;
+
+/** What {@link StorageEngine#progress} said when a batch was last refused. */
+private final AtomicLong progress = new AtomicLong();
 
   /** The last commit with a row that must be on the disk within a second. */
   private final AtomicLong lastToSync = new AtomicLong();
@@ -77,7 +79,7 @@ public final class Disk {
     this.clock = clock;
     this.metrics = metrics;
     this.onBroken = onBroken;
-    this.lastCommitNanos = clock.monotonicNanos();
+    this.lastProgressNanos = clock.monotonicNanos();
   }
 
   boolean isBroken() {
@@ -288,7 +290,9 @@ public final class Disk {
     int rows = batch.size();
     try {
       if (!engine.tryWrite(batch, Durability.BUFFERED)) {
-        queue(batch);
+        long now = engine.progress();
+if (progress.getAndSet(now) != now) { lastProgressNanos = begun; }
+queue(batch);
         return STALLED;
       }
     } catch (StorageException failure) {
@@ -298,7 +302,7 @@ public final class Disk {
     if (!before.isEmpty()) {
       onTaken();
     }
-    lastCommitNanos = begun;
+    lastProgressNanos = begun;
     metrics.commitMicros.update(microsSince(begun));
     metrics.commitRows.update(rows);
     long number = commits.incrementAndGet();
@@ -308,9 +312,9 @@ public final class Disk {
     return number;
   }
 
-  /** When the engine last took a batch, of whatever shard. */
-  long lastCommitNanos() {
-    return lastCommitNanos;
+  /** When the engine last took a batch, of whatever shard, or came nearer to taking one. */
+  long lastProgressNanos() {
+    return lastProgressNanos;
   }
 
   private synchronized void queue(WriteBatch batch) {

@@ -161,7 +161,7 @@ final class GroupCommit {
   }
 
   boolean isStalledForLong() {
-    return stall.isLong(disk.nanos(), disk.lastCommitNanos());
+    return stall.isLong(disk.nanos(), disk.lastProgressNanos());
   }
 
   private void willCome() {

@@ -14,8 +14,7 @@ final class Stall {
   static final long GRACE_NANOS = 25_000_000;
 
   /**
-   * An engine that is only busy takes the next batch sooner: a tree in one file that gets many long
-   * values on a slow disk takes half of this.
+   * An engine that is only busy gets on sooner.
    */
   private static final long LONG_NANOS = 3_000_000_000L;
 
@@ -85,11 +84,11 @@ final class Stall {
   /**
    * Whether it has lasted for longer than anybody should wait for its end.
    *
-   * @param takenNanos when the engine last took a batch, of whatever shard: while it does, this
+   * @param progressNanos when the engine last got on, with whatever shard's rows: while it does, this
    *     one's turn will come
    */
-  boolean isLong(long nowNanos, long takenNanos) {
-    return waitedNanos(nowNanos) >= LONG_NANOS && nowNanos - takenNanos >= LONG_NANOS;
+  boolean isLong(long nowNanos, long progressNanos) {
+    return waitedNanos(nowNanos) >= LONG_NANOS && nowNanos - progressNanos >= LONG_NANOS;
   }
 
   /** How long the commit has waited. */

@@ -175,7 +175,19 @@ class StalledEngineTest {
     assertEquals(1, engine.refusedWrites, "who comes later does not ask");
   }
 
-  private WriteBatch batchOf(String name) {
+  @Test void engineThatTakesNothingButWorksOffItsRows_isWaitedFor() {
+engine.stalls = true;
+write("k", "v");
+for (int second = 0; second < 6; second++) {
+ engine.progress++;
+ shard.time.advanceMillis(1_000);
+ assertFalse(shard.rows.isStalledForLong());
+}
+shard.time.advanceMillis(3_000);
+assertTrue(shard.rows.isStalledForLong());
+}
+
+private WriteBatch batchOf(String name) {
     WriteBatch batch = engine.newBatch();
     batch.put(NodeStore.ROWS, name.getBytes(UTF_8), new byte[1]);
     return batch;
