@@ -1,10 +1,11 @@
 package io.cartwheel.cluster.notice;
 
+import java.util.function.Consumer;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.message.Notice;
 import java.util.Map;
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.ring.Position;
 import java.util.ArrayDeque;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
  * The events of one shard's keys. Those of a write are told when it has ended, so that who hears of it can read it; and in the order
  * in which the writes of a slot were stamped, though they may end in another. On the shard's loop only.
  */
-final class KeyEvents implements WriteEvents {
+final class KeyEvents implements RequestEvents {
   private static final class Held {
     private final List<Notice.Happened> events = new ArrayList<>(2);
     private boolean hasEnded;
@@ -22,9 +23,13 @@ final class KeyEvents implements WriteEvents {
 
   private final Interests interests;
   private final NoticeStreams streams;
+private final Consumer<EntryId> invalidate;
   private final Map<Integer, ArrayDeque<Held>> bySlot = new TreeMap<>();
 
-  KeyEvents(Interests interests, NoticeStreams streams) {
+  /**
+ * @param invalidate has this node's clients drop what they have read of a key
+ */
+KeyEvents(Interests interests, NoticeStreams streams, Consumer<EntryId> invalidate) { this.invalidate = invalidate;
     this.interests = interests;
     this.streams = streams;
   }
@@ -53,7 +58,9 @@ final class KeyEvents implements WriteEvents {
     };
   }
 
-  private void release(int slot, ArrayDeque<Held> queue) {
+  @Override public void onReadWithoutOwners(EntryId entry) { invalidate.accept(entry); }
+
+private void release(int slot, ArrayDeque<Held> queue) {
     while (!queue.isEmpty() && queue.element().hasEnded) {
       for (Notice.Happened happened : queue.remove().events) {
         streams.giveRoomBack(happened);

@@ -13,7 +13,7 @@ import io.cartwheel.cluster.shard.Shard;
 import java.util.function.LongConsumer;
 import io.cartwheel.cluster.message.Notice;
 import io.cartwheel.cluster.replica.rows.RowStore;
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import java.util.function.Consumer;
 import io.cartwheel.cluster.ring.Share;
 import com.codahale.metrics.MetricRegistry;
@@ -52,7 +52,7 @@ public final class NodeNotices implements Notices {
   public Part part(int shard) { return parts.get(shard); }
 
   /** What takes the events of a shard's writes. */
-  public WriteEvents events(int shard) { return parts.get(shard).events; }
+  public RequestEvents events(int shard) { return parts.get(shard).events; }
 
   @Override
   public void listen(Listener listener) { inbox.listen(listener); }
@@ -72,7 +72,7 @@ public final class NodeNotices implements Notices {
   public void track(Key key, Runnable done) {
     Consumer<Boolean> onEnded = isTracked -> {
       if (!isTracked) {
-        inbox.listener().onChanged(key, null);
+        invalidate(key);
       }
       done.run();
     };
@@ -88,7 +88,9 @@ public final class NodeNotices implements Notices {
     }
   }
 
-  private ShardNotices partOf(Key key) {
+  private void invalidate(EntryId key) { inbox.listener().onChanged(key, null); }
+
+private ShardNotices partOf(Key key) {
     return parts.get(Share.shardOf(key.partition(settings.partitions), parts.size()));
   }
 
@@ -102,7 +104,7 @@ public final class NodeNotices implements Notices {
     ShardNotices(Shard shard, RowStore rows, NoticeStreams streams, long roomBytes) {
       this.shard = shard;
       this.streams = streams;
-      this.events = new KeyEvents(interests, streams);
+      this.events = new KeyEvents(interests, streams, NodeNotices.this::invalidate);
       this.expiries = new Expiries(shard, interests, events, roomBytes / 4);
       this.tracked = new TrackedKeys(shard, rows, interests, streams, roomBytes / 2);
     }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
@@ -169,7 +169,7 @@ public final class CoordinatorNode extends FakeRing {
     return reachable.contains(to) && !refused.contains(to) && cluster.send(this, to, message);
   }
 
-private static final class NoEvents implements WriteEvents {
+private static final class NoEvents implements RequestEvents {
 @Override public boolean areWanted() { return false; }
 
 @Override public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) { throw new AssertionError("nobody wants " + events); }

@@ -27,7 +27,12 @@ public final class TestUpdates implements Update.Decoder {
   /** What {@code INCR} and {@code APPEND} answer to siblings, which they leave as they are. */
   public static final String CONFLICT = "CONFLICT";
 
-  public static Update set(String value) {
+  /** The numbers of their events. */
+public static final int WRITTEN = 1;
+
+public static final int DELETED = 2;
+
+public static Update set(String value) {
     return of("SET " + value);
   }
 
@@ -121,7 +126,9 @@ public final class TestUpdates implements Update.Decoder {
       return deletes ? bytes("1") : again.reply();
     }
 
-    @Override
+    @Override public List<Event> events(List<Reading> current, Decision decision, long nowMillis) { return List.of(new Event(0, deletes ? DELETED : WRITTEN)); }
+
+@Override
     public byte[] encode() {
       return bytes(text);
     }

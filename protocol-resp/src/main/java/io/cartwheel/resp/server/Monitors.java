@@ -1,10 +1,11 @@
 package io.cartwheel.resp.server;
 
+import java.util.Set;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.resp.command.CommandSpec;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 
 /**
@@ -16,7 +17,7 @@ final class Monitors {
   private static final int MAX_WORD_BYTES = 64 * 1024;
 
   private final Clock clock;
-  private final List<Consumer<String>> watching = new CopyOnWriteArrayList<>();
+  private final Set<Consumer<String>> watching = new CopyOnWriteArraySet<>();
 
   Monitors(Clock clock) {
     this.clock = clock;

@@ -32,9 +32,9 @@ final class SessionMonitor {
     } else {
       on = true;
       replies.holdPushes(call);
-      monitors.add(offer);
-    }
-  }
+      replies.whenBetween(this::onAnswered); } }
+
+private void onAnswered() { if (on) { monitors.add(offer); } }
 
   void end() {
     if (on) {

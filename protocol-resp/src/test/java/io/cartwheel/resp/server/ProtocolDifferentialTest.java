@@ -136,7 +136,7 @@ class ProtocolDifferentialTest {
   }
 
   /** The answer to HELLO has a version and an id. */
-  private static String withoutGreeting(String answer) {
+  static String withoutGreeting(String answer) {
     return answer.replaceFirst("(?s)^%7\r\n.*?modules\r\n\\*0\r\n", "");
   }
 }

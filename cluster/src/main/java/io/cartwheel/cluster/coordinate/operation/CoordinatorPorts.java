@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.OwnRows;
 import io.cartwheel.cluster.shard.Shard;
@@ -17,4 +17,4 @@ import java.util.SplittableRandom;
  * @param events takes those of the writes
  */
 public record CoordinatorPorts(
-    Shard shard, OwnRows rows, Freshness freshness, Minter minter, SplittableRandom random, WriteEvents events) {}
+    Shard shard, OwnRows rows, Freshness freshness, Minter minter, SplittableRandom random, RequestEvents events) {}

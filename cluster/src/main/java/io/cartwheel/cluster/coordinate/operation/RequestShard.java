@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
@@ -78,7 +78,7 @@ public final class RequestShard {
     return ports.freshness();
   }
 
-  public WriteEvents events() { return ports.events(); }
+  public RequestEvents events() { return ports.events(); }
 
 public Minter minter() {
     return ports.minter();

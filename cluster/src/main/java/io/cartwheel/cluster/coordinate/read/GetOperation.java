@@ -137,7 +137,8 @@ public final class GetOperation {
         finish(new Result<>(null, new Failure.NoQuorum(answered, needed, waitedMillis, false)));
       }
       case ENOUGH -> {
-        answer(gather.merged());
+        if (!gather.quorum().hasOwner()) { shard.events().onReadWithoutOwners(entry); }
+answer(gather.merged());
         repair(gather, shard.hybrid().expiry().nowMillis());
       }
     }

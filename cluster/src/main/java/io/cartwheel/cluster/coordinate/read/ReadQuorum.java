@@ -63,7 +63,13 @@ final class ReadQuorum {
     mergeAll();
   }
 
-  /** Drops all values; those that are wanted are fetched again at the end. */
+  /** Whether the answer of an owner counts. */
+boolean hasOwner() {
+for (int i = 0; i < rows.length; i++) { if (rows[i] != null && asking.isOwner(asking.candidates().get(i))) { return true; } }
+return false;
+}
+
+/** Drops all values; those that are wanted are fetched again at the end. */
   void omitValues() {
     for (int i = 0; i < rows.length; i++) {
       rows[i] = rows[i] == null ? null : rows[i].versionsOnly();

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.request.WriteEvents;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -65,7 +65,7 @@ final class PendingWrite {
   long epoch;
 
   /** Takes its events; null if nobody wants them. */
-@Nullable WriteEvents events;
+@Nullable RequestEvents events;
 
 /** What the update replied when it was stamped. */
   private byte[] reply = NO_REPLY;

@@ -1,0 +1,166 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.kit.TestUpdates;
+import java.util.ArrayList;
+import java.util.Collections;
+import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.cluster.ring.EntryId;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import io.cartwheel.cluster.request.Update;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.stream.IntStream;
+import java.util.List;
+import static io.cartwheel.cluster.kit.TestUpdates.bytes;
+import static io.cartwheel.cluster.kit.TestUpdates.key;
+import static io.cartwheel.cluster.kit.TestUpdates.text;
+import io.cartwheel.cluster.message.Message.Write.Kind;
+
+/** Messages, events and changes between whole nodes, under virtual time. */
+class NoticesTest {
+  private static final long ALL_EVENTS = -1;
+
+  @TempDir Path directory;
+  private SimulatedCluster cluster;
+
+  /** What the first node has heard. */
+  private final List<String> heard = new ArrayList<>();
+
+  private final class Ear implements Notices.Listener {
+    @Override public int onPublished(byte[] channel, byte[] payload, boolean sharded) { heard.add(text(payload)); return 2; }
+
+    @Override public void onEvent(EntryId key, int event, boolean isOwn) { heard.add(key + " " + List.of("expired", "written", "deleted").get(event)); }
+
+    @Override public void onChanged(EntryId key, RequestId writer) { heard.add(key + " changed"); }
+  }
+
+  private void start(long waitingBytes) {
+    cluster = new SimulatedCluster(directory, 1, 4, 2);
+    cluster.limits = new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000L, 5_000, 1 << 20, waitingBytes);
+    cluster.startAll();
+    cluster.time.advanceMillis(2_000);
+    at(0).listen(new Ear());
+  }
+
+  private void start() { start(256 << 20); }
+
+  @AfterEach void stop() { cluster.close(); }
+
+  private Notices at(int node) { return cluster.machine(node).node.notices(); }
+
+  private void want(long events, String... prefixes) {
+    cluster.call(done -> at(0).want(events, Stream.of(prefixes).map(TestUpdates::bytes).toList(), () -> done.accept(true)), "interest");
+  }
+
+  private void track(String key) { cluster.call(done -> at(0).track(key(key), () -> done.accept(true)), "tracking"); }
+
+  private void write(String key, Update update) { cluster.write(1, key, Kind.PLAIN, update, VersionVector.EMPTY); }
+
+  private void setFor(String key, long millis) { write(key, TestUpdates.setUntil(cluster.time.wallMillis() + millis, "v")); }
+
+  private void assertHeard(long withinMillis, String... expected) {
+    cluster.time.advanceMillis(withinMillis);
+    assertEquals(List.of(expected), heard);
+    heard.clear();
+  }
+
+  @Test void messages_arriveOnceAndInOrder_thoughTheNetworkLosesAndDoubles() {
+    start();
+    cluster.network.worsen(0.1, 0.3, 100);
+    List<Long> counts = new ArrayList<>();
+    List<String> sent = IntStream.range(0, 1_000).mapToObj(Integer::toString).toList();
+    for (String payload : sent) {
+      at(1).publish(bytes("c"), bytes(payload), false, counts::add);
+      cluster.time.advanceMillis(3);
+    }
+    cluster.await(() -> counts.size() == sent.size(), "answers");
+    assertEquals(sent, heard);
+    assertEquals(Collections.nCopies(sent.size(), 2L), counts);
+  }
+
+  @Test void publishers_waitNeitherForASilentNodeNorForOneThatIsHeldUp() {
+    start();
+    cluster.silence(2);
+    cluster.machine(3).holdShards(600_000);
+    long reached = cluster.<Long>call(done -> at(1).publish(bytes("c"), bytes("m"), false, done::accept), "PUBLISH");
+    assertEquals(2, reached);
+  }
+
+  @Test void whileNobodyWantsAnything_nothingIsSent() {
+    start();
+    cluster.onMessage = message -> assertFalse(message instanceof Message.Notify);
+    want(0);
+    cluster.machine(2).kill();
+    cluster.machine(2).start();
+    setFor("k", 10);
+    assertHeard(2_000);
+  }
+
+  @Test void events_comeOnceFromEveryCoordinator_alsoAfterItsRestartOrACut() {
+    start();
+    want(ALL_EVENTS);
+    cluster.machine(2).kill();
+    cluster.network.cut(cluster.machine(0).address(), cluster.machine(3).address());
+    cluster.time.advanceMillis(2_000);
+    cluster.machine(2).start();
+    cluster.network.heal();
+    cluster.time.advanceMillis(5_000);
+    for (int i = 0; i < 30; i++) {
+      write("k" + i, TestUpdates.set("v"));
+      write("k" + i, TestUpdates.delete());
+      write("k" + i, TestUpdates.delete());
+      assertHeard(20, "k" + i + " written", "k" + i + " deleted");
+    }
+  }
+
+  @Test void expiry_isToldOnce_atOnceOrByTheSweepIfTheKeyIsOlderThanTheInterest() {
+    start();
+    setFor("old", 1_000);
+    want(1L << Notices.EXPIRED);
+    setFor("new", 1_000);
+    setFor("saved", 1_000);
+    write("saved", TestUpdates.set("for good"));
+    assertHeard(900);
+    assertHeard(200, "new expired");
+    assertHeard(60_000, "old expired");
+  }
+
+  @Test void trackedKey_isToldOfOnce_whenItChangesOrExpires() {
+    start();
+    track("k");
+    write("k", TestUpdates.set("1"));
+    assertHeard(10, "k changed");
+    setFor("k", 1_000);
+    track("k");
+    assertHeard(900);
+    assertHeard(200, "k changed");
+  }
+
+  @Test void prefix_isToldOfEveryChangeOnce_untilItIsWantedNoMore() {
+    start();
+    want(0, "a:");
+    for (String key : List.of("a:1", "b:1", "a:1")) {
+      write(key, TestUpdates.set("v"));
+    }
+    assertHeard(200, "a:1 changed", "a:1 changed");
+    want(0);
+    write("a:1", TestUpdates.set("v"));
+    assertHeard(200);
+  }
+
+  @Test void ownersWithoutRoom_invalidateTheOldestKeys() {
+    start(1 << 20);
+    IntStream.range(0, 1_000).forEach(i -> track("k" + i));
+    cluster.time.advanceMillis(200);
+    assertTrue(heard.contains("k0 changed"));
+    assertFalse(heard.contains("k999 changed"));
+  }
+}

@@ -1,0 +1,158 @@
+package io.cartwheel.conformance;
+
+import java.util.Optional;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.extension.ExtendWith;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import java.util.List;
+/** What clients of three real nodes are told without asking, beside what a real Redis tells. */
+@ExtendWith(SharedCluster.class)
+@Timeout(120)
+class PushesTest {
+  /** On keys of one slot, whose events keep their order. */
+  private static final String WRITES = """
+      SET @a 1;SET @a 2 EX 100;SET @a 3 KEEPTTL;SETNX @a 4;SETEX @b 100 1;INCR @a;DECRBY @c 2
+      INCRBYFLOAT @a 1.5;INCR @a;APPEND @a x;SETRANGE @a 1 y;GETSET @a z;GETEX @a EX 50
+      GETEX @a PERSIST;PERSIST @a;EXPIRE @a 100;PERSIST @a;EXPIRE @a -1;GETDEL @b;DEL @b
+      UNLINK @c;MSETNX @a 1 @b 2;SETBIT @a 20 1;SETBIT @a 20 1;BITFIELD @b SET u8 0 7
+      BITOP OR @c @a @b;BITOP NOT @c @none;PFADD @h x;PFADD @h x;PFMERGE @i @h
+      MULTI;SET @t 1;INCR @t;DEL @t;SET @u 1;EXEC;SET @last v PX 100""";
+
+  @TempDir Path directory;
+
+  private static String ask(RawClient client, String line) throws IOException { return client.ask(line.split(" ", -1)); }
+
+  /** The next push, without its lengths. */
+  private static String next(RawClient client) throws IOException { return RawClient.shown(client.read()).replaceAll("[*>$]\\d+ ", ""); }
+
+  private static RawClient connect(int port, String... lines) throws IOException {
+    RawClient client = new RawClient(port);
+    for (String line : lines) {
+      String reply = ask(client, line);
+      assertFalse(reply.startsWith("-"), reply);
+    }
+    return client;
+  }
+
+  @Test void messages_reachSubscribersAtAllNodes_inOrder_andAreCounted(TestCluster cluster) throws Exception {
+    try (RawClient plain = connect(cluster.node(0).port(), "SUBSCRIBE push:c");
+        RawClient pattern = connect(cluster.node(1).port(), "HELLO 3", "PSUBSCRIBE push:?");
+        RawClient sharded = connect(cluster.node(1).clusterPort(), "SSUBSCRIBE push:c");
+        RawClient speaker = connect(cluster.node(2).port())) {
+      List<String> payloads = IntStream.range(0, 2_000).mapToObj(i -> i == 7 ? "x".repeat(3 << 20) : "m" + i).toList();
+      for (String payload : payloads) {
+        speaker.send("PUBLISH", "push:c", payload);
+      }
+      for (String payload : payloads) {
+        assertEquals(":2", next(speaker));
+        assertEquals("message push:c " + payload, next(plain));
+        assertEquals("pmessage push:? push:c " + payload, next(pattern));
+      }
+      assertEquals(":1", ask(speaker, "SPUBLISH push:c s"));
+      assertEquals("smessage push:c s", next(sharded));
+    }
+  }
+
+  @Test void keyspaceNotifications_areThoseOfRedis(TestCluster cluster) throws Exception {
+    Assumptions.assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
+    try (RealRedis redis = RealRedis.start(directory)) {
+      assertEquals(notifications(redis.port(), redis.port()), notifications(cluster.node(0).port(), cluster.node(1).port()));
+    }
+  }
+
+  private static String notifications(int listenerPort, int writerPort) throws IOException {
+    try (RawClient listener = connect(listenerPort); RawClient writer = connect(writerPort)) {
+      List<String> heard = new ArrayList<>();
+      for (String letters : List.of("q", "xE", "m$gK", "KEA")) {
+        heard.add(ask(listener, "CONFIG SET notify-keyspace-events " + letters));
+        heard.add(ask(listener, "CONFIG GET notify-keyspace-events"));
+      }
+      ask(listener, "CONFIG SET notify-keyspace-events KEAn");
+      ask(listener, "PSUBSCRIBE __key*");
+      for (String line : WRITES.replace("@", "{event}").split("[;\n]", -1)) {
+        ask(writer, line);
+      }
+      while (!heard.get(heard.size() - 1).endsWith("expired {event}last")) {
+        Optional.of(next(listener)).filter(push -> push.contains("{event}")).ifPresent(heard::add);
+      }
+      connect(listenerPort, "CONFIG SET notify-keyspace-events Km", "GET {event}none").close();
+      heard.add(next(listener));
+      return String.join("\n", heard);
+    } finally {
+      connect(listenerPort, "CONFIG SET notify-keyspace-events ").close();
+    }
+  }
+
+  @Test void clientOfRedisClusterThatListensAtAllNodes_hearsEachEventOnce(TestCluster cluster) throws Exception {
+    List<String> keys = IntStream.range(10, 60).mapToObj(i -> "once:" + i).toList();
+    List<String> heard = new ArrayList<>();
+    for (TestNode node : cluster.nodes()) {
+      try (RawClient all = connect(node.port(), "CONFIG SET notify-keyspace-events E$", "SUBSCRIBE __keyevent@0__:set");
+          RawClient own = connect(node.clusterPort(), "SUBSCRIBE __keyevent@0__:set"); RawClient writer = connect(node.port())) {
+        for (String key : keys) {
+          writer.ask("SET", key, "v");
+          assertEquals("message __keyevent@0__:set " + key, next(all));
+        }
+        ask(writer, "CONFIG SET notify-keyspace-events ");
+        ask(writer, "PUBLISH __keyevent@0__:set end");
+        for (String push = next(own); !push.endsWith("end"); push = next(own)) {
+          heard.add(push.substring(push.indexOf("once:")));
+        }
+      }
+    }
+    assertEquals(keys, heard.stream().sorted().toList());
+  }
+
+  /** In each mode, {@code @quiet} changes first, and is not told of. */
+  @ParameterizedTest
+  @CsvSource({"read, ON;GET @told", "many, ON;MULTI;MGET @told @other;EXEC", "in, ON OPTIN;CLIENT CACHING YES;GET @told;GET @quiet", "block, ON OPTIN;CLIENT CACHING YES;MULTI;PING;GET @told;EXEC;GET @quiet",
+    "out, ON OPTOUT;CLIENT CACHING NO;GET @quiet;GET @told", "prefix, ON BCAST PREFIX @t", "own, ON BCAST PREFIX @t NOLOOP;SET @two v;MSET @three v @ten v;MULTI;INCR @twelve;EXEC", "again, ON NOLOOP;GET @two;SET @two v;GET @told;SET @told v;GET @told"})
+  void tracking_tellsOfWritesAtOtherNodes(String name, String lines, TestCluster cluster) throws Exception {
+    String tag = "{track-" + name + "}";
+    try (RawClient client = connect(cluster.node(0).port(), ("HELLO 3;CLIENT TRACKING " + lines).replace("@", tag).split(";", -1))) {
+      connect(cluster.node(1).port(), "SET " + tag + "quiet 1", "SET " + tag + "told 1").close();
+      assertEquals("invalidate " + tag + "told", next(client));
+    }
+  }
+
+  @Test void tracking_isRedirected_tellsOfExpiry_andOfARedirectionThatHasBroken(TestCluster cluster) throws Exception {
+    int port = cluster.node(2).port();
+    try (RawClient target = connect(port); RawClient client = connect(port, "HELLO 3")) {
+      String id = RawClient.text(target.call("CLIENT", "ID"));
+      ask(target, "SUBSCRIBE __redis__:invalidate");
+      ask(client, "CLIENT TRACKING ON REDIRECT " + id);
+      ask(client, "SET track:brief v PX 1500 W 3");
+      assertEquals("*2 $1 v _", ask(client, "MGET track:brief track:other"));
+      assertEquals("message __redis__:invalidate track:brief", next(target));
+      assertEquals("_", ask(client, "GET track:brief"));
+
+      ask(client, "CLIENT KILL ID " + id);
+      Await.until("the target is gone", 10_000, () -> !ask(client, "CLIENT LIST ID " + id).contains("id="));
+      ask(client, "SET track:other v");
+      assertEquals("tracking-redir-broken :" + id, next(client));
+    }
+  }
+
+  @Test void nodeThatIsKilled_flushesCaches_andMessagesAndTrackingGoOn() throws Exception {
+    try (TestCluster cluster = TestCluster.start(3);
+        RawClient client = connect(cluster.node(0).port(), "HELLO 3", "SUBSCRIBE c", "CLIENT TRACKING ON BCAST");
+        RawClient other = connect(cluster.node(1).port())) {
+      cluster.node(2).kill();
+      assertEquals("invalidate _", next(client));
+      assertEquals(":1", ask(other, "PUBLISH c m"));
+      assertEquals("message c m", next(client));
+      assertEquals("+OK", ask(other, "SET k v"));
+      assertEquals("invalidate k", next(client));
+    }
+  }
+}
