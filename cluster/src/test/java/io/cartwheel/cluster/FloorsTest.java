@@ -93,6 +93,8 @@ class FloorsTest {
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
         .definedBy("io.cartwheel.cluster.reap..")
+        .layer("notice")
+        .definedBy("io.cartwheel.cluster.notice..")
         .layer("node")
         .definedBy("io.cartwheel.cluster.node..")
         .whereLayer("node")
@@ -103,17 +105,26 @@ class FloorsTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("notice")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "node")
+        .mayOnlyBeAccessedByLayers("coordinate", "notice", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
+        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "notice", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers(
-            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")
+            "coordinate",
+            "replica",
+            "membership",
+            "handoff",
+            "antientropy",
+            "reap",
+            "notice",
+            "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
             "transport",
@@ -125,6 +136,7 @@ class FloorsTest {
             "handoff",
             "antientropy",
             "reap",
+            "notice",
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(

@@ -128,6 +128,7 @@ final class Server implements AutoCloseable {
     Backend backend =
         new Backend(
             node.coordinator(),
+            node.notices(),
             node.ring(),
             new NodeConfig(
                 settings, facts.configFile().isEmpty() ? null : Path.of(facts.configFile())),

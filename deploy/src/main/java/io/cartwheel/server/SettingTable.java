@@ -243,6 +243,10 @@ final class SettingTable {
               0,
               Integer.MAX_VALUE,
               "seconds after which a silent client is probed; 0 for never"),
+          text(
+              "notify-keyspace-events",
+              "",
+              "which keyspace notifications this node's subscribers get, in Redis's letters"),
           number(
               "slowlog-log-slower-than",
               10_000,

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.OutputLimits;
+import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.storage.Secrets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -221,6 +222,11 @@ final class Settings {
       OutputLimits.DEFAULT.with(text("client-output-buffer-limit"));
     } catch (IllegalArgumentException e) {
       throw wrong("client-output-buffer-limit", "class hard soft seconds, as normal 1gb 64mb 60");
+    }
+    try {
+      EventFilter unused = new EventFilter(text("notify-keyspace-events"));
+    } catch (IllegalArgumentException e) {
+      throw wrong("notify-keyspace-events", "letters of Ag$lshzxeKEtmdn, as in Redis");
     }
     if (peerPort() > 65535) {
       throw wrong(

@@ -89,6 +89,7 @@ public final class CoordinatorShard implements Part {
   void write(WriteRequest request, Consumer<Result<byte[]>> done) {
     if (admit(done)) {
       RequestId id = new RequestId(process, ++sequence << Message.SHARD_BITS | index);
+      request.update().onNamed(id);
       writes.take(new ClientWrite(shard, request, id, done));
     }
   }

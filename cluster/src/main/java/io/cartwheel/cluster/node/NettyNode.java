@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.transport.Completion;
@@ -218,5 +219,10 @@ public final class NettyNode implements AutoCloseable {
         settings.partitions(),
         shared,
         secret == null || secret.isEmpty() ? null : secret);
+  }
+
+  /** As {@link Node#notices}. */
+  public Notices notices() {
+    return node.notices();
   }
 }

@@ -18,6 +18,7 @@ import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.notice.NodeNotices;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.HashRoots;
 import io.cartwheel.cluster.replica.HintBudget;
@@ -28,6 +29,7 @@ import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -82,6 +84,7 @@ public final class Node {
   private final Handoff handoff;
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
+  private final NodeNotices notices;
   private final ServingCoordinator coordinator;
   private final Member self;
   private final List<Runnable> whenReady = new ArrayList<>();
@@ -143,7 +146,8 @@ public final class Node {
     this.load =
         new OwnLoad(ports.control(), disk, replica, clock.expiry(), membership.heartbeats());
     ShardAssembly assembly = new ShardAssembly(settings, all, replica, freshness, metrics);
-    this.coordinators = assembly.coordinators(decoder, rooms, ports.random().split());
+    this.notices = assembly.notices();
+    this.coordinators = assembly.coordinators(decoder, rooms, notices, ports.random().split());
     List<HandoffShard> handoffs = assembly.handoffs(budget);
     List<SuccessionShard> successions = assembly.successions(budget);
     this.handoff = new Handoff(handoffs, successions, settings.partitions());
@@ -175,6 +179,7 @@ public final class Node {
               reapers.get(i),
               exchanges.get(i),
               replica.liveKeys(i),
+              notices.part(i),
               checkpoints.part()));
     }
     this.shards = new Shards(all, parts);
@@ -316,6 +321,11 @@ public final class Node {
   /** What a front end uses; safe for all threads. */
   public Coordinator coordinator() {
     return coordinator;
+  }
+
+  /** What a front end tells and hears; safe for all threads. */
+  public Notices notices() {
+    return notices;
   }
 
   /** The copies of what this node and others store. */

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.SuccessionShard;
+import io.cartwheel.cluster.notice.NodeNotices;
 import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.reap.ReapPorts;
@@ -39,7 +40,7 @@ record ShardAssembly(
   }
 
   List<CoordinatorShard> coordinators(
-      Update.Decoder decoder, NodeRooms rooms, SplittableRandom random) {
+      Update.Decoder decoder, NodeRooms rooms, NodeNotices notices, SplittableRandom random) {
     CoordinatorSettings coordination = coordination(rooms);
     long process = random.nextLong();
     return each(
@@ -51,7 +52,8 @@ record ShardAssembly(
                     replica.part(shard.index()),
                     freshness,
                     new Minter(random.split(), process),
-                    random.split()),
+                    random.split(),
+                    notices.events(shard.index())),
                 coordination,
                 decoder,
                 metrics));
@@ -75,6 +77,17 @@ record ShardAssembly(
                 rooms.answers(),
                 rooms.replies(),
                 rooms.reads())));
+  }
+
+  NodeNotices notices() {
+    return new NodeNotices(
+        new NodeNotices.Settings(
+            settings.partitions(),
+            settings.timeouts().replica(),
+            NodeRooms.ofNotices(settings.limits())),
+        shards,
+        replica,
+        metrics);
   }
 
   List<HandoffShard> handoffs(HintBudget budget) {

@@ -109,6 +109,11 @@ public interface Ring {
     return table() != null && !ownersOf(entry).isSelfKeeper();
   }
 
+  /** Whether this node is the first owner of the entry that can be reached. */
+  default boolean heads(EntryId entry) {
+    return table() != null && ownersOf(entry).head(this::isReachable).equals(self());
+  }
+
   /** Whether a row that brings a value may be sent to a node. */
   default boolean takesValues(NodeName node) {
     return !isDiskLow(node) && isReachable(node);

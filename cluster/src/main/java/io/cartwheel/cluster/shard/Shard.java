@@ -31,6 +31,7 @@ public final class Shard {
   private final Node node;
   private final StepClock time;
   private final Calls calls;
+  private final long incarnation;
   private final Admission admission;
 
   /**
@@ -40,6 +41,7 @@ public final class Shard {
     this.share = share;
     this.loop = loop;
     this.node = node;
+    this.incarnation = random;
     this.time = new StepClock(loop, node.clock);
     this.admission = new Admission(time::nanos);
     this.calls =
@@ -55,6 +57,11 @@ public final class Shard {
   /** Its number, from 0. */
   public int index() {
     return share.shard();
+  }
+
+  /** Tells it from all other shards, of any node and any start. */
+  public long incarnation() {
+    return incarnation;
   }
 
   /** Its partitions. */

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -74,7 +76,7 @@ public final class CoordinatorNode extends FakeRing {
     this.shard =
         new CoordinatorShard(
             process,
-            new CoordinatorPorts(floor, rows, freshness, minter, random.split()),
+            new CoordinatorPorts(floor, rows, freshness, minter, random.split(), new NoEvents()),
             cluster.settings,
             new TestUpdates(),
             metrics);
@@ -167,5 +169,17 @@ public final class CoordinatorNode extends FakeRing {
       return true;
     }
     return reachable.contains(to) && !refused.contains(to) && cluster.send(this, to, message);
+  }
+
+  private static final class NoEvents implements RequestEvents {
+    @Override
+    public boolean areWanted() {
+      return false;
+    }
+
+    @Override
+    public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) {
+      throw new AssertionError("nobody wants " + events);
+    }
   }
 }

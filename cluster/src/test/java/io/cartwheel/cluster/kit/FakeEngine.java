@@ -37,6 +37,7 @@ public final class FakeEngine implements StorageEngine {
   public boolean stalls;
 
   public int refusedWrites;
+  public long progress;
   public boolean failsReads;
 
   /** So many reads succeed before the engine can no longer be reached. */
@@ -178,5 +179,10 @@ public final class FakeEngine implements StorageEngine {
     public void close() {
       openIterators--;
     }
+  }
+
+  @Override
+  public long progress() {
+    return progress;
   }
 }

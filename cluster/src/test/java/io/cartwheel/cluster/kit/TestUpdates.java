@@ -28,6 +28,11 @@ public final class TestUpdates implements Update.Decoder {
   /** What {@code INCR} and {@code APPEND} answer to siblings, which they leave as they are. */
   public static final String CONFLICT = "CONFLICT";
 
+  /** The numbers of their events. */
+  public static final int WRITTEN = 1;
+
+  public static final int DELETED = 2;
+
   public static Update set(String value) {
     return of("SET " + value);
   }
@@ -123,6 +128,11 @@ public final class TestUpdates implements Update.Decoder {
     @Override
     public byte[] earlierReply(Decision again) {
       return deletes ? bytes("1") : again.reply();
+    }
+
+    @Override
+    public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+      return List.of(new Event(0, deletes ? DELETED : WRITTEN));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
 
 /**
  * What commands may know and change of the connection they came by. On its loop only, except for
@@ -26,6 +28,13 @@ public interface Client {
 
   /** The command in which it waits. */
   Blocking blocking();
+
+  Subscriptions subscriptions();
+
+  Tracker tracker();
+
+  /** Whether it has subscribed in RESP2, where replies cannot be told from messages. */
+  boolean isOnlyListening();
 
   /** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
   void run(Runnable task);

@@ -93,6 +93,11 @@ public record OutputLimits(Limit normal, Limit replica, Limit pubsub) {
     return limits;
   }
 
+  /** Those of a client that has subscribed to something, or of one that has not. */
+  public Limit of(boolean isSubscribed) {
+    return isSubscribed ? pubsub : normal;
+  }
+
   private static long bytes(String text) {
     String unit = text.replaceFirst("^[0-9]{1,12}", "");
     Long factor = UNITS.get(unit);

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.Switchboard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ public interface Services {
    * of Redis Cluster, which ask every node and add up, those that this node heads.
    */
   PartitionSet scope();
+
+  /** What clients are told without having asked. */
+  Switchboard switchboard();
 
   /** All connections of this node. */
   Clients clients();

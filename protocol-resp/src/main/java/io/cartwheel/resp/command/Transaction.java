@@ -30,10 +30,17 @@ public final class Transaction {
       WatchedKeys watched,
       long sizeBytes) {
 
-    /** Whether one of its commands speaks of all that the connection has written before. */
-    public boolean hasWaiting() {
+    /** How it keeps its place: by its keys, unless one of its commands needs more. */
+    public CommandSpec.Order order() {
       return commands.stream()
-          .anyMatch(command -> command.spec.order() == CommandSpec.Order.WAITING);
+              .map(command -> command.spec.order())
+              .anyMatch(
+                  order ->
+                      order == CommandSpec.Order.MESSAGE
+                          || order == CommandSpec.Order.WAITING
+                          || order == CommandSpec.Order.ALONE)
+          ? CommandSpec.Order.ALONE
+          : CommandSpec.Order.KEYS;
     }
 
     /** All that it reads and writes, each once. */

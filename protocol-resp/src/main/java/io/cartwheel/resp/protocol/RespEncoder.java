@@ -55,6 +55,8 @@ public final class RespEncoder {
       items(version == 3 ? '~' : '*', set.items().size(), set.items(), version, sink);
     } else if (reply instanceof Reply.Push push) {
       items(version == 3 ? '>' : '*', push.items().size(), push.items(), version, sink);
+    } else if (reply instanceof Reply.Pushes several) {
+      several.pushes().forEach(push -> write(push, version, sink));
     } else {
       return false;
     }
@@ -100,6 +102,11 @@ public final class RespEncoder {
   /** The line in front of an array's items, which the caller writes. */
   public static void beginArray(int count, ReplySink sink) {
     sink.line('*', count);
+  }
+
+  /** The same for a push. */
+  public static void beginPush(int count, int version, ReplySink sink) {
+    sink.line(version == 3 ? '>' : '*', count);
   }
 
   /** The line in front of a bulk's bytes, which the caller writes, and {@link #endBulk} after. */

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
@@ -12,6 +13,7 @@ import io.cartwheel.resp.command.ServerFacts;
  * What a server stands on. Each part is safe for use by all threads.
  *
  * @param coordinator reads and writes keys
+ * @param notices what nodes tell each other for their clients
  * @param ring who owns what
  * @param config the settings that concern clients
  * @param facts what INFO says of the process
@@ -21,6 +23,7 @@ import io.cartwheel.resp.command.ServerFacts;
  */
 public record Backend(
     Coordinator coordinator,
+    Notices notices,
     RingView ring,
     ServerConfig config,
     ServerFacts facts,

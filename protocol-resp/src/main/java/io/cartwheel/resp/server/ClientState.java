@@ -4,19 +4,29 @@ import io.cartwheel.resp.command.Blocking;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.Transaction;
 import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Channels;
+import io.cartwheel.resp.push.Receiver;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
+import io.cartwheel.resp.push.TrackingMode;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection has said about itself. Changed on its loop; {@link #infoLine} may be called
  * from any thread, and then shows each field as it was at some moment.
  */
-final class ClientState implements Client {
+final class ClientState implements Client, Receiver {
 
   private final Connection connection;
   private final Transaction transaction;
   private final WriteLedger ledger;
   private final Blocking blocking;
   private final NodeServices services;
+  private final Subscriptions subscriptions;
+  private final Tracker tracker;
   final Identity identity;
   private final long createdNanos;
 
@@ -52,6 +62,8 @@ final class ClientState implements Client {
     this.identity = identity;
     this.ledger = new WriteLedger(services.coordinator());
     this.blocking = new Blocking(connection.loop());
+    this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
+    this.tracker = new Tracker(services.switchboard(), this);
     this.authenticated = !services.config().passwordRequired();
     this.createdNanos = services.clock().monotonicNanos();
     this.lastCommandNanos = createdNanos;
@@ -95,6 +107,36 @@ final class ClientState implements Client {
   @Override
   public Blocking blocking() {
     return blocking;
+  }
+
+  @Override
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  @Override
+  public Tracker tracker() {
+    return tracker;
+  }
+
+  @Override
+  public boolean isSubscribed() {
+    return subscriptions.sizeBytes() > 0;
+  }
+
+  @Override
+  public boolean isOnlyListening() {
+    return isSubscribed() && protocolVersion == 2;
+  }
+
+  @Override
+  public boolean isClusterClient() {
+    return services.clusterFace();
+  }
+
+  @Override
+  public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
+    connection.push(sizeBytes, push);
   }
 
   @Override
@@ -178,10 +220,15 @@ final class ClientState implements Client {
   }
 
   private String flags() {
+    TrackingMode tracking = tracker.mode();
     String flags =
         (monitoring ? "O" : "")
+            + (isSubscribed() ? "P" : "")
             + (transaction.isOpen() ? "x" : "")
             + (isBlocked() ? "b" : "")
+            + (tracking != null ? "t" : "")
+            + (tracker.isRedirectBroken() ? "R" : "")
+            + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "")
             + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
@@ -206,7 +253,13 @@ final class ClientState implements Client {
         + secondsSince(lastCommandNanos)
         + " flags="
         + flags()
-        + " db=0 sub=0 psub=0 ssub=0 multi="
+        + " db=0 sub="
+        + subscriptions.count(Channels.Kind.CHANNEL)
+        + " psub="
+        + subscriptions.count(Channels.Kind.PATTERN)
+        + " ssub="
+        + subscriptions.count(Channels.Kind.SHARD)
+        + " multi="
         + transaction.count()
         + " qbuf="
         + memory.query()
@@ -224,7 +277,9 @@ final class ClientState implements Client {
         + memory.total()
         + " events=r cmd="
         + lastCommand
-        + " user=default redir=-1 resp="
+        + " user=default redir="
+        + tracker.redirect()
+        + " resp="
         + protocolVersion
         + " lib-name="
         + libraryName

@@ -35,12 +35,18 @@ final class CommandOrder {
   private final List<Ticket> unfinished = new ArrayList<>();
   private @Nullable Ticket lastAll;
 
+  /** The latest message, until it begins. */
+  private @Nullable Ticket lastMessage;
+
+  private boolean isAfterMessage;
+
   /** One command's place. */
   static class Ticket {
     private final Order order;
     private final boolean write;
     private final List<Key> keys;
     private int waitsFor;
+    private boolean isAwaitedByMessage;
     private List<Ticket> whenBegun = List.of();
     private List<Ticket> whenFinished = List.of();
     private int unbegunAt;
@@ -54,6 +60,11 @@ final class CommandOrder {
       this.order = order;
       this.write = write;
       this.keys = keys;
+    }
+
+    /** Whether it may cause pushes to its own connection. */
+    final boolean causesPushes() {
+      return order == Order.MESSAGE || order == Order.ALONE;
     }
 
     /** The command's keys, possibly with repeats. */
@@ -74,7 +85,8 @@ final class CommandOrder {
           use(key, ticket);
         }
       }
-      case ALL, WAITING -> {
+      case MESSAGE -> arriveMessage(ticket);
+      case ALL, ALONE, WAITING -> {
         for (Ticket earlier : unfinished) {
           if (earlier != lastAll) {
             waitForEnd(earlier, ticket);
@@ -84,17 +96,38 @@ final class CommandOrder {
       }
       case LOCAL -> {
         for (Ticket earlier : unbegun) {
-          earlier.whenBegun = with(earlier.whenBegun, ticket);
-          ticket.waitsFor++;
+          waitForBeginning(earlier, ticket);
         }
       }
       case READING -> throw new IllegalArgumentException("a command that never waits");
     }
+    isAfterMessage = ticket.order == Order.MESSAGE;
     ticket.unbegunAt = add(unbegun, ticket);
     ticket.unfinishedAt = add(unfinished, ticket);
     if (ticket.waitsFor == 0) {
       ready.add(ticket);
     }
+  }
+
+  private void arriveMessage(Ticket ticket) {
+    // Otherwise the message before it has waited for the same commands.
+    if (!isAfterMessage) {
+      for (Ticket earlier : unfinished) {
+        if (earlier.order != Order.MESSAGE && !earlier.isAwaitedByMessage) {
+          earlier.isAwaitedByMessage = true;
+          waitForEnd(earlier, ticket);
+        }
+      }
+    }
+    if (lastMessage != null) {
+      waitForBeginning(lastMessage, ticket);
+    }
+    lastMessage = ticket;
+  }
+
+  /** Whether no further command is to be read for now. */
+  boolean isHeld() {
+    return lastAll != null && lastAll.order == Order.ALONE;
   }
 
   /** The next command that may begin; null if all have to wait. */
@@ -107,6 +140,9 @@ final class CommandOrder {
     Ticket ticket = ready.poll();
     if (ticket == null) {
       return null;
+    }
+    if (ticket == lastMessage) {
+      lastMessage = null;
     }
     Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     moved.unbegunAt = ticket.unbegunAt;
@@ -140,6 +176,7 @@ final class CommandOrder {
     ready.clear();
     unbegun.clear();
     unfinished.clear();
+    lastMessage = null;
     lastAll = null;
   }
 
@@ -156,6 +193,11 @@ final class CommandOrder {
         ready.add(ticket);
       }
     }
+  }
+
+  private static void waitForBeginning(Ticket earlier, Ticket later) {
+    earlier.whenBegun = with(earlier.whenBegun, later);
+    later.waitsFor++;
   }
 
   private static void waitForEnd(Ticket earlier, Ticket later) {

@@ -2,6 +2,9 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.Client.ReplyMode;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the parts of a {@link Session} ask of the whole. On its loop, unless said otherwise. */
 interface Connection {
@@ -18,6 +21,12 @@ interface Connection {
 
   /** There may be something to begin. */
   void await();
+
+  /** As {@link io.cartwheel.resp.push.Receiver#push}. */
+  void push(long sizeBytes, Supplier<@Nullable Reply> push);
+
+  /** Reports how much memory it takes now. */
+  void count();
 
   /** CLIENT REPLY. */
   void onReplyMode(ReplyMode mode);

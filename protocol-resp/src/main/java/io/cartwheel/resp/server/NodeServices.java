@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.Switchboard;
 
 /**
  * The parts of a running node, for its commands.
@@ -32,6 +33,7 @@ record NodeServices(
     Clock clock,
     Pause pause,
     Monitors monitors,
+    Switchboard switchboard,
     boolean clusterFace)
     implements Services {
 
@@ -55,6 +57,7 @@ record NodeServices(
         clock,
         pause,
         monitors,
+        switchboard,
         true);
   }
 }

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Recipient;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
+import io.cartwheel.resp.push.Tracker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,12 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
   /** The version that its reply is written in. */
   int protocolVersion;
 
+  /** Its place among the commands of its session, from 1. */
+  long number;
+
+  /** Whether its client is to be told when what it reads changes. */
+  boolean isTracked;
+
   /** Whether CLIENT REPLY suppresses its reply. */
   boolean silent;
 
@@ -133,7 +140,7 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
       byte[][] argv,
       List<Key> keys,
       Transaction.Block block) {
-    super(block.hasWaiting() ? Order.ALL : Order.KEYS, block.isOpen(), keys);
+    super(block.order(), block.isOpen(), keys);
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
@@ -180,7 +187,9 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
 
   /** What it wants done. */
   Plan plan() {
-    return item != null ? item : spec().plan(this);
+    Plan plan = item != null ? item : spec().plan(this);
+    Tracker tracker = client().tracker();
+    return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
   }
 
   /** Whether it reads keys and does nothing else, so that it may be carried out once more. */
@@ -243,6 +252,16 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
   @Override
   public byte[][] argv() {
     return argv;
+  }
+
+  /** Its keys if it has this flag; for EXEC, those of such commands. */
+  List<Key> keysIf(String flag) {
+    return spec().has(flag)
+        ? keys()
+        : queued().stream()
+            .filter(one -> one.spec().has(flag))
+            .flatMap(one -> one.call().keys().stream())
+            .toList();
   }
 
   /** What it carries out if it is an EXEC. */

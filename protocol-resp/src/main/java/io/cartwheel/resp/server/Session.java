@@ -4,12 +4,15 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,7 @@ final class Session implements Connection, LoopShare.Member {
   private final SessionOutput output;
   private final SessionReplies replies;
   private final SessionCommands commands;
+  private final SessionPushes pushes;
   private final SessionMonitor monitor;
   private final SessionWatch watch;
 
@@ -46,6 +50,7 @@ final class Session implements Connection, LoopShare.Member {
   private boolean waiting;
 
   private boolean finishing;
+  private boolean hasClosed;
 
   /** Whether the client has said, in good order, that it will send no more. */
   private boolean saidAll;
@@ -84,7 +89,8 @@ final class Session implements Connection, LoopShare.Member {
     this.output = new SessionOutput(channel, share, metrics, this::onOutputSent);
     this.replies = new SessionReplies(output);
     this.commands = new SessionCommands(this, client, share, replies, room);
-    this.monitor = new SessionMonitor(this, share, replies, output);
+    this.pushes = new SessionPushes(this, client, share.room, replies, output);
+    this.monitor = new SessionMonitor(this, replies, pushes);
     this.watch = new SessionWatch(config, input, output);
   }
 
@@ -149,6 +155,7 @@ final class Session implements Connection, LoopShare.Member {
    * without waiting for the replies, and all of them are carried out.
    */
   void onClosed() {
+    hasClosed = true;
     if (!saidAll) {
       gone = true;
     }
@@ -156,7 +163,6 @@ final class Session implements Connection, LoopShare.Member {
       closing = true;
       drop();
     }
-    monitor.end();
     share.remove(this);
     count();
   }
@@ -340,6 +346,7 @@ final class Session implements Connection, LoopShare.Member {
     long outputBytes = output.waitingBytes() + replies.replyBytes();
     if (closing
         || !input.isReadable()
+        || commands.isHeld()
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
@@ -389,14 +396,27 @@ final class Session implements Connection, LoopShare.Member {
     await();
   }
 
-  /** Reports how much memory this connection takes now. */
-  private void count() {
+  @Override
+  public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
+    pushes.offer(sizeBytes, push);
+  }
+
+  @Override
+  public void count() {
+    if (hasClosed) {
+      // Not just once: commands may still be carried out after the connection has closed.
+      monitor.end();
+      client.subscriptions().end();
+      client.tracker().end();
+    }
     room.count(
         input.queryBytes()
             + input.freeBytes()
             + input.wordBytes()
             + commands.paused().bytes()
-            + monitor.lineBytes()
+            + (hasClosed ? 0 : pushes.waitingBytes())
+            + client.subscriptions().sizeBytes()
+            + client.tracker().sizeBytes()
             + replies.wordBytes()
             + replies.replyBytes()
             + output.waitingBytes()
@@ -409,7 +429,7 @@ final class Session implements Connection, LoopShare.Member {
   public void onSecond(long slowMillis) {
     commands.reportSlow(slowMillis);
     boolean hasCommands = replies.first() != null;
-    String reason = watch.onSecond(hasCommands);
+    String reason = watch.onSecond(hasCommands, client.isSubscribed());
     if (reason != null && !closing) {
       metrics.connectionsClosedOutput.inc();
       breakOff(reason);
@@ -420,6 +440,7 @@ final class Session implements Connection, LoopShare.Member {
             && !waiting
             && !commands.paused().isThere()
             && !monitor.isOn()
+            && !client.isSubscribed()
             && input.isParsed()
             && idleTimeoutMillis > 0
             && TimeUnit.NANOSECONDS.toMillis(share.time.nanos() - client.lastCommandNanos)

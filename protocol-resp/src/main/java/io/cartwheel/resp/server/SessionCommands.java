@@ -66,7 +66,9 @@ final class SessionCommands {
     this.share = share;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
-    this.executor = new PlanExecutor(services.coordinator(), metrics, client.ledger());
+    this.executor =
+        new PlanExecutor(
+            services.coordinator(), metrics, services.switchboard()::onMiss, client.ledger());
     this.replies = replies;
     this.room = room;
     this.paused = new PausedCall(services.pause(), client);
@@ -119,6 +121,11 @@ final class SessionCommands {
     boolean isFirst = next == replies.first();
     long outputBytes = replies.untakenBytes() + (isFirst ? 0 : replies.replyBytes());
     return gate.admitsValue(outputBytes, isFirst ? 0 : values, replies.recentBytes());
+  }
+
+  /** As {@link CommandOrder#isHeld}. */
+  boolean isHeld() {
+    return order.isHeld();
   }
 
   /** Whether the oldest command's reply is made by items. */
@@ -189,6 +196,7 @@ final class SessionCommands {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
+    call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call);
     enter(call);
     if (call.spec().order() == Order.READING) {
       execute(call);
@@ -251,7 +259,6 @@ final class SessionCommands {
   }
 
   private void execute(PendingCall call) {
-    executing = call;
     if (call.state == PendingCall.State.WAITING && !call.isItem()) {
       if (call.spec().order() == Order.BLOCK) {
         call.queued().forEach(queued -> tellMonitors(queued.spec(), queued.call()));
@@ -264,6 +271,26 @@ final class SessionCommands {
       share.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
+    List<Key> tracked = call.isTracked ? call.keysIf("readonly") : List.of();
+    if (call.causesPushes() || !tracked.isEmpty()) {
+      // An invalidation that came before the value would leave that in the client's cache.
+      replies.holdPushes(call);
+    }
+    if (tracked.isEmpty()) {
+      run(call);
+    } else {
+      TrackedCalls.track(
+          client,
+          tracked,
+          () -> {
+            run(call);
+            connection.onAnswered();
+          });
+    }
+  }
+
+  private void run(PendingCall call) {
+    executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
         call.accept(Reply.NULL); // Nobody waits for it.
@@ -442,6 +469,10 @@ final class SessionCommands {
     }
     call.silent |= dropped && call.mayBlock();
     replies.answer(call, reply, bytes);
+    if (client.tracker().mode() != null) {
+      replies.holdPushes(call);
+      call.keysIf("write").forEach(client.tracker()::onWritten);
+    }
   }
 
   /** Logs the command whose reply is due if it has had no answer for this long; once. */

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** All sessions of this node, by their ids. Safe for use by all threads. */
 final class SessionRegistry implements Clients {
@@ -52,6 +53,12 @@ final class SessionRegistry implements Clients {
     if (sessions.remove(session.client().id()) != null) {
       count.decrementAndGet();
     }
+  }
+
+  /** The client of this id, or null. */
+  @Nullable ClientState client(long id) {
+    Session session = sessions.get(id);
+    return session == null ? null : session.client();
   }
 
   List<Session> all() {
@@ -154,7 +161,8 @@ final class SessionRegistry implements Clients {
         && (filter.localAddress() == null
             || filter.localAddress().equals(client.identity.localAddress()))
         && (filter.user() == null || filter.user().equals("default"))
-        && (filter.type() == null || filter.type().equals("normal"))
+        && (filter.type() == null
+            || filter.type().equals(client.isSubscribed() ? "pubsub" : "normal"))
         && client.ageSeconds() >= filter.maxAgeSeconds();
   }
 }

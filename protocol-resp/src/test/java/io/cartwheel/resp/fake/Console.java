@@ -25,6 +25,7 @@ import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.push.Switchboard;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,7 +100,7 @@ public final class Console implements Services {
       return Reply.err("wrong number of arguments for '" + spec.name() + "' command");
     }
     ConsoleCall call = new ConsoleCall(argv, spec);
-    new PlanExecutor(faults, frontMetrics, call.ledger()).run(spec.plan(call), call);
+    new PlanExecutor(faults, frontMetrics, key -> {}, call.ledger()).run(spec.plan(call), call);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_SECONDS);
     while (call.reply == null) {
       if (System.nanoTime() > deadline) {
@@ -187,6 +188,11 @@ public final class Console implements Services {
   @Override
   public Coordinator coordinator() {
     return faults;
+  }
+
+  @Override
+  public Switchboard switchboard() {
+    return new Switchboard(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.push.EventFilter;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 
 /** Settings that a test changes as it goes. */
 public class FakeConfig implements ServerConfig {
+  private static final EventFilter NO_EVENTS = new EventFilter("");
   public volatile String password;
   public volatile long maxValueSizeBytes = 1 << 20;
   public volatile long protoMaxBulkLenBytes = 4 << 20;
@@ -123,5 +125,10 @@ public class FakeConfig implements ServerConfig {
   @Override
   public long idleTimeoutMillis() {
     return idleTimeoutMillis;
+  }
+
+  @Override
+  public EventFilter keyspaceEvents() {
+    return NO_EVENTS;
   }
 }

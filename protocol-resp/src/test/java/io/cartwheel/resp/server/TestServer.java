@@ -17,6 +17,7 @@ import io.cartwheel.resp.fake.FakeConfig;
 import io.cartwheel.resp.fake.FakeProcess;
 import io.cartwheel.resp.fake.FixedRing;
 import io.cartwheel.resp.fake.InMemoryCoordinator;
+import io.cartwheel.resp.fake.LocalNotices;
 import io.cartwheel.resp.fake.PartlyFailing;
 import io.cartwheel.resp.protocol.Reply;
 import java.io.IOException;
@@ -48,6 +49,7 @@ final class TestServer implements AutoCloseable {
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
   final NettyLoops loops = new NettyLoops(2, broken::set);
+  final LocalNotices notices = new LocalNotices();
   final RespServer server;
   final InetSocketAddress address;
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();
@@ -66,6 +68,7 @@ final class TestServer implements AutoCloseable {
         new RespServer(
             new Backend(
                 faults,
+                notices,
                 ring,
                 config,
                 new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory-log", "", 2, 1),

@@ -130,6 +130,11 @@ final class Generation {
     return sizeBytes == 0 ? 1 : Math.min(1, (double) handedOverBytes / sizeBytes);
   }
 
+  /** The same in bytes of keys and values. */
+  long handedOverBytes() {
+    return handedOverBytes;
+  }
+
   /** A walk over a snapshot begins; {@link #endWalk} follows. Under the lock of those who write. */
   TableBuffer.Walk beginWalk(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     walks.incrementAndGet();
@@ -153,6 +158,7 @@ final class Generation {
     }
     sizeBytes = 0;
     logBytes = 0;
+    handedOverBytes = 0;
   }
 
   /** What the rows take in memory. */

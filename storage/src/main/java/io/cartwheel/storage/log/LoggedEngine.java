@@ -285,6 +285,11 @@ public final class LoggedEngine implements StorageEngine {
     return pending.sizeBytes();
   }
 
+  @Override
+  public long progress() {
+    return pending.progress();
+  }
+
   /** Gives everything to the engine, so that the next opening finds an empty log. */
   @Override
   public void close() {

@@ -4,6 +4,7 @@ import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -75,6 +76,10 @@ public final class RequestShard {
 
   public Freshness freshness() {
     return ports.freshness();
+  }
+
+  public RequestEvents events() {
+    return ports.events();
   }
 
   public Minter minter() {

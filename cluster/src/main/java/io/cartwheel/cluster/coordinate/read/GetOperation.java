@@ -137,6 +137,9 @@ public final class GetOperation {
         finish(new Result<>(null, new Failure.NoQuorum(answered, needed, waitedMillis, false)));
       }
       case ENOUGH -> {
+        if (!gather.quorum().hasOwner()) {
+          shard.events().onReadWithoutOwners(entry);
+        }
         answer(gather.merged());
         repair(gather, shard.hybrid().expiry().nowMillis());
       }

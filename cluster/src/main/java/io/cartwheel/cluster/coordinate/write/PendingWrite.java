@@ -6,11 +6,13 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,6 +63,9 @@ final class PendingWrite {
 
   /** Of the partition's entry when it began to wait for its turn; 0 before. */
   long epoch;
+
+  /** Takes its events; null if nobody wants them. */
+  @Nullable RequestEvents events;
 
   /** What the update replied when it was stamped. */
   private byte[] reply = NO_REPLY;
@@ -229,6 +234,14 @@ final class PendingWrite {
     }
     reply = decidedReply;
     return true;
+  }
+
+  /** What its update has decided from {@code current} is stamped. */
+  void onStamped(List<Reading> current, Update.Decision decision, long nowMillis) {
+    if (events != null) {
+      Runnable tell = events.onStamped(entries, update().events(current, decision, nowMillis));
+      whenEnded(how -> tell.run());
+    }
   }
 
   boolean isEnded() {

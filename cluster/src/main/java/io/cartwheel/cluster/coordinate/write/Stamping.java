@@ -155,6 +155,9 @@ final class Stamping {
         stored.length == 1
             ? stampAll(write, decision.changes(), nowMillis)
             : stampAllOrNone(pending, decision.changes(), nowMillis);
+    if (verdict == Verdict.STAMPED) {
+      pending.onStamped(Arrays.asList(readings), decision, nowMillis);
+    }
     // An earlier attempt may have done what this one finds done, and be hidden by later writes.
     return verdict == Verdict.UNCHANGED && write.retry() && hasLater(write.firstSent())
         ? Verdict.REPLY_LOST

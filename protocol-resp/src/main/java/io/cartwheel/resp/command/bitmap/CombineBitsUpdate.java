@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -111,6 +112,11 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
       }
       case NOT -> throw new IllegalStateException("NOT has a single source");
     }
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.SET);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +52,11 @@ public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long n
       }
     }
     return (int) ((endBits + 7) >>> 3);
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.SETBIT);
   }
 
   @Override

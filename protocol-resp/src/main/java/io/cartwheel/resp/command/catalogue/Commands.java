@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.connection.ConnectionCommands;
 import io.cartwheel.resp.command.durability.WaitCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
+import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
 import io.cartwheel.resp.command.server.ServerCommands;
 import io.cartwheel.resp.command.strings.StringCommands;
@@ -33,6 +34,7 @@ public final class Commands {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
     all.addAll(TransactionCommands.specs());
+    all.addAll(PubSubCommands.specs());
     all.addAll(StringCommands.specs());
     all.addAll(BitmapCommands.specs());
     all.addAll(HyperLogLogCommands.specs());

@@ -31,6 +31,10 @@ final class ClientCommands {
   private static final List<String> HELP =
       List.of(
           "CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+          "CACHING (YES|NO)",
+          "    Track the keys of the next command in mode OPTIN, or not in mode OPTOUT.",
+          "GETREDIR",
+          "    Return the ID of the connection that is told of changes.",
           "GETNAME",
           "    Return the name of the current connection.",
           "ID",
@@ -75,6 +79,11 @@ final class ClientCommands {
           "    * LIB-VER: the client lib version.",
           "UNBLOCK <clientid> [TIMEOUT|ERROR]",
           "    Unblock the specified blocked client.",
+          "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
+          "         [OPTIN] [OPTOUT] [NOLOOP]",
+          "    Be told when keys change that the client may have kept.",
+          "TRACKINGINFO",
+          "    Return how the keys of the current connection are tracked.",
           "NO-EVICT (ON|OFF)",
           "    Protect current client connection from eviction.",
           "NO-TOUCH (ON|OFF)",
@@ -89,7 +98,10 @@ final class ClientCommands {
         .since("2.4.0")
         .group("connection")
         .complexity("Depends on subcommand.")
-        .subcommands(Stream.of(subcommands(), PauseCommands.specs()).flatMap(List::stream).toList())
+        .subcommands(
+            Stream.of(subcommands(), PauseCommands.specs(), TrackingCommands.specs())
+                .flatMap(List::stream)
+                .toList())
         .build("Commands on connections.", null);
   }
 

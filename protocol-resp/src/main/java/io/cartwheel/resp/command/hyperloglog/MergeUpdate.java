@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +39,11 @@ public record MergeUpdate(long newExpiryMillis) implements CommandUpdate {
     } catch (ReplyException e) {
       return new Decision(changes, ReplyBytes.encode(e.reply()));
     }
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.PFADD);
   }
 
   @Override

@@ -17,12 +17,16 @@ import java.util.function.Consumer;
 public final class PlanExecutor {
   private final Coordinator coordinator;
   private final FrontMetrics metrics;
+  private final Consumer<Key> onMiss;
   private final WriteLedger ledger;
 
   /**
-   * @param ledger is told of every write
+   * @param onMiss told of each key that is read and does not exist
+   * @param ledger told of each write
    */
-  public PlanExecutor(Coordinator coordinator, FrontMetrics metrics, WriteLedger ledger) {
+  public PlanExecutor(
+      Coordinator coordinator, FrontMetrics metrics, Consumer<Key> onMiss, WriteLedger ledger) {
+    this.onMiss = onMiss;
     this.coordinator = coordinator;
     this.metrics = metrics;
     this.ledger = ledger;
@@ -76,6 +80,9 @@ public final class PlanExecutor {
       return Failures.reply(result.failure());
     }
     metrics.lookedUp(result.value().exists());
+    if (!result.value().exists()) {
+      onMiss.accept(read.key());
+    }
     return read.view().of(read.key(), result.value());
   }
 

@@ -10,10 +10,11 @@ import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.GlobPattern;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.EventFilter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +44,7 @@ final class ConfigCommands {
                         .arguments("setting value [setting value ...]")
                         .build(
                             "Changes settings of this node until it stops, all of them or none.",
-                            local(ConfigCommands::set)),
+                            call -> new Plan.Task(done -> set(call, done))),
                     config("resetstat", 2)
                         .build(
                             "Resets the statistics of INFO.",
@@ -98,7 +99,23 @@ final class ConfigCommands {
     return new Reply.Map(pairs);
   }
 
-  private static Reply set(Call call) throws ReplyException {
+  /** Other nodes must know which of their events are wanted here before the client goes on. */
+  private static void set(Call call, Consumer<Reply> done) {
+    EventFilter before = call.services().config().keyspaceEvents();
+    try {
+      set(call);
+    } catch (ReplyException e) {
+      done.accept(e.reply());
+      return;
+    }
+    if (call.services().config().keyspaceEvents() == before) {
+      done.accept(Reply.OK);
+    } else {
+      call.services().switchboard().announce(() -> done.accept(Reply.OK));
+    }
+  }
+
+  private static void set(Call call) throws ReplyException {
     if (call.argc() % 2 != 0) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
@@ -126,7 +143,6 @@ final class ConfigCommands {
     if (refusal != null) {
       throw failed(refusal.name(), refusal.reason());
     }
-    return Reply.OK;
   }
 
   private static String name(Call call, int index) {

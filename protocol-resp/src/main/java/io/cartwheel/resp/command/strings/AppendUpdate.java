@@ -6,7 +6,9 @@ import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,11 @@ public record AppendUpdate(byte[] suffix, long newExpiryMillis, long maxSizeByte
   @Override
   public int valueBytes() {
     return suffix.length;
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.APPEND);
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,11 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
     return current.expiryMillis() == expiryMillis
         ? Outcome.reply(value)
         : new Outcome(StringValue.put(current.value(), expiryMillis, nowMillis), value);
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(expiryMillis == Sibling.NO_EXPIRY ? KeyEvent.PERSIST : KeyEvent.EXPIRE);
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,11 @@ public record IncrementFloatUpdate(byte[] delta, long newExpiryMillis) implement
   @Override
   public int valueBytes() {
     return delta.length;
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.INCRBYFLOAT);
   }
 
   @Override

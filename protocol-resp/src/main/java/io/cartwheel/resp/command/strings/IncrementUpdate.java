@@ -9,6 +9,8 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,11 @@ public record IncrementUpdate(long delta, long newExpiryMillis) implements KeyUp
     byte[] after = Long.toString(sum).getBytes(US_ASCII);
     long expiry = StringValue.keptExpiry(current, newExpiryMillis);
     return new Outcome(StringValue.put(after, expiry, nowMillis), Reply.integer(sum));
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.INCRBY);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,6 +59,11 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandU
   @Override
   public int valueBytes() {
     return items.stream().mapToInt(item -> item.value().length).sum();
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.SET);
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** SET with IFEQ, IFNE, IFDEQ or IFDNE: is carried out only if the value meets the condition. */
@@ -39,6 +41,11 @@ public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements Ke
   @Override
   public int valueBytes() {
     return set.valueBytes();
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return set.eventsOfPut();
   }
 
   @Override

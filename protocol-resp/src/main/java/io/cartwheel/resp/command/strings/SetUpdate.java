@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,13 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   @Override
   public int valueBytes() {
     return value.length;
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return expiryMillis == Sibling.NO_EXPIRY || has(KEEP_TTL)
+        ? List.of(KeyEvent.SET)
+        : List.of(KeyEvent.SET, KeyEvent.EXPIRE);
   }
 
   @Override

@@ -9,17 +9,22 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Transaction;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.transaction.TransactionUpdate.Step;
 import io.cartwheel.resp.command.transaction.TransactionUpdate.Watched;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.SignedUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * EXEC: makes one update of all that the commands do to keys, and their replies of what it answers.
@@ -49,6 +54,9 @@ final class Execution {
 
   private int keyspaceW;
 
+  /** The commands whose replies take time, though they concern no key, by their places. */
+  private final Map<Integer, Plan.Task> tasks = new HashMap<>();
+
   Execution(Call exec, Transaction.Block block) {
     this.exec = exec;
     this.block = block;
@@ -69,21 +77,27 @@ final class Execution {
     }
     List<Part> parts = new ArrayList<>();
     for (Transaction.Command command : block.commands()) {
+      Plan plan = command.spec().plan(command.call());
+      if (plan instanceof Plan.Task task && command.call().keys().isEmpty()) {
+        tasks.put(parts.size(), task);
+      }
       parts.add(
           command.spec().name().equals("unwatch")
               ? answers -> Reply.OK // After EXEC nothing is watched anyway.
-              : part(command.spec().plan(command.call())));
+              : part(plan));
     }
     List<Key> keys = List.copyOf(places.keySet());
     if (keys.isEmpty()) {
-      return new Plan.Local(() -> replies(parts, new StepAnswers(new byte[1])));
+      return new Plan.Task(done -> replies(parts, new StepAnswers(new byte[1]), done));
     }
     if (keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
       return new Plan.Local(() -> OneSlot.CROSS_SLOT);
     }
     long maxBytes = OneSlot.maxValueBytes(exec) + BESIDE_VALUES_BYTES;
-    TransactionUpdate update = new TransactionUpdate(watched, List.copyOf(steps), maxBytes);
     WriteLedger ledger = exec.ledger();
+    CommandUpdate update =
+        SignedUpdate.of(
+            new TransactionUpdate(watched, List.copyOf(steps), maxBytes), exec.client().tracker());
     return new Plan.Task(
         done ->
             exec.services()
@@ -92,7 +106,7 @@ final class Execution {
                     WriteRequest.readModifyWrite(keys, update, quorum()),
                     result -> {
                       ledger.note(keys, result);
-                      exec.client().run(() -> done.accept(reply(result, parts)));
+                      exec.client().run(() -> onWritten(result, parts, done));
                     }));
   }
 
@@ -151,22 +165,36 @@ final class Execution {
     }
   }
 
-  private static Reply reply(Result<byte[]> result, List<Part> parts) {
-    return Failures.orReply(
-        result,
-        answer -> {
-          if (Arrays.equals(answer, StepAnswers.TOO_LARGE)) {
-            return Failures.reply(new Failure.TooLarge());
-          }
-          return StepAnswers.isNothingDone(answer)
-              ? Reply.NULL_ARRAY
-              : replies(parts, new StepAnswers(answer));
-        });
+  private void onWritten(Result<byte[]> result, List<Part> parts, Consumer<Reply> done) {
+    if (result.failure() != null) {
+      done.accept(Failures.reply(result.failure()));
+    } else if (Arrays.equals(result.value(), StepAnswers.TOO_LARGE)) {
+      done.accept(Failures.reply(new Failure.TooLarge()));
+    } else if (StepAnswers.isNothingDone(result.value())) {
+      done.accept(Reply.NULL_ARRAY);
+    } else {
+      replies(parts, new StepAnswers(result.value()), done);
+    }
   }
 
-  private static Reply replies(List<Part> parts, StepAnswers answers) {
-    List<Reply> replies = new ArrayList<>(parts.size());
-    parts.forEach(part -> replies.add(part.reply(answers)));
-    return new Reply.Array(replies);
+  /** All begin in this step, in their order. */
+  private void replies(List<Part> parts, StepAnswers answers, Consumer<Reply> done) {
+    Reply[] replies = new Reply[parts.size()];
+    Fanout.Step step =
+        (i, end) -> {
+          Consumer<Reply> take =
+              reply -> {
+                replies[i] = reply;
+                end.run();
+              };
+          Plan.Task task = tasks.get(i);
+          if (task == null) {
+            take.accept(parts.get(i).reply(answers));
+          } else {
+            task.begin().accept(take);
+          }
+        };
+    Fanout.run(
+        replies.length, replies.length, step, () -> done.accept(new Reply.Array(List.of(replies))));
   }
 }

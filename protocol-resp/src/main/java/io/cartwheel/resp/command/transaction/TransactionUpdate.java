@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and updates of several keys, one after the other in one step: each sees what those before
@@ -67,6 +68,20 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps, long maxBytes)
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {
+    return run(current, nowMillis, null);
+  }
+
+  @Override
+  public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+    List<Event> events = new ArrayList<>();
+    Decision unused = run(current, nowMillis, events);
+    return events;
+  }
+
+  /**
+   * @param events gets those of all steps; null if nobody wants them
+   */
+  private Decision run(List<Reading> current, long nowMillis, @Nullable List<Event> events) {
     Update.Change[] changes = new Update.Change[current.size()];
     Arrays.fill(changes, Update.Change.NONE);
     for (Watched key : watched) {
@@ -93,6 +108,11 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps, long maxBytes)
           }
         }
         answers.add(decision.reply());
+        if (events != null) {
+          for (Event event : change.update.events(shown, decision, nowMillis)) {
+            events.add(new Event(change.keys[event.key()], event.number()));
+          }
+        }
       }
       if (Math.max(writtenBytes, answers.sizeBytes()) > maxBytes) {
         return new Decision(

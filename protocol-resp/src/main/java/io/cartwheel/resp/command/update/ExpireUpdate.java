@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,11 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
         && ((flags & IF_EXISTS) == 0 || !none)
         && ((flags & IF_LATER) == 0 || (!none && expiryMillis > before))
         && ((flags & IF_EARLIER) == 0 || none || expiryMillis < before);
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.EXPIRE);
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** PERSIST: removes the expiry. Answers 1 if there was one, else 0. */
@@ -14,6 +16,11 @@ public record PersistUpdate() implements KeyUpdate {
         ? Outcome.reply(Reply.ZERO)
         : new Outcome(
             new Change.Put(current.value(), current.type(), Sibling.NO_EXPIRY), Reply.ONE);
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.PERSIST);
   }
 
   @Override
