@@ -7,6 +7,9 @@ import java.util.Arrays;
 public final class Key extends EntryId {
   private static final byte[] NO_ELEMENT = {};
 
+  /** The key without bytes, which belongs to the default keyspace. */
+  public static final Key EMPTY = new Key(new byte[0]);
+
   public Key(byte[] bytes) {
     this(bytes, Position.of(bytes));
   }

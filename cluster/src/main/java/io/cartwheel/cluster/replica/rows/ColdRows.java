@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +136,7 @@ final class ColdRows {
     Operation operation = new Operation(ids, body);
     waiting++;
     metrics.waiting.inc();
-    Set<EntryId> joined = new HashSet<>();
+    Set<EntryId> joined = new LinkedHashSet<>();
     for (int i = 0; i < ids.size(); i++) {
       if (joined.add(ids.get(i))) {
         enqueue(ids.get(i), rows.get(i), operation);

@@ -145,9 +145,7 @@ public final class WriteLedger {
 
   /** The least N of the keyspaces that were written to; without writes that of the default one. */
   public int leastCopies() {
-    return copies.isEmpty()
-        ? coordinator.keyspaceOf(new Key(new byte[0])).n()
-        : copies.nextSetBit(0);
+    return copies.isEmpty() ? coordinator.keyspaceOf(Key.EMPTY).n() : copies.nextSetBit(0);
   }
 
   /** What fewer than so many owners are known to hold, the worst first. */
