@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param firstKey index of the first key, 0 for none
  * @param lastKey index of the last, negative counted from the end
  * @param keyStep from key to key
+ * @param movableKey finds the index of one more key among the options, or 0; null if there never is
+ *     one
  * @param keyFlags what is done to the keys, in Redis's words: RO, RW, OW, RM, access, update,
  *     insert, delete
  * @param order how the command keeps its place among those of its connection
@@ -39,6 +42,7 @@ public record CommandSpec(
     int firstKey,
     int lastKey,
     int keyStep,
+    @Nullable ToIntFunction<byte[][]> movableKey,
     Set<String> keyFlags,
     Order order,
     Set<String> aclCategories,
@@ -109,12 +113,16 @@ public record CommandSpec(
       return List.of();
     }
     int last = Math.min(lastKey >= 0 ? lastKey : argv.length + lastKey, argv.length - 1);
-    if (last == firstKey) {
+    int movable = movableKey == null ? 0 : movableKey.applyAsInt(argv);
+    if (last == firstKey && movable == 0) {
       return List.of(new Key(argv[last]));
     }
     List<Key> keys = new ArrayList<>();
     for (int i = firstKey; i <= last; i += keyStep) {
       keys.add(new Key(argv[i]));
+    }
+    if (movable != 0) {
+      keys.add(new Key(argv[movable]));
     }
     return keys;
   }
@@ -158,6 +166,7 @@ public record CommandSpec(
     private int firstKey;
     private int lastKey;
     private int keyStep;
+    private @Nullable ToIntFunction<byte[][]> movableKey;
     private Set<String> keyFlags = Set.of();
     private @Nullable Order order;
     private final Set<String> aclCategories = new TreeSet<>();
@@ -188,6 +197,11 @@ public record CommandSpec(
       lastKey = last;
       keyStep = step;
       keyFlags = sorted(keyFlagWords);
+      return this;
+    }
+
+    public Builder movableKey(ToIntFunction<byte[][]> indexInWords) {
+      movableKey = indexInWords;
       return this;
     }
 
@@ -248,6 +262,7 @@ public record CommandSpec(
           firstKey,
           lastKey,
           keyStep,
+          movableKey,
           keyFlags,
           chosen,
           allCategories(),
@@ -278,7 +293,8 @@ public record CommandSpec(
       if (subcommands.isEmpty() && CATEGORY_GROUPS.contains(group)) {
         all.add(group);
       }
-      if (firstKey > 0 && group.equals("generic")) {
+      // SORT is of that group too, but not for keys of any type.
+      if (firstKey > 0 && group.equals("generic") && !all.contains("list")) {
         all.add("keyspace");
       }
       return all;

@@ -105,9 +105,12 @@ public final class Transaction {
     sizeBytes = 0;
   }
 
-  /** EXEC: ends the transaction. */
+  /** EXEC: ends the transaction; without one, what is watched stays so. */
   public Block take() {
-    Block taken = new Block(isOpen(), isRefused, commands, watched, sizeBytes);
+    if (!isOpen()) {
+      return new Block(false, false, List.of(), new WatchedKeys(), 0);
+    }
+    Block taken = new Block(true, isRefused, commands, watched, sizeBytes);
     end();
     return taken;
   }

@@ -20,6 +20,13 @@ public final class Words {
     return new String(word, 0, Math.min(word.length, atMostBytes), StandardCharsets.ISO_8859_1);
   }
 
+  /** As Redis's errors quote a word: cut after {@code atMostBytes}, or before a zero byte. */
+  public static String quoted(byte[] word, int atMostBytes) {
+    String text = text(word, atMostBytes);
+    int zero = text.indexOf(0);
+    return zero < 0 ? text : text.substring(0, zero);
+  }
+
   /** Whether the word is {@code expected}, in any case. */
   public static boolean is(byte[] word, String expected) {
     return equal(word, expected, 0);

@@ -4,6 +4,7 @@ import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Transaction;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.Reply;
@@ -52,6 +53,20 @@ final class Refusals {
     return client.transaction().isOpen() && !AT_ONCE.contains(spec.name());
   }
 
+  /**
+   * Lets a transaction fail because a command was refused: at EXEC, or now if that is the command.
+   * Returns what the client is told.
+   */
+  static Reply.Error abort(Transaction transaction, @Nullable CommandSpec spec, Reply.Error why) {
+    if (spec == null || !spec.name().equals("exec")) {
+      transaction.onRefused();
+      return why;
+    }
+    transaction.end();
+    return new Reply.Error(
+        "EXECABORT Transaction discarded because of: " + why.text().replaceFirst("^ERR ", ""));
+  }
+
   /** Whether this node can have given this error without asking others. */
   static boolean isQuick(Reply reply) {
     return reply instanceof Reply.Error error && !error.text().startsWith("NOQUORUM");
@@ -68,19 +83,19 @@ final class Refusals {
     if (container != null) {
       return Reply.err(
           "unknown subcommand '"
-              + Words.text(argv[1], SHOWN_BYTES)
+              + Words.quoted(argv[1], SHOWN_BYTES)
               + "'. Try "
               + container.name().toUpperCase(Locale.ROOT)
               + " HELP.");
     }
     StringBuilder args = new StringBuilder();
     for (int i = 1; i < argv.length && args.length() < SHOWN_BYTES; i++) {
-      String shown = Words.text(argv[i], SHOWN_BYTES - args.length());
+      String shown = Words.quoted(argv[i], SHOWN_BYTES - args.length());
       args.append('\'').append(shown).append("' ");
     }
     return Reply.err(
         "unknown command '"
-            + Words.text(argv[0], SHOWN_BYTES)
+            + Words.quoted(argv[0], SHOWN_BYTES)
             + "', with args beginning with: "
             + args);
   }

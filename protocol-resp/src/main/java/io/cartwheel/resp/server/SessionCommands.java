@@ -171,8 +171,7 @@ final class SessionCommands {
       if (spec != null) {
         metrics.of(spec.name()).rejected().inc();
       }
-      client.transaction().onRefused();
-      refuse(call, refusal);
+      refuse(call, Refusals.abort(client.transaction(), spec, refusal));
       return;
     }
     if (!paused.keep(call)) {

@@ -35,7 +35,7 @@ public final class Arguments {
   public static Reply.Error wrongSubcommand(String command, byte[] subcommand) {
     return new Reply.Error(
         "ERR unknown subcommand or wrong number of arguments for '"
-            + Words.text(subcommand, SHOWN_BYTES)
+            + Words.quoted(subcommand, SHOWN_BYTES)
             + "'. Try "
             + command
             + " HELP.");

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.bitmap;
 
-import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -12,25 +11,27 @@ import io.cartwheel.resp.command.plan.ReplyException;
  * @param unitBits 8 if the ends are bytes, 1 if they are bits
  */
 record BitRange(long start, long end, int unitBits) {
-  static final BitRange ALL = new BitRange(0, -1, 8);
+  private static final BitRange ALL = new BitRange(0, -1, 8);
 
   /**
-   * Reads {@code start [end [BIT | BYTE]]}, from this word to the last.
+   * Reads {@code [start [end [BIT | BYTE]]]}, from this word to the last.
    *
    * @param unitFirst whether a wrong unit is answered rather than a wrong end
    * @throws ReplyException with Redis's errors
    */
-  static BitRange of(Call call, int first, boolean unitFirst) throws ReplyException {
-    int words = call.argc() - first;
-    if (words > 3) {
+  static BitRange of(byte[][] argv, int first, boolean unitFirst) throws ReplyException {
+    int words = argv.length - first;
+    if (words == 0) {
+      return ALL;
+    } else if (words > 3) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
-    long start = Arguments.integer(call.arg(first));
+    long start = Arguments.integer(argv[first]);
     if (words == 3 && unitFirst) {
-      unitBits(call.arg(first + 2));
+      unitBits(argv[first + 2]);
     }
-    long end = words > 1 ? Arguments.integer(call.arg(first + 1)) : -1;
-    return new BitRange(start, end, words == 3 ? unitBits(call.arg(first + 2)) : 8);
+    long end = words > 1 ? Arguments.integer(argv[first + 1]) : -1;
+    return new BitRange(start, end, words == 3 ? unitBits(argv[first + 2]) : 8);
   }
 
   private static int unitBits(byte[] word) throws ReplyException {

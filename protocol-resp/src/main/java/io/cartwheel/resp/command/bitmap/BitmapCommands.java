@@ -122,20 +122,40 @@ public final class BitmapCommands {
     return parsed.getAsLong() * unitBits;
   }
 
-  private static Plan bitCount(Call call) throws ReplyException {
-    if (call.argc() == 3) {
-      throw new ReplyException(Arguments.SYNTAX_ERROR);
-    }
-    BitRange range = call.argc() == 2 ? BitRange.ALL : BitRange.of(call, 2, false);
-    if (range.start() < 0 && range.end() < 0 && range.start() > range.end()) {
-      return new Plan.Read(call.key(), StringViews.ofOne(value -> Reply.ZERO));
-    }
-    return new Plan.Read(
-        call.key(),
-        StringViews.ofOne(value -> value == null ? Reply.ZERO : count(value.value(), range)));
+  /** Makes a reply of a value and the further words of a command. */
+  private interface Inquiry {
+    Reply about(byte[] value) throws ReplyException;
   }
 
-  private static Reply count(byte[] value, BitRange range) {
+  /** As in Redis 7.2, a wrong range is an error only if there is a value. */
+  private static Plan inquire(Call call, Reply ifMissing, Inquiry inquiry) {
+    return new Plan.Read(
+        call.key(),
+        StringViews.ofOne(
+            value -> {
+              try {
+                return value == null ? ifMissing : inquiry.about(value.value());
+              } catch (ReplyException e) {
+                return e.reply();
+              }
+            }));
+  }
+
+  private static Plan bitCount(Call call) {
+    byte[][] argv = call.argv();
+    return inquire(call, Reply.ZERO, value -> count(value, argv));
+  }
+
+  private static Reply count(byte[] value, byte[][] argv) throws ReplyException {
+    if (argv.length == 3 || argv.length > 5) {
+      throw new ReplyException(Arguments.SYNTAX_ERROR);
+    } else if (argv.length > 3) {
+      long start = Arguments.integer(argv[2]);
+      if (Arguments.integer(argv[3]) < start && start < 0) {
+        return Reply.ZERO; // Whatever the unit, even a wrong one.
+      }
+    }
+    BitRange range = BitRange.of(argv, 2, false);
     return Reply.integer(Bits.count(value, range.fromBit(value.length), range.toBit(value.length)));
   }
 
@@ -144,15 +164,11 @@ public final class BitmapCommands {
     if (bit != 0 && bit != 1) {
       throw new ReplyException(Reply.err("The bit argument must be 1 or 0."));
     }
-    BitRange range = call.argc() == 3 ? BitRange.ALL : BitRange.of(call, 3, true);
-    boolean endGiven = call.argc() > 4;
-    return new Plan.Read(
-        call.key(),
-        StringViews.ofOne(
-            value ->
-                value == null
-                    ? Reply.integer(-bit)
-                    : position(value.value(), (int) bit, range, endGiven)));
+    byte[][] argv = call.argv();
+    return inquire(
+        call,
+        Reply.integer(-bit),
+        value -> position(value, (int) bit, BitRange.of(argv, 3, true), argv.length > 4));
   }
 
   private static Reply position(byte[] value, int bit, BitRange range, boolean endGiven) {

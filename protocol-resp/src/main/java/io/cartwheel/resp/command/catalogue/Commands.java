@@ -5,6 +5,7 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.bitmap.BitmapCommands;
 import io.cartwheel.resp.command.cluster.ClusterCommands;
 import io.cartwheel.resp.command.connection.ConnectionCommands;
+import io.cartwheel.resp.command.dump.DumpCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
@@ -36,6 +37,7 @@ public final class Commands {
     all.addAll(BitmapCommands.specs());
     all.addAll(HyperLogLogCommands.specs());
     all.addAll(KeyCommands.specs());
+    all.addAll(DumpCommands.specs());
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
     all.addAll(RingCommands.specs());
@@ -49,6 +51,7 @@ public final class Commands {
     all.addAll(BitmapCommands.opcodes());
     all.addAll(HyperLogLogCommands.opcodes());
     all.addAll(KeyCommands.opcodes());
+    all.addAll(DumpCommands.opcodes());
     all.addAll(TransactionCommands.opcodes());
     return new Updates(all);
   }

@@ -8,11 +8,11 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.command.argument.Database;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * All commands on connections, and COMMAND; here PING, ECHO, QUIT, RESET, HELLO, SELECT, AUTH,
@@ -127,17 +127,9 @@ public final class ConnectionCommands {
     return new Reply.Simple("RESET");
   }
 
-  private static Reply select(Call call) {
-    OptionalLong index = RedisNumbers.parseLong(call.arg(1));
-    if (index.isEmpty()) {
-      return Arguments.NOT_AN_INTEGER;
-    } else if (index.getAsLong() != (int) index.getAsLong()) {
-      return Reply.err("value is out of range, value must between -2147483648 and 2147483647");
-    } else if (index.getAsLong() != 0) {
-      return Reply.err("DB index is out of range");
-    } else {
-      return Reply.OK;
-    }
+  private static Reply select(Call call) throws ReplyException {
+    Database.check(call.arg(1));
+    return Reply.OK;
   }
 
   private static Reply time(Call call) {

@@ -51,7 +51,7 @@ final class Hello {
         }
         i++;
       } else {
-        return Reply.err("Syntax error in HELLO option '" + Words.text(call.arg(i), 128) + "'");
+        return Reply.err("Syntax error in HELLO option '" + Words.quoted(call.arg(i), 128) + "'");
       }
     }
     if (!call.client().isAuthenticated()) {

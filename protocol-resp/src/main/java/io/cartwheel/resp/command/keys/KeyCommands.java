@@ -28,13 +28,22 @@ public final class KeyCommands {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ownSpecs());
     all.addAll(ExpiryCommands.specs());
+    all.addAll(MoveCommands.specs());
+    all.add(ObjectCommands.spec());
+    all.addAll(SortCommands.specs());
     all.addAll(WalkCommands.specs());
     return all;
   }
 
   /** The opcodes of the updates that they make. */
   public static List<Opcode> opcodes() {
-    return List.of(DeleteUpdate.OPCODE, ExpireUpdate.OPCODE, PersistUpdate.OPCODE);
+    return List.of(
+        DeleteUpdate.OPCODE,
+        ExpireUpdate.OPCODE,
+        PersistUpdate.OPCODE,
+        CopyUpdate.OPCODE,
+        RenameUpdate.OPCODE,
+        SortStoreUpdate.OPCODE);
   }
 
   private static List<CommandSpec> ownSpecs() {

@@ -1,5 +1,6 @@
 /**
- * Commands on keys of any type: deletion, expiry, and walking through all of them.
+ * Commands on keys of any type: deletion, expiry, copying and renaming, and walking through all of
+ * them.
  *
  * <p>May import {@code command}, {@code command.argument}, {@code command.plan}, {@code
  * command.update}, {@code command.walk}, {@code protocol}, and the cluster's {@code request},

@@ -34,6 +34,7 @@ public final class ServerCommands {
     all.addAll(ConfigCommands.specs());
     all.addAll(InfoCommand.specs());
     all.addAll(SaveCommands.specs());
+    all.addAll(RoleCommands.specs());
     all.addAll(SlowLogCommands.specs());
     all.addAll(LatencyCommands.specs());
     all.addAll(MemoryCommands.specs());

@@ -30,7 +30,7 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
       return Outcome.reply(wrongType);
     }
     Reply value = new Reply.Bulk(current.value());
-    return current.expiryMillis() == expiryMillis
+    return expiryMillis == Sibling.NO_EXPIRY && current.expiryMillis() == expiryMillis
         ? Outcome.reply(value)
         : new Outcome(StringValue.put(current.value(), expiryMillis, nowMillis), value);
   }

@@ -9,7 +9,6 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -32,21 +31,17 @@ public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
     }
     for (Reading reading : current) {
       if (reading.isConflict()) {
-        return nothing(KeyUpdate.conflict(reading.live().size()));
+        return CommandUpdate.unchanged(current, KeyUpdate.conflict(reading.live().size()));
       }
     }
     if (current.stream().anyMatch(Reading::exists)) {
-      return nothing(Reply.ZERO);
+      return CommandUpdate.unchanged(current, Reply.ZERO);
     }
     List<Change> changes = new ArrayList<>(items.size());
     for (Item item : items) {
       changes.add(StringValue.put(item.value, item.expiryMillis, nowMillis));
     }
     return new Decision(changes, ReplyBytes.encode(Reply.ONE));
-  }
-
-  private Decision nothing(Reply reply) {
-    return new Decision(Collections.nCopies(items.size(), Change.NONE), ReplyBytes.encode(reply));
   }
 
   @Override

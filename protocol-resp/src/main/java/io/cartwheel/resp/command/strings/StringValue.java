@@ -2,20 +2,21 @@ package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.request.Update.Change;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** What the updates of strings have in common. */
 public final class StringValue {
   private static final byte[] EMPTY = {};
-  private static final Reply WRONG_TYPE =
-      new Reply.Error("WRONGTYPE Operation against a key holding the wrong kind of value");
 
   private StringValue() {}
 
   /** The error if the value is no string; null if it is one, or if there is none. */
   public static @Nullable Reply wrongType(@Nullable Sibling currentOrNull) {
-    return currentOrNull == null || currentOrNull.type() == Sibling.STRING ? null : WRONG_TYPE;
+    return currentOrNull == null || currentOrNull.type() == Sibling.STRING
+        ? null
+        : KeyUpdate.WRONG_TYPE;
   }
 
   /** Stores a string; deletes it if its expiry has already passed. */

@@ -1,12 +1,21 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * An update that a command makes. Its bytes are an {@link Opcode} and the fields that the opcode's
  * reader takes. Immutable.
  */
 public interface CommandUpdate extends Update {
+
+  /** Leaves all keys as they are, and answers this. */
+  static Decision unchanged(List<Reading> current, Reply reply) {
+    return new Decision(Collections.nCopies(current.size(), Change.NONE), ReplyBytes.encode(reply));
+  }
 
   /** Whether it overwrites whatever is there, instead of computing something from it. */
   default boolean isPlain() {

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * refused: it is for the client to say which of them counts.
  */
 public interface KeyUpdate extends CommandUpdate {
+  /** The error for a value of another type than the command is for. */
+  Reply WRONG_TYPE =
+      new Reply.Error("WRONGTYPE Operation against a key holding the wrong kind of value");
+
   /** What is to be done. */
   record Outcome(Change change, Reply reply) {
     /** Nothing changes. */

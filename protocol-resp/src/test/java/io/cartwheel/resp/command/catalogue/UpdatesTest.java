@@ -18,9 +18,13 @@ import io.cartwheel.resp.command.bitmap.FieldOperation;
 import io.cartwheel.resp.command.bitmap.FieldOperation.Action;
 import io.cartwheel.resp.command.bitmap.FieldOperation.Overflow;
 import io.cartwheel.resp.command.bitmap.FieldsUpdate;
+import io.cartwheel.resp.command.dump.RestoreUpdate;
 import io.cartwheel.resp.command.hyperloglog.MergeUpdate;
 import io.cartwheel.resp.command.hyperloglog.Observation;
 import io.cartwheel.resp.command.hyperloglog.ObserveUpdate;
+import io.cartwheel.resp.command.keys.CopyUpdate;
+import io.cartwheel.resp.command.keys.RenameUpdate;
+import io.cartwheel.resp.command.keys.SortStoreUpdate;
 import io.cartwheel.resp.command.strings.AppendUpdate;
 import io.cartwheel.resp.command.strings.DeleteIfUpdate;
 import io.cartwheel.resp.command.strings.GetDeleteUpdate;
@@ -41,6 +45,7 @@ import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.command.update.Updates;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,6 +74,10 @@ class UpdatesTest {
         new IncrementFloatUpdate("1.5".getBytes(ISO_8859_1), 5000),
         new ExpireUpdate(ExpireUpdate.IF_LATER, -5),
         new PersistUpdate(),
+        new CopyUpdate(true),
+        new RenameUpdate(false),
+        new SortStoreUpdate(),
+        new RestoreUpdate(true, 5000, VALUE, 100),
         new SetAllIfNoneUpdate(List.of(new SetAllIfNoneUpdate.Item(VALUE, 5000))),
         new FieldsUpdate(
             List.of(
@@ -109,8 +118,10 @@ class UpdatesTest {
     Update decoded = updates.decode(update.encode());
     assertEquals(update.getClass(), decoded.getClass());
     for (String value : Arrays.asList(null, "10", "text")) {
-      Update.Decision expected = update.decide(List.of(reading(value)), NOW);
-      Update.Decision actual = decoded.decide(List.of(reading(value)), NOW);
+      boolean hasTwoKeys = update instanceof CopyUpdate || update instanceof RenameUpdate;
+      List<Reading> current = Collections.nCopies(hasTwoKeys ? 2 : 1, reading(value));
+      Update.Decision expected = update.decide(current, NOW);
+      Update.Decision actual = decoded.decide(current, NOW);
       assertArrayEquals(expected.reply(), actual.reply());
       assertEquals(text(expected.changes().get(0)), text(actual.changes().get(0)));
     }
@@ -142,7 +153,8 @@ class UpdatesTest {
     assertEquals(
         "{1=SetUpdate, 2=DeleteUpdate, 3=GetDeleteUpdate, 4=GetExpireUpdate, 5=AppendUpdate,"
             + " 6=SetRangeUpdate, 7=IncrementUpdate, 8=IncrementFloatUpdate, 9=ExpireUpdate,"
-            + " 10=PersistUpdate, 11=SetAllIfNoneUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
+            + " 10=PersistUpdate, 11=SetAllIfNoneUpdate, 12=CopyUpdate, 13=RenameUpdate,"
+            + " 14=RestoreUpdate, 15=SortStoreUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
             + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate}",
         codes.toString());
     List<Opcode> twice = List.of(SetUpdate.OPCODE, SetUpdate.OPCODE);

@@ -1,0 +1,121 @@
+package io.cartwheel.resp.command.dump;
+
+import static io.cartwheel.resp.command.CommandSpec.command;
+
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.argument.Expiry;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.strings.StringViews;
+import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+
+/** DUMP, RESTORE, and RESTORE-ASKING, which the MIGRATE of a Redis Cluster sends in its place. */
+public final class DumpCommands {
+  private static final int MAX_FREQUENCY = 255;
+  private static final Plan.View DUMPED =
+      StringViews.ofOne(
+          value -> value == null ? Reply.NULL : new Reply.Bulk(Payload.encode(value.value())));
+
+  private DumpCommands() {}
+
+  public static List<CommandSpec> specs() {
+    return List.of(
+        command("dump", 2, "generic", "2.6.0")
+            .flags("readonly")
+            .key("RO", "access")
+            .tips("nondeterministic_output")
+            .complexity("O(N), N the length of the value")
+            .arguments("key")
+            .build(
+                "Returns a value in the form that RESTORE takes, here or at a Redis.",
+                call -> new Plan.Read(call.key(), DUMPED)),
+        restoring("restore", "generic", "2.6.0")
+            .flags("write", "denyoom")
+            .build(
+                "Makes a key of what DUMP has returned, here or at a Redis.",
+                DumpCommands::restore),
+        restoring("restore-asking", "server", "3.0.0")
+            .flags("write", "denyoom", "asking")
+            .build("The same as RESTORE.", DumpCommands::restore));
+  }
+
+  /** The opcodes of the updates that they make. */
+  public static List<Opcode> opcodes() {
+    return List.of(RestoreUpdate.OPCODE);
+  }
+
+  private static CommandSpec.Builder restoring(String name, String group, String since) {
+    return command(name, -4, group, since)
+        .key("OW", "update")
+        .acl("keyspace", "dangerous")
+        .complexity("O(N), N the length of the value")
+        .arguments(
+            "key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]");
+  }
+
+  private static Plan restore(Call call) throws ReplyException {
+    Options options = Options.of(call);
+    long expiryMillis;
+    try {
+      expiryMillis = expiryMillis(call, options.unit);
+    } catch (ReplyException e) {
+      if (options.replaces) {
+        throw e;
+      }
+      // Redis minds a key that is in the way before it minds the time.
+      return new Plan.Read(
+          call.key(), (key, reading) -> reading.exists() ? RestoreUpdate.BUSY_KEY : e.reply());
+    }
+    int maxBytes = Math.toIntExact(call.services().config().maxValueSizeBytes());
+    return new Plan.Write(
+        call.key(), new RestoreUpdate(options.replaces, expiryMillis, call.arg(3), maxBytes));
+  }
+
+  private static long expiryMillis(Call call, Expiry.Unit unit) throws ReplyException {
+    long time = natural(call.arg(2), Long.MAX_VALUE, "Invalid TTL value, must be >= 0");
+    return time == 0
+        ? Expiry.ofKeyspace(call, call.key())
+        : Expiry.ofValue(call, call.arg(2), unit);
+  }
+
+  private static long natural(byte[] word, long max, String error) throws ReplyException {
+    long value = Arguments.integer(word);
+    if (value < 0 || value > max) {
+      throw new ReplyException(Reply.err(error));
+    }
+    return value;
+  }
+
+  /** Of RESTORE. IDLETIME and FREQ are only checked: they guide eviction, and there is none. */
+  private record Options(boolean replaces, Expiry.Unit unit) {
+    static Options of(Call call) throws ReplyException {
+      boolean replaces = false;
+      Expiry.Unit unit = Expiry.Unit.PX;
+      boolean hasIdleTime = false;
+      boolean hasFrequency = false;
+      int at = 4;
+      while (at < call.argc()) {
+        byte[] word = call.arg(at++);
+        if (Words.is(word, "REPLACE")) {
+          replaces = true;
+        } else if (Words.is(word, "ABSTTL")) {
+          unit = Expiry.Unit.PXAT;
+        } else if (Words.is(word, "IDLETIME") && at < call.argc() && !hasFrequency) {
+          natural(call.arg(at++), Long.MAX_VALUE, "Invalid IDLETIME value, must be >= 0");
+          hasIdleTime = true;
+        } else if (Words.is(word, "FREQ") && at < call.argc() && !hasIdleTime) {
+          natural(call.arg(at++), MAX_FREQUENCY, "Invalid FREQ value, must be >= 0 and <= 255");
+          hasFrequency = true;
+        } else {
+          throw new ReplyException(Arguments.SYNTAX_ERROR);
+        }
+      }
+      return new Options(replaces, unit);
+    }
+  }
+}

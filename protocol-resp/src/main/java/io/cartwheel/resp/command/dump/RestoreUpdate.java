@@ -1,0 +1,68 @@
+package io.cartwheel.resp.command.dump;
+
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.FieldReader;
+import io.cartwheel.resp.command.update.FieldWriter;
+import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+
+/**
+ * RESTORE. The payload is opened only here, at the key's coordinator: expanded it may be many times
+ * as long as the command, and room was made for no more than that while it waits.
+ *
+ * @param replaces whether it overwrites whatever is there; else it is refused if anything is
+ * @param expiryMillis absolute, or {@link Sibling#NO_EXPIRY}; if it has passed, no key is left
+ * @param payload as the client has sent it
+ * @param maxBytes of the value
+ */
+public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload, int maxBytes)
+    implements CommandUpdate {
+  public static final Opcode OPCODE = new Opcode(14, RestoreUpdate::read);
+
+  static final Reply BUSY_KEY = new Reply.Error("BUSYKEY Target key name already exists.");
+
+  @Override
+  public boolean isPlain() {
+    return replaces;
+  }
+
+  @Override
+  public Decision decide(List<Reading> current, long nowMillis) {
+    return outcome(current.get(0).exists(), nowMillis).toDecision();
+  }
+
+  private KeyUpdate.Outcome outcome(boolean exists, long nowMillis) {
+    if (exists && !replaces) {
+      return KeyUpdate.Outcome.reply(BUSY_KEY);
+    }
+    try {
+      byte[] value = Payload.decode(payload, maxBytes);
+      if (expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= nowMillis) {
+        return new KeyUpdate.Outcome(exists ? Change.DELETE : Change.NONE, Reply.OK);
+      }
+      return new KeyUpdate.Outcome(new Change.Put(value, Sibling.STRING, expiryMillis), Reply.OK);
+    } catch (ReplyException e) {
+      return KeyUpdate.Outcome.reply(e.reply());
+    }
+  }
+
+  @Override
+  public int valueBytes() {
+    return payload.length;
+  }
+
+  @Override
+  public byte[] encode() {
+    FieldWriter out = OPCODE.begin(17 + payload.length);
+    return out.u8(replaces ? 1 : 0).i64(expiryMillis).bytes(payload).i32(maxBytes).toBytes();
+  }
+
+  private static RestoreUpdate read(FieldReader in) {
+    return new RestoreUpdate(in.u8() != 0, in.i64(), in.bytes(), in.i32());
+  }
+}

@@ -1,0 +1,38 @@
+package io.cartwheel.resp.command.keys;
+
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+
+/**
+ * COPY: the second key gets the one value of the first, with its expiry. Answers 1 if it does, else
+ * 0.
+ *
+ * @param replaces whether it overwrites whatever the second holds, or leaves that alone
+ */
+public record CopyUpdate(boolean replaces) implements CommandUpdate {
+  public static final Opcode OPCODE = new Opcode(12, in -> new CopyUpdate(in.u8() != 0));
+
+  @Override
+  public Decision decide(List<Reading> current, long nowMillis) {
+    Reading source = current.get(0);
+    if (!source.exists() || (!replaces && current.get(1).exists())) {
+      return CommandUpdate.unchanged(current, Reply.ZERO);
+    } else if (source.isConflict()) {
+      return CommandUpdate.unchanged(current, KeyUpdate.conflict(source.live().size()));
+    }
+    Sibling value = source.live().get(0);
+    Change copy = new Change.Put(value.value(), value.type(), value.expiryMillis());
+    return new Decision(List.of(Change.NONE, copy), ReplyBytes.encode(Reply.ONE));
+  }
+
+  @Override
+  public byte[] encode() {
+    return OPCODE.begin(1).u8(replaces ? 1 : 0).toBytes();
+  }
+}

@@ -1,0 +1,113 @@
+package io.cartwheel.resp.command.keys;
+
+import static io.cartwheel.resp.command.CommandSpec.command;
+import static io.cartwheel.resp.command.Handler.local;
+
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.argument.Database;
+import io.cartwheel.resp.command.argument.OneSlot;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+
+/**
+ * COPY, RENAME, RENAMENX; and MOVE and SWAPDB, which have no other database to move anything to.
+ */
+final class MoveCommands {
+  private static final Reply SAME = Reply.err("source and destination objects are the same");
+
+  private MoveCommands() {}
+
+  static List<CommandSpec> specs() {
+    return List.of(
+        command("copy", -3, "generic", "6.2.0")
+            .flags("write", "denyoom")
+            .keys(1, 2, 1, "RW", "access", "update")
+            .complexity("O(N), N the length of the value")
+            .arguments("source destination [DB destination-db] [REPLACE]")
+            .build("Copies a value and its expiry to another key of its slot.", MoveCommands::copy),
+        renaming("rename", "update")
+            .flags("write")
+            .build("Gives a key another name of its slot.", call -> rename(call, true)),
+        renaming("renamenx", "insert")
+            .flags("write", "fast")
+            .build(
+                "Gives a key another name of its slot, if that is free.",
+                call -> rename(call, false)),
+        command("move", 3, "generic", "1.0.0")
+            .flags("write", "fast")
+            .key("RW", "access", "update")
+            .arguments("key db")
+            .build("Refused: there is one database.", local(MoveCommands::move)),
+        command("swapdb", 3, "server", "4.0.0")
+            .flags("write", "fast")
+            .acl("keyspace", "dangerous")
+            .arguments("index1 index2")
+            .build("Changes nothing: there is one database.", local(MoveCommands::swap)));
+  }
+
+  private static CommandSpec.Builder renaming(String name, String keyFlag) {
+    return command(name, 3, "generic", "1.0.0")
+        .keys(1, 2, 1, "RW", "access", "delete", keyFlag)
+        .complexity("O(N), N the length of the value")
+        .arguments("key newkey");
+  }
+
+  private static Plan copy(Call call) throws ReplyException {
+    OneSlot.check(call);
+    boolean replaces = false;
+    int at = 3;
+    while (at < call.argc()) {
+      byte[] word = call.arg(at++);
+      if (Words.is(word, "REPLACE")) {
+        replaces = true;
+      } else if (Words.is(word, "DB") && at < call.argc()) {
+        Database.check(call.arg(at++));
+      } else {
+        throw new ReplyException(Arguments.SYNTAX_ERROR);
+      }
+    }
+    if (isToItself(call)) {
+      throw new ReplyException(SAME);
+    }
+    return new Plan.Write(call.keys(), new CopyUpdate(replaces), null, 0);
+  }
+
+  private static Plan rename(Call call, boolean replaces) throws ReplyException {
+    OneSlot.check(call);
+    if (isToItself(call)) {
+      Reply stays = replaces ? Reply.OK : Reply.ZERO;
+      return new Plan.Read(
+          call.key(), (key, reading) -> reading.exists() ? stays : RenameUpdate.NO_SUCH_KEY);
+    }
+    return new Plan.Write(call.keys(), new RenameUpdate(replaces), null, 0);
+  }
+
+  private static boolean isToItself(Call call) {
+    return call.key().equals(call.keys().get(1));
+  }
+
+  private static Reply move(Call call) throws ReplyException {
+    Database.check(call.arg(2));
+    return SAME;
+  }
+
+  private static Reply swap(Call call) throws ReplyException {
+    int first = index(call.arg(1), "first");
+    int second = index(call.arg(2), "second");
+    return first == 0 && second == 0 ? Reply.OK : Database.OUT_OF_RANGE;
+  }
+
+  private static int index(byte[] word, String which) throws ReplyException {
+    long index = RedisNumbers.parseLong(word).orElse(Long.MAX_VALUE);
+    if (index != (int) index) {
+      throw new ReplyException(Reply.err("invalid " + which + " DB index"));
+    }
+    return (int) index;
+  }
+}

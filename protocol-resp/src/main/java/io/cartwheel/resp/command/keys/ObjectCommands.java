@@ -1,0 +1,100 @@
+package io.cartwheel.resp.command.keys;
+
+import static io.cartwheel.resp.command.CommandSpec.command;
+import static io.cartwheel.resp.command.CommandSpec.subcommand;
+
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Handler;
+import io.cartwheel.resp.command.Help;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** OBJECT. Each subcommand answers null for a key without a value. */
+final class ObjectCommands {
+  /** Redis keeps strings up to this length in one piece with their header. */
+  private static final int MAX_EMBEDDED_BYTES = 44;
+
+  private static final Reply NO_FREQUENCY =
+      Reply.err(
+          "An LFU maxmemory policy is not selected, access frequency not tracked. Please note that"
+              + " when switching between policies at runtime LRU and LFU data will take some time"
+              + " to adjust.");
+
+  private static final String ENCODING = "Returns how a Redis would keep the value after a SET.";
+  private static final String FREQ = "Refused: accesses are not counted.";
+  private static final String IDLETIME = "Returns the seconds since the key was last written.";
+  private static final String REFCOUNT = "Returns 1: keys share no values.";
+
+  private ObjectCommands() {}
+
+  static CommandSpec spec() {
+    Handler help =
+        Help.of(
+            "OBJECT",
+            "ENCODING <key>",
+            ENCODING,
+            "FREQ <key>",
+            FREQ,
+            "IDLETIME <key>",
+            IDLETIME,
+            "REFCOUNT <key>",
+            REFCOUNT);
+    List<CommandSpec> subcommands =
+        List.of(
+            ofKey("encoding", "2.2.3")
+                .build(ENCODING, call -> read(call, ObjectCommands::encoding)),
+            ofKey("freq", "4.0.0").build(FREQ, call -> read(call, value -> NO_FREQUENCY)),
+            ofKey("idletime", "2.2.3")
+                .build(IDLETIME, call -> read(call, value -> idleSeconds(call, value))),
+            ofKey("refcount", "2.2.3").build(REFCOUNT, call -> read(call, value -> Reply.ONE)),
+            subcommand("object", "help", 2)
+                .flags("loading", "stale")
+                .acl("keyspace")
+                .since("6.2.0")
+                .build("Lists the subcommands.", help));
+    return command("object", -2, "generic", "2.2.3")
+        .subcommands(subcommands)
+        .build("Tells about the value of a key.", null);
+  }
+
+  private static CommandSpec.Builder ofKey(String name, String since) {
+    return subcommand("object", name, 3)
+        .flags("readonly")
+        .keys(2, 2, 1, "RO")
+        .tips("nondeterministic_output")
+        .since(since)
+        .arguments("key");
+  }
+
+  /** Of several values the latest is described: tools that survey all keys expect no error. */
+  private static Plan read(Call call, Function<Sibling, Reply> describe) {
+    return new Plan.Read(
+        call.key(),
+        (key, reading) ->
+            reading.live().stream()
+                .max(Comparator.comparingLong(Sibling::time))
+                .map(describe)
+                .orElse(Reply.NULL));
+  }
+
+  private static Reply encoding(Sibling value) {
+    if (value.value().length > MAX_EMBEDDED_BYTES) {
+      return Reply.bulk("raw");
+    }
+    return Reply.bulk(RedisNumbers.parseLong(value.value()).isPresent() ? "int" : "embstr");
+  }
+
+  private static Reply idleSeconds(Call call, Sibling value) {
+    long idleMillis =
+        call.services().coordinator().nowMillis() - HybridClock.millisOf(value.time());
+    return Reply.integer(TimeUnit.MILLISECONDS.toSeconds(Math.max(0, idleMillis)));
+  }
+}
