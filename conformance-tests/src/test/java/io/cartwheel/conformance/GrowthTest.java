@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nodes join and leave while clients write and read. */
+/** Nodes join and leave while clients write, read and scan. */
 @Timeout(300)
 class GrowthTest {
   private static final int KEYS = Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 20_000;
@@ -57,7 +57,7 @@ class GrowthTest {
           "both are planned",
           10_000,
           () -> ask(cluster.node(2), "RING", "PLAN").split("then=member", -1).length == 6);
-      commit(cluster.node(2));
+      commitWhileScanning(cluster.node(2), cluster.nodes().subList(0, 3));
       fourth.awaitServing();
       fifth.awaitServing();
       clients.forEach(client -> client.awaitNodes(5));
@@ -71,7 +71,7 @@ class GrowthTest {
           "both are planned",
           10_000,
           () -> ask(cluster.node(0), "RING", "PLAN").split("then=leaving", -1).length == 3);
-      commit(cluster.node(0));
+      commitWhileScanning(cluster.node(0), cluster.nodes());
       for (int i = 2; i < 4; i++) {
         TestNode gone = cluster.node(i);
         Await.until(
@@ -205,6 +205,13 @@ class GrowthTest {
           assertEquals("+OK", RawClient.shown(client.read()));
         }
       }
+    }
+  }
+
+  private static void commitWhileScanning(TestNode at, List<TestNode> asked) throws IOException {
+    ScanningClient scanning = new ScanningClient("filled:", KEYS, asked);
+    try (scanning) {
+      commit(at);
     }
   }
 

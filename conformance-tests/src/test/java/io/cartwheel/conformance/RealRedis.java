@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A {@code redis-server} on loopback, without persistence, to compare with. */
@@ -11,9 +13,10 @@ final class RealRedis implements AutoCloseable {
   private final int port = TestCluster.freePorts(1).get(0);
   private final Process process;
 
-  private RealRedis(Path directory) throws IOException {
-    process =
-        new ProcessBuilder(
+  private RealRedis(Path directory, String... options) throws IOException {
+    List<String> words =
+        new ArrayList<>(
+            List.of(
                 "redis-server",
                 "--port",
                 Integer.toString(port),
@@ -22,7 +25,10 @@ final class RealRedis implements AutoCloseable {
                 "--save",
                 "",
                 "--dir",
-                directory.toString())
+                directory.toString()));
+    words.addAll(List.of(options));
+    process =
+        new ProcessBuilder(words)
             .redirectOutput(directory.resolve("redis.log").toFile())
             .redirectErrorStream(true)
             .start();
@@ -37,9 +43,10 @@ final class RealRedis implements AutoCloseable {
     return false;
   }
 
-  static RealRedis start(Path directory) {
+  /** With further words for its command line. */
+  static RealRedis start(Path directory, String... options) {
     try {
-      RealRedis redis = new RealRedis(directory);
+      RealRedis redis = new RealRedis(directory, options);
       Await.until(
           "redis-server serves",
           20_000,

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,8 @@ class RedisDifferentialTest {
       for (RawClient client : List.of(theirs, a, b, c)) {
         client.call("HELLO", Integer.toString(protocol));
       }
-      for (String line : lines()) {
-        String[] words = words(line.replace("@", "diff" + protocol + ":"));
+      for (String line : Script.lines("redis-scripts.txt")) {
+        String[] words = Script.words(line.replace("@", "diff" + protocol + ":"));
         String expected = theirs.call(words);
         boolean ofConnection = OF_CONNECTION.contains(words[0]);
         String found = ours.get(ofConnection ? 0 : compared % 3).call(words);
@@ -64,54 +63,19 @@ class RedisDifferentialTest {
   }
 
   @Test
-  void words_areSplitAsWritten() {
-    assertEquals(
-        List.of("SET", "", "a b", "\r\n\u00ff"), List.of(words("SET '' 'a b' \\r\\n\\xff")));
-  }
-
-  private static List<String> lines() throws IOException {
-    try (var in = RedisDifferentialTest.class.getResourceAsStream("redis-scripts.txt")) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.isBlank() && !line.startsWith("#"))
-          .toList();
-    }
-  }
-
-  /** Words between spaces; 'quoted' ones may hold spaces; \r \n \xHH stand for bytes. */
-  private static String[] words(String line) {
-    List<String> words = new ArrayList<>();
-    StringBuilder word = null;
-    boolean quoted = false;
-    for (int i = 0; i < line.length(); i++) {
-      char c = line.charAt(i);
-      if (c == '\'') {
-        quoted = !quoted;
-        word = word == null ? new StringBuilder() : word;
-      } else if (c == ' ' && !quoted) {
-        if (word != null) {
-          words.add(word.toString());
-        }
-        word = null;
-      } else {
-        word = word == null ? new StringBuilder() : word;
-        if (c == '\\') {
-          i++;
-          char escaped = line.charAt(i);
-          if (escaped == 'x') {
-            word.append((char) Integer.parseInt(line.substring(i + 1, i + 3), 16));
-            i += 2;
-          } else {
-            word.append(escaped == 'r' ? '\r' : '\n');
-          }
-        } else {
-          word.append(c);
-        }
+  void commandsOfLaterVersions_answerAsWasRecorded(TestCluster cluster) throws IOException {
+    try (RawClient client = new RawClient(cluster.node(0).port())) {
+      for (String line : Script.lines("redis-transcript.txt")) {
+        String command = line.substring(0, line.indexOf(" => "));
+        assertEquals(
+            line, command + " => " + client.ask(Script.words(command.replace("@", "later:"))));
       }
     }
-    if (word != null) {
-      words.add(word.toString());
-    }
-    return words.toArray(String[]::new);
+  }
+
+  @Test
+  void words_areSplitAsWritten() {
+    assertEquals(
+        List.of("SET", "", "a b", "\r\n\u00ff"), List.of(Script.words("SET '' 'a b' \\r\\n\\xff")));
   }
 }

@@ -1,0 +1,60 @@
+package io.cartwheel.conformance;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Where a reply may be other bytes than Redis's. Differences that would change what later commands
+ * find cannot be forgiven here: {@code redis-grammar.txt} lists them, and steers clear of them.
+ */
+final class IntendedDifferences {
+  /** Expiries from here on were given as absolute times, and owe nothing to a clock. */
+  private static final long ABSOLUTE_MILLIS = 4_000_000_000_000L;
+
+  private static final Pattern NATURAL = Pattern.compile(":\\d+\r\n");
+  private static final Pattern DUMP_FOOT = Pattern.compile("(?s)\\A(\\$.*\r\n.*).{10}\r\n\\z");
+  private static final Pattern IDENTITY =
+      Pattern.compile("\n(server|version|id|mode)\r\n(\\$\\d+\r\n)?.*");
+
+  private IntendedDifferences() {}
+
+  /**
+   * Whether two replies that are not equal differ in no more than is intended.
+   *
+   * @param apartMillis the two servers got each command no further apart than this
+   */
+  static boolean explain(String[] command, String theirs, String ours, long apartMillis) {
+    String name = command[0].toUpperCase(Locale.ROOT);
+    return switch (name) {
+      // They looked at the clock at different times.
+      case "TTL" -> isNear(theirs, ours, apartMillis / 1000 + 1);
+      case "PTTL" -> isNear(theirs, ours, apartMillis + 1);
+      case "EXPIRETIME" ->
+          isNear(theirs, ours, apartMillis / 1000 + 1) && number(theirs) < ABSOLUTE_MILLIS / 1000;
+      case "PEXPIRETIME" ->
+          isNear(theirs, ours, apartMillis + 1) && number(theirs) < ABSOLUTE_MILLIS;
+      // An older version, for older Redises, and so another checksum, which MigrationTest checks.
+      case "DUMP" -> isEqualWithout(DUMP_FOOT, theirs, ours);
+      // Each says who it is.
+      case "HELLO" -> isEqualWithout(IDENTITY, theirs, ours);
+      // No order is promised.
+      case "KEYS" -> theirs.lines().sorted().toList().equals(ours.lines().sorted().toList());
+      default -> false;
+    };
+  }
+
+  private static boolean isNear(String theirs, String ours, long tolerance) {
+    return NATURAL.matcher(theirs).matches()
+        && NATURAL.matcher(ours).matches()
+        && Math.abs(number(theirs) - number(ours)) <= tolerance;
+  }
+
+  private static long number(String reply) {
+    return Long.parseLong(RawClient.text(reply));
+  }
+
+  /** Of each match only the first group counts. */
+  private static boolean isEqualWithout(Pattern part, String theirs, String ours) {
+    return part.matcher(theirs).replaceAll("$1").equals(part.matcher(ours).replaceAll("$1"));
+  }
+}

@@ -1,0 +1,94 @@
+package io.cartwheel.conformance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keys move between a real {@code redis-server} and three nodes, and to other names there. */
+@ExtendWith(SharedCluster.class)
+@Timeout(120)
+class MigrationTest {
+  private static final String EXPIRY_MILLIS = "4000000000123";
+
+  @TempDir Path directory;
+
+  /** On both sides of each border between encodings; what Redis compresses, and what it cannot. */
+  private static List<String> values() {
+    List<String> values = new ArrayList<>(List.of("", "0", "-0", "007", "x".repeat(1 << 20)));
+    for (long border : new long[] {1L << 7, 1L << 15, 1L << 31}) {
+      Stream.of(border - 1, border, -border, -border - 1).forEach(n -> values.add(n.toString()));
+    }
+    SplittableRandom random = new SplittableRandom(1);
+    for (int length : new int[] {63, 64, 16_383, 16_384, 100_000}) {
+      for (int letters : new int[] {2, 16, 256}) {
+        values.add(new String(random.ints(length, 0, letters).toArray(), 0, length));
+      }
+    }
+    return values;
+  }
+
+  /** A Redis Cluster sends RESTORE-ASKING where another sends RESTORE. */
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "yes"})
+  void keysThatRedisMigrates_arrive_andCanBeRestoredThere(String clustered, TestCluster cluster)
+      throws IOException {
+    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
+    try (RealRedis server = RealRedis.start(directory, "--cluster-enabled", clustered);
+        RawClient redis = new RawClient(server.port());
+        RawClient node = new RawClient(cluster.node(1).port())) {
+      if (clustered.equals("yes")) {
+        assertEquals("+OK", redis.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383"));
+        Await.until("Redis has its slots", 20_000, () -> redis.ask("EXISTS", "k").equals(":0"));
+      }
+      String key = "migrated:" + clustered;
+      String migrate = "MIGRATE 127.0.0.1 " + cluster.node(0).port() + " " + key + " 0 20000";
+      for (String value : values()) {
+        assertEquals("+OK", redis.ask("SET", key, value, "EX", "1000"));
+        assertEquals("+OK", redis.ask(Script.words(migrate + " REPLACE")));
+        assertEquals(value, RawClient.text(node.call("GET", key)));
+        assertEquals(1000, Long.parseLong(RawClient.text(node.call("TTL", key))), 120);
+
+        assertEquals("+OK", redis.ask("RESTORE", key, "0", RawClient.text(node.call("DUMP", key))));
+        assertEquals(value, RawClient.text(redis.call("GET", key)));
+      }
+      String refused = "-ERR Target instance replied with error: ";
+      assertEquals(
+          refused + "BUSYKEY Target key name already exists.", redis.ask(Script.words(migrate)));
+
+      redis.call("DEL", key);
+      redis.call("RPUSH", key, "item");
+      assertEquals(
+          refused + "ERR Bad data format: only strings can be restored",
+          redis.ask(Script.words(migrate + " REPLACE")));
+      assertEquals("+list", redis.ask("TYPE", key));
+      assertEquals(":1", node.ask("DEL", key));
+    }
+  }
+
+  @Test
+  void renamedKey_movesBetweenKeyspacesOfOtherQuorums(TestCluster cluster) throws IOException {
+    List<String> names = List.of("{renamed}", "one:{renamed}", "all:{renamed}", "{renamed}");
+    for (TestNode at : cluster.nodes()) {
+      try (RawClient client = new RawClient(at.port())) {
+        assertEquals("+OK", client.ask("SET", names.get(0), "v", "PXAT", EXPIRY_MILLIS));
+        for (int i = 1; i < names.size(); i++) {
+          assertEquals("+OK", client.ask("RENAME", names.get(i - 1), names.get(i)));
+          assertEquals("*2 $-1 $1 v", client.ask("MGET", names.get(i - 1), names.get(i)));
+          assertEquals(":" + EXPIRY_MILLIS, client.ask("PEXPIRETIME", names.get(i)));
+        }
+      }
+    }
+  }
+}
