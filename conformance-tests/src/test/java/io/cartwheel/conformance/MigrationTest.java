@@ -58,7 +58,7 @@ class MigrationTest {
         assertEquals("+OK", redis.ask("SET", key, value, "EX", "1000"));
         assertEquals("+OK", redis.ask(Script.words(migrate + " REPLACE")));
         assertEquals(value, RawClient.text(node.call("GET", key)));
-        assertEquals(1000, Long.parseLong(RawClient.text(node.call("TTL", key))), 120);
+        assertEquals(1000, Double.parseDouble(RawClient.text(node.call("TTL", key))), 120);
 
         assertEquals("+OK", redis.ask("RESTORE", key, "0", RawClient.text(node.call("DUMP", key))));
         assertEquals(value, RawClient.text(redis.call("GET", key)));

@@ -32,7 +32,9 @@ public final class Transaction {
 
     /** How it keeps its place: by its keys, unless one of its commands needs more. */
 public CommandSpec.Order order() {
- return commands.stream().map(command -> command.spec.order()).anyMatch(order -> order == CommandSpec.Order.MESSAGE || order == CommandSpec.Order.ALONE) ? CommandSpec.Order.ALONE : CommandSpec.Order.KEYS;
+      return commands.stream().anyMatch(Command::needsToBeAlone)
+          ? CommandSpec.Order.ALONE
+          : CommandSpec.Order.KEYS;
 }
 
 /** All that it reads and writes, each once. */
@@ -44,7 +46,15 @@ public CommandSpec.Order order() {
   }
 
   /** A command that waits for EXEC. */
-  public record Command(CommandSpec spec, Call call) {}
+  public record Command(CommandSpec spec, Call call) {
+    /** Whether it may concern the connection's other commands, whatever their keys. */
+    private boolean needsToBeAlone() {
+      return switch (spec.order()) {
+        case LOCAL, MESSAGE, ALONE -> true;
+        default -> false;
+      };
+    }
+  }
 
   private final long maxBytes;
   private List<Command> commands = new ArrayList<>();

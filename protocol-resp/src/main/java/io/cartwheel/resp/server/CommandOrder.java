@@ -168,6 +168,11 @@ Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     lastAll = null;
   }
 
+  /** Whether a command of {@link Order#LOCAL} has yet to begin. */
+  boolean hasUnbegunLocal() {
+    return unbegun.stream().anyMatch(ticket -> ticket.order == Order.LOCAL);
+  }
+
   /** Whether it remembers no command. */
   boolean isEmpty() {
     return unfinished.isEmpty() && unbegun.isEmpty() && useCount == 0 && ready.isEmpty();

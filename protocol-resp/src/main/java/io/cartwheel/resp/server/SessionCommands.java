@@ -69,7 +69,7 @@ final class SessionCommands {
     this.executor = new PlanExecutor(services.coordinator(), metrics, services.switchboard()::onMiss);
 this.replies = replies;
     this.room = room;
-    this.paused = new PausedCall(services.pause(), client);
+    this.paused = new PausedCall(services.pause(), client, order);
   }
 
   ClientState client() {

@@ -130,13 +130,15 @@ final class Payload {
       case INT_8 -> digits(in.get());
       case INT_16 -> digits(Short.reverseBytes(in.getShort()));
       case INT_32 -> digits(Integer.reverseBytes(in.getInt()));
-      case COMPRESSED -> {
-        long compressed = length(in.get() & 0xff, in);
-        long expanded = length(in.get() & 0xff, in);
-        yield compressed == in.remaining() ? Lzf.expand(in, atMost(maxBytes, expanded)) : null;
-      }
+      case COMPRESSED -> expanded(in, maxBytes);
       default -> length(first, in) == in.remaining() ? rest(in, maxBytes) : null;
     };
+  }
+
+  private static byte @Nullable [] expanded(ByteBuffer in, int maxBytes) throws ReplyException {
+    long compressed = length(in.get() & 0xff, in);
+    long expanded = length(in.get() & 0xff, in);
+    return compressed == in.remaining() ? Lzf.expand(in, atMost(maxBytes, expanded)) : null;
   }
 
   private static byte[] rest(ByteBuffer in, int maxBytes) throws ReplyException {
@@ -150,7 +152,7 @@ final class Payload {
     if (first < LENGTH_14) {
       return first;
     } else if (first < LENGTH_32) {
-      return (first - LENGTH_14) << 8 | (in.get() & 0xff);
+      return (long) (first - LENGTH_14) << 8 | (in.get() & 0xff);
     } else if (first == LENGTH_32) {
       return Integer.toUnsignedLong(in.getInt());
     } else if (first == LENGTH_64) {
