@@ -47,7 +47,7 @@ final class SparseRegisters {
     int register = 0;
     for (int at = HEADER_BYTES; at < sparse.length; at += size(sparse, at)) {
       int end = register + run(sparse, at);
-      if (end > REGISTERS) {
+      if (end > REGISTERS || end == register) {
         throw HyperLogLog.corrupted();
       }
       Arrays.fill(ranks, register, end, (byte) rank(sparse, at));
