@@ -69,12 +69,17 @@ public record CommandSpec(
     KEYS,
     /** The same for EXEC and WATCH, which take along a {@link Transaction.Block}. */
     BLOCK,
-    /** Waits for all earlier commands, since it may tell of their effects; for other messages only until they have begun. */
-MESSAGE,
-/** Waits for all earlier commands, and all later ones wait for it. */
+    /**
+     * Waits for all earlier commands, since it may tell of their effects; for other messages only
+     * until they have begun.
+     */
+    MESSAGE,
+    /** Waits for all earlier commands, and all later ones wait for it. */
     ALL,
-/** The same, and no later command is even read before it is answered: it changes what they mean. */
-ALONE
+    /**
+     * The same, and no later command is even read before it is answered: it changes what they mean.
+     */
+    ALONE
   }
 
   /**

@@ -31,13 +31,13 @@ public final class Transaction {
       long sizeBytes) {
 
     /** How it keeps its place: by its keys, unless one of its commands needs more. */
-public CommandSpec.Order order() {
+    public CommandSpec.Order order() {
       return commands.stream().anyMatch(Command::needsToBeAlone)
           ? CommandSpec.Order.ALONE
           : CommandSpec.Order.KEYS;
-}
+    }
 
-/** All that it reads and writes, each once. */
+    /** All that it reads and writes, each once. */
     public List<Key> keys() {
       Set<Key> keys = new LinkedHashSet<>(watched.keys());
       commands.forEach(command -> keys.addAll(command.call.keys()));

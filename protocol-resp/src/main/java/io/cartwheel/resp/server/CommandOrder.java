@@ -35,10 +35,10 @@ final class CommandOrder {
   private final List<Ticket> unfinished = new ArrayList<>();
   private @Nullable Ticket lastAll;
 
-/** The latest message, until it begins. */
-private @Nullable Ticket lastMessage;
+  /** The latest message, until it begins. */
+  private @Nullable Ticket lastMessage;
 
-private boolean isAfterMessage;
+  private boolean isAfterMessage;
 
   /** One command's place. */
   static class Ticket {
@@ -46,7 +46,7 @@ private boolean isAfterMessage;
     private final boolean write;
     private final List<Key> keys;
     private int waitsFor;
-private boolean isAwaitedByMessage;
+    private boolean isAwaitedByMessage;
     private List<Ticket> whenBegun = List.of();
     private List<Ticket> whenFinished = List.of();
     private int unbegunAt;
@@ -63,9 +63,11 @@ private boolean isAwaitedByMessage;
     }
 
     /** Whether it may cause pushes to its own connection. */
-final boolean causesPushes() { return order == Order.MESSAGE || order == Order.ALONE; }
+    final boolean causesPushes() {
+      return order == Order.MESSAGE || order == Order.ALONE;
+    }
 
-/** The command's keys, possibly with repeats. */
+    /** The command's keys, possibly with repeats. */
     public final List<Key> keys() {
       return keys;
     }
@@ -84,7 +86,7 @@ final boolean causesPushes() { return order == Order.MESSAGE || order == Order.A
         }
       }
       case MESSAGE -> arriveMessage(ticket);
-case ALL, ALONE -> {
+      case ALL, ALONE -> {
         for (Ticket earlier : unfinished) {
           if (earlier != lastAll) {
             waitForEnd(earlier, ticket);
@@ -100,7 +102,7 @@ case ALL, ALONE -> {
       case READING -> throw new IllegalArgumentException("a command that never waits");
     }
     isAfterMessage = ticket.order == Order.MESSAGE;
-ticket.unbegunAt = add(unbegun, ticket);
+    ticket.unbegunAt = add(unbegun, ticket);
     ticket.unfinishedAt = add(unfinished, ticket);
     if (ticket.waitsFor == 0) {
       ready.add(ticket);
@@ -108,20 +110,27 @@ ticket.unbegunAt = add(unbegun, ticket);
   }
 
   private void arriveMessage(Ticket ticket) {
-// Otherwise the message before it has waited for the same commands.
-if (!isAfterMessage) {
-  for (Ticket earlier : unfinished) {
-    if (earlier.order != Order.MESSAGE && !earlier.isAwaitedByMessage) { earlier.isAwaitedByMessage = true; waitForEnd(earlier, ticket); }
+    // Otherwise the message before it has waited for the same commands.
+    if (!isAfterMessage) {
+      for (Ticket earlier : unfinished) {
+        if (earlier.order != Order.MESSAGE && !earlier.isAwaitedByMessage) {
+          earlier.isAwaitedByMessage = true;
+          waitForEnd(earlier, ticket);
+        }
+      }
+    }
+    if (lastMessage != null) {
+      waitForBeginning(lastMessage, ticket);
+    }
+    lastMessage = ticket;
   }
-}
-if (lastMessage != null) { waitForBeginning(lastMessage, ticket); }
-lastMessage = ticket;
-}
 
-/** Whether no further command is to be read for now. */
-boolean isHeld() { return lastAll != null && lastAll.order == Order.ALONE; }
+  /** Whether no further command is to be read for now. */
+  boolean isHeld() {
+    return lastAll != null && lastAll.order == Order.ALONE;
+  }
 
-/** The next command that may begin; null if all have to wait. */
+  /** The next command that may begin; null if all have to wait. */
   @Nullable Ticket peek() {
     return ready.peek();
   }
@@ -132,8 +141,10 @@ boolean isHeld() { return lastAll != null && lastAll.order == Order.ALONE; }
     if (ticket == null) {
       return null;
     }
-    if (ticket == lastMessage) { lastMessage = null; }
-Ticket moved = removeAt(unbegun, ticket.unbegunAt);
+    if (ticket == lastMessage) {
+      lastMessage = null;
+    }
+    Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     moved.unbegunAt = ticket.unbegunAt;
     release(ticket.whenBegun);
     ticket.whenBegun = List.of();
@@ -164,7 +175,8 @@ Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     useCount = 0;
     ready.clear();
     unbegun.clear();
-    unfinished.clear(); lastMessage = null;
+    unfinished.clear();
+    lastMessage = null;
     lastAll = null;
   }
 
@@ -188,9 +200,12 @@ Ticket moved = removeAt(unbegun, ticket.unbegunAt);
     }
   }
 
-  private static void waitForBeginning(Ticket earlier, Ticket later) { earlier.whenBegun = with(earlier.whenBegun, later); later.waitsFor++; }
+  private static void waitForBeginning(Ticket earlier, Ticket later) {
+    earlier.whenBegun = with(earlier.whenBegun, later);
+    later.waitsFor++;
+  }
 
-private static void waitForEnd(Ticket earlier, Ticket later) {
+  private static void waitForEnd(Ticket earlier, Ticket later) {
     earlier.whenFinished = with(earlier.whenFinished, later);
     later.waitsFor++;
   }

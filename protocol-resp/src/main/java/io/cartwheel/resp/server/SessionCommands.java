@@ -66,8 +66,9 @@ final class SessionCommands {
     this.share = share;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
-    this.executor = new PlanExecutor(services.coordinator(), metrics, services.switchboard()::onMiss);
-this.replies = replies;
+    this.executor =
+        new PlanExecutor(services.coordinator(), metrics, services.switchboard()::onMiss);
+    this.replies = replies;
     this.room = room;
     this.paused = new PausedCall(services.pause(), client, order);
   }
@@ -122,9 +123,11 @@ this.replies = replies;
   }
 
   /** As {@link CommandOrder#isHeld}. */
-boolean isHeld() { return order.isHeld(); }
+  boolean isHeld() {
+    return order.isHeld();
+  }
 
-/** Whether the oldest command's reply is made by items. */
+  /** Whether the oldest command's reply is made by items. */
   boolean isByItems() {
     return replies.byItems() != null;
   }
@@ -188,7 +191,7 @@ boolean isHeld() { return order.isHeld(); }
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
-call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call);
+    call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call);
     enter(call);
     if (call.spec().order() == Order.READING) {
       execute(call);
@@ -262,16 +265,26 @@ call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call)
       share.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
-List<Key> tracked = call.isTracked ? call.keysIf("readonly") : List.of();
-if (call.causesPushes() || !tracked.isEmpty()) {
-  // An invalidation that came before the value would leave that in the client's cache.
-  replies.holdPushes(call);
-}
-if (tracked.isEmpty()) { run(call); } else { TrackedCalls.track(client, tracked, () -> { run(call); connection.onAnswered(); }); }
-}
+    List<Key> tracked = call.isTracked ? call.keysIf("readonly") : List.of();
+    if (call.causesPushes() || !tracked.isEmpty()) {
+      // An invalidation that came before the value would leave that in the client's cache.
+      replies.holdPushes(call);
+    }
+    if (tracked.isEmpty()) {
+      run(call);
+    } else {
+      TrackedCalls.track(
+          client,
+          tracked,
+          () -> {
+            run(call);
+            connection.onAnswered();
+          });
+    }
+  }
 
-private void run(PendingCall call) {
-executing = call;
+  private void run(PendingCall call) {
+    executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
         call.accept(Reply.NULL); // Nobody waits for it.
@@ -449,10 +462,10 @@ executing = call;
       onValue(call, bytes);
     }
     replies.answer(call, reply, bytes);
-if (client.tracker().mode() != null) {
-  replies.holdPushes(call);
-  call.keysIf("write").forEach(client.tracker()::onWritten);
-}
+    if (client.tracker().mode() != null) {
+      replies.holdPushes(call);
+      call.keysIf("write").forEach(client.tracker()::onWritten);
+    }
   }
 
   /** Logs the command whose reply is due if it has had no answer for this long; once. */

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.catalogue;
 
-import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.bitmap.BitmapCommands;
@@ -9,6 +8,7 @@ import io.cartwheel.resp.command.connection.ConnectionCommands;
 import io.cartwheel.resp.command.dump.DumpCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
+import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
 import io.cartwheel.resp.command.server.ServerCommands;
 import io.cartwheel.resp.command.strings.StringCommands;
@@ -35,7 +35,7 @@ public final class Commands {
     all.addAll(ConnectionCommands.specs(table));
     all.addAll(TransactionCommands.specs());
     all.addAll(PubSubCommands.specs());
-all.addAll(StringCommands.specs());
+    all.addAll(StringCommands.specs());
     all.addAll(BitmapCommands.specs());
     all.addAll(HyperLogLogCommands.specs());
     all.addAll(KeyCommands.specs());

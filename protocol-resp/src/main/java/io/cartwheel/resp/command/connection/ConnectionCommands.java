@@ -104,7 +104,10 @@ public final class ConnectionCommands {
   private static Reply ping(Call call) {
     if (call.argc() > 2) {
       return Arguments.wrongArity("ping");
-    } else if (call.client().isOnlyListening()) { return new Reply.Array(List.of(Reply.bulk("pong"), Reply.bulk(call.argc() == 1 ? new byte[0] : call.arg(1)))); } else {
+    } else if (call.client().isOnlyListening()) {
+      return new Reply.Array(
+          List.of(Reply.bulk("pong"), Reply.bulk(call.argc() == 1 ? new byte[0] : call.arg(1))));
+    } else {
       return call.argc() == 1 ? Reply.PONG : Reply.bulk(call.arg(1));
     }
   }
@@ -116,7 +119,9 @@ public final class ConnectionCommands {
 
   private static Reply reset(Call call) {
     Client client = call.client();
-    client.monitor(false); client.subscriptions().end(); client.tracker().end();
+    client.monitor(false);
+    client.subscriptions().end();
+    client.tracker().end();
     client.transaction().end();
     client.protocolVersion(2);
     client.name("");

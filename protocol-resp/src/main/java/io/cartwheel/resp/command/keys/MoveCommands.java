@@ -29,7 +29,7 @@ final class MoveCommands {
             .flags("write", "denyoom")
             .keys(1, 2, 1, "RW", "access", "update")
             .complexity("O(N), N the length of the value")
-            .arguments("source destination [DB destination-db] [REPLACE]")
+            .arguments("key destkey [DB destination-db] [REPLACE]")
             .build("Copies a value and its expiry to another key of its slot.", MoveCommands::copy),
         renaming("rename", "update")
             .flags("write")

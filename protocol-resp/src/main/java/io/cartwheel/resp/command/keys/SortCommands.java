@@ -45,7 +45,7 @@ final class SortCommands {
             .flags("write", "denyoom", "movablekeys")
             .key("RW", "access", "update")
             .movableKey(SortCommands::destination)
-            .arguments(ARGUMENTS + " [STORE destination]")
+            .arguments(ARGUMENTS + " [STORE destkey]")
             .build("Sorts a collection; refused for a string.", call -> sort(call, true)),
         sorting("sort_ro", "7.0.0")
             .flags("readonly", "movablekeys")

@@ -1,12 +1,12 @@
 package io.cartwheel.resp.command.strings;
 
-import java.util.List;
-import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +37,12 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
         : new Outcome(StringValue.put(current.value(), expiryMillis, nowMillis), value);
   }
 
-  @Override public List<KeyEvent> eventsOfPut() { return List.of(expiryMillis == Sibling.NO_EXPIRY ? KeyEvent.PERSIST : KeyEvent.EXPIRE); }
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(expiryMillis == Sibling.NO_EXPIRY ? KeyEvent.PERSIST : KeyEvent.EXPIRE);
+  }
 
-@Override
+  @Override
   public byte[] encode() {
     return OPCODE.begin(8).i64(expiryMillis).toBytes();
   }

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.strings;
 
-import io.cartwheel.resp.push.KeyEvent;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -9,6 +8,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -50,9 +50,12 @@ public record SetAllIfNoneUpdate(List<Item> items) implements CommandUpdate {
     return items.stream().mapToInt(item -> item.value().length).sum();
   }
 
-  @Override public List<KeyEvent> eventsOfPut() { return List.of(KeyEvent.SET); }
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.SET);
+  }
 
-@Override
+  @Override
   public byte[] encode() {
     FieldWriter out = OPCODE.begin(4 + 64 * items.size());
     out.i32(items.size());

@@ -1,12 +1,10 @@
 package io.cartwheel.resp.command.update;
 
-import java.util.List;
-import io.cartwheel.resp.push.KeyEvent;
-import io.cartwheel.cluster.version.Reading;
-import java.util.ArrayList;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
@@ -31,20 +29,28 @@ public interface CommandUpdate extends Update {
     return false;
   }
 
-/** What Redis calls it when this command stores a value; nothing if it never does. */
-default List<KeyEvent> eventsOfPut() { return List.of(); }
+  /** What Redis calls it when this command stores a value; nothing if it never does. */
+  default List<KeyEvent> eventsOfPut() {
+    return List.of();
+  }
 
-@Override
-default List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
- List<Event> events = new ArrayList<>();
- for (int key = 0; key < current.size(); key++) {
-  Change change = decision.changes().get(key);
-  boolean existed = current.get(key).exists();
-  if (change instanceof Change.Put) {
-    if (!existed) { events.add(KeyEvent.NEW.of(key)); }
-    for (KeyEvent event : eventsOfPut()) { events.add(event.of(key)); }
-  } else if (change instanceof Change.Delete && existed) { events.add(KeyEvent.DEL.of(key)); }
- }
- return events;
-}
+  @Override
+  default List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+    List<Event> events = new ArrayList<>();
+    for (int key = 0; key < current.size(); key++) {
+      Change change = decision.changes().get(key);
+      boolean existed = current.get(key).exists();
+      if (change instanceof Change.Put) {
+        if (!existed) {
+          events.add(KeyEvent.NEW.of(key));
+        }
+        for (KeyEvent event : eventsOfPut()) {
+          events.add(event.of(key));
+        }
+      } else if (change instanceof Change.Delete && existed) {
+        events.add(KeyEvent.DEL.of(key));
+      }
+    }
+    return events;
+  }
 }
