@@ -115,7 +115,7 @@ final class BitfieldCommands {
       throw new ReplyException(BAD_TYPE);
     }
     int width = (int) bits.getAsLong();
-    long offset = BitmapCommands.offset(call, call.arg(at + 2), width, true);
+    long offset = BitOffset.of(call, call.arg(at + 2), width, true);
     long operand = action == Action.GET ? 0 : Arguments.integer(call.arg(at + 3));
     return new FieldOperation(action, offset, width, signed, operand, overflow);
   }

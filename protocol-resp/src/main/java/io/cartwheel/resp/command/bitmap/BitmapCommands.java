@@ -23,8 +23,6 @@ import java.util.OptionalLong;
 
 /** All commands on bits; here SETBIT, GETBIT, BITCOUNT, BITPOS, BITOP. */
 public final class BitmapCommands {
-  private static final Reply.Error BAD_OFFSET =
-      Reply.err("bit offset is not an integer or out of range");
   private static final Reply.Error BAD_BIT = Reply.err("bit is not an integer or out of range");
   private static final Reply MINUS_ONE = Reply.integer(-1);
 
@@ -78,7 +76,7 @@ public final class BitmapCommands {
   }
 
   private static Plan setBit(Call call) throws ReplyException {
-    long offset = offset(call, call.arg(2), 1, false);
+    long offset = BitOffset.of(call, call.arg(2), 1, false);
     OptionalLong bit = RedisNumbers.parseLong(call.arg(3));
     if (bit.isEmpty() || (bit.getAsLong() & ~1) != 0) {
       throw new ReplyException(BAD_BIT);
@@ -96,30 +94,11 @@ public final class BitmapCommands {
   }
 
   private static Plan getBit(Call call) throws ReplyException {
-    long offset = offset(call, call.arg(2), 1, false);
+    long offset = BitOffset.of(call, call.arg(2), 1, false);
     return new Plan.Read(
         call.key(),
         StringViews.ofOne(
             value -> value == null ? Reply.ZERO : Reply.integer(Bits.get(value.value(), offset))));
-  }
-
-  /**
-   * Where a bit, or an integer of some bits, begins.
-   *
-   * @param inFields whether {@code #7} may stand for the place behind seven integers of that size
-   * @throws ReplyException if it would not lie within the largest value
-   */
-  static long offset(Call call, byte[] word, int bits, boolean inFields) throws ReplyException {
-    boolean counted = inFields && word.length > 0 && word[0] == '#';
-    OptionalLong parsed = RedisNumbers.parseLong(word, counted ? 1 : 0, word.length);
-    long endBits = 8 * call.services().config().maxValueSizeBytes();
-    int unitBits = counted ? bits : 1;
-    if (parsed.isEmpty()
-        || parsed.getAsLong() < 0
-        || parsed.getAsLong() > (endBits - bits) / unitBits) {
-      throw new ReplyException(BAD_OFFSET);
-    }
-    return parsed.getAsLong() * unitBits;
   }
 
   /** Makes a reply of a value and the further words of a command. */

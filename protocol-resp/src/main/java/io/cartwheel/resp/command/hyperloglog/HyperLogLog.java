@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import static io.cartwheel.resp.command.hyperloglog.Layout.HEADER_BYTES;
+import static io.cartwheel.resp.command.hyperloglog.Layout.REGISTERS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.cluster.version.Reading;
@@ -20,13 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread.
  */
 final class HyperLogLog {
-  static final int REGISTERS = 1 << Observation.REGISTER_BITS;
-  static final int HEADER_BYTES = 16;
 
   private static final Reply.Error INVALID =
       new Reply.Error("WRONGTYPE Key is not a valid HyperLogLog string value.");
-  private static final Reply.Error CORRUPTED =
-      new Reply.Error("INVALIDOBJ Corrupted HLL object detected");
 
   private static final byte[] MAGIC = "HYLL".getBytes(US_ASCII);
   private static final int ENCODING_AT = 4;
@@ -83,11 +81,6 @@ final class HyperLogLog {
       throw new ReplyException(INVALID);
     }
     return new HyperLogLog(value.clone());
-  }
-
-  /** The error for one whose registers cannot be read. */
-  static ReplyException corrupted() {
-    return new ReplyException(CORRUPTED);
   }
 
   boolean isDense() {

@@ -31,7 +31,7 @@ public record Observation(int register, int rank) {
 
   static Observation of(byte[] element) {
     long hash = murmurHash64A(element);
-    int register = (int) hash & (HyperLogLog.REGISTERS - 1);
+    int register = (int) hash & ((1 << REGISTER_BITS) - 1);
     // The bit behind the hash ends a row of zeros that goes on to its end.
     long rest = hash >>> REGISTER_BITS | 1L << (64 - REGISTER_BITS);
     return new Observation(register, Long.numberOfTrailingZeros(rest) + 1);

@@ -1,9 +1,10 @@
 package io.cartwheel.resp.command.hyperloglog;
 
-import static io.cartwheel.resp.command.hyperloglog.HyperLogLog.HEADER_BYTES;
-import static io.cartwheel.resp.command.hyperloglog.HyperLogLog.REGISTERS;
+import static io.cartwheel.resp.command.hyperloglog.Layout.HEADER_BYTES;
+import static io.cartwheel.resp.command.hyperloglog.Layout.REGISTERS;
 
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ final class SparseRegisters {
   /** Around a register that was raised, so many runs are looked at to join them. */
   private static final int RUNS_TO_JOIN = 5;
 
+  private static final Reply.Error CORRUPTED =
+      new Reply.Error("INVALIDOBJ Corrupted HLL object detected");
+
   private SparseRegisters() {}
 
   /** Room for a header, and registers that have seen nothing. */
@@ -48,13 +52,13 @@ final class SparseRegisters {
     for (int at = HEADER_BYTES; at < sparse.length; at += size(sparse, at)) {
       int end = register + run(sparse, at);
       if (end > REGISTERS || end == register) {
-        throw HyperLogLog.corrupted();
+        throw new ReplyException(CORRUPTED);
       }
       Arrays.fill(ranks, register, end, (byte) rank(sparse, at));
       register = end;
     }
     if (register != REGISTERS) {
-      throw HyperLogLog.corrupted();
+      throw new ReplyException(CORRUPTED);
     }
     return ranks;
   }
@@ -78,7 +82,7 @@ final class SparseRegisters {
       at += size(sparse, at);
     }
     if (at >= sparse.length) {
-      throw HyperLogLog.corrupted();
+      throw new ReplyException(CORRUPTED);
     }
     if (rank(sparse, at) >= observation.rank()) {
       return sparse;

@@ -8,7 +8,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
  * time.
  */
 final class Union {
-  private final byte[] ranks = new byte[HyperLogLog.REGISTERS];
+  private final byte[] ranks = new byte[Layout.REGISTERS];
   private boolean anyDense;
 
   /**
