@@ -32,13 +32,7 @@ public final class Transaction {
 
     /** How it keeps its place: by its keys, unless one of its commands needs more. */
     public CommandSpec.Order order() {
-      return commands.stream()
-              .map(command -> command.spec.order())
-              .anyMatch(
-                  order ->
-                      order == CommandSpec.Order.MESSAGE
-                          || order == CommandSpec.Order.WAITING
-                          || order == CommandSpec.Order.ALONE)
+      return commands.stream().anyMatch(Command::needsToBeAlone)
           ? CommandSpec.Order.ALONE
           : CommandSpec.Order.KEYS;
     }
@@ -52,7 +46,15 @@ public final class Transaction {
   }
 
   /** A command that waits for EXEC. */
-  public record Command(CommandSpec spec, Call call) {}
+  public record Command(CommandSpec spec, Call call) {
+    /** Whether it may concern the connection's other commands, whatever their keys. */
+    private boolean needsToBeAlone() {
+      return switch (spec.order()) {
+        case LOCAL, MESSAGE, ALONE -> true;
+        default -> false;
+      };
+    }
+  }
 
   private final long maxBytes;
   private List<Command> commands = new ArrayList<>();
@@ -123,7 +125,7 @@ public final class Transaction {
     if (!isOpen()) {
       return new Block(false, false, List.of(), new WatchedKeys(), 0);
     }
-    Block taken = new Block(isOpen(), isRefused, commands, watched, sizeBytes);
+    Block taken = new Block(true, isRefused, commands, watched, sizeBytes);
     end();
     return taken;
   }

@@ -71,7 +71,7 @@ final class SessionCommands {
             services.coordinator(), metrics, services.switchboard()::onMiss, client.ledger());
     this.replies = replies;
     this.room = room;
-    this.paused = new PausedCall(services.pause(), client);
+    this.paused = new PausedCall(services.pause(), client, order);
   }
 
   ClientState client() {
@@ -177,12 +177,9 @@ final class SessionCommands {
     if (refusal != null) {
       if (spec != null) {
         metrics.of(spec.name()).rejected().inc();
-        if (spec.name().equals("exec")) {
-          client.transaction().end();
-          refusal = Refusals.ofExec(refusal);
-        }
+        
       }
-      refuse(call, refusal);
+      refuse(call, Refusals.abort(client.transaction(), spec, refusal));
       return;
     }
     if (!paused.keep(call)) {

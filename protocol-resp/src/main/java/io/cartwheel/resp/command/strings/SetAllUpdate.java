@@ -10,7 +10,6 @@ import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -39,21 +38,17 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandU
     }
     for (Reading reading : current) {
       if (ifNone && reading.isConflict()) {
-        return nothing(KeyUpdate.conflict(reading.live().size()));
+        return CommandUpdate.unchanged(current, KeyUpdate.conflict(reading.live().size()));
       }
     }
     if (ifNone && current.stream().anyMatch(Reading::exists)) {
-      return nothing(Reply.ZERO);
+      return CommandUpdate.unchanged(current, Reply.ZERO);
     }
     List<Change> changes = new ArrayList<>(items.size());
     for (Item item : items) {
       changes.add(StringValue.put(item.value, item.expiryMillis, nowMillis));
     }
     return new Decision(changes, ReplyBytes.encode(ifNone ? Reply.ONE : Reply.OK));
-  }
-
-  private Decision nothing(Reply reply) {
-    return new Decision(Collections.nCopies(items.size(), Change.NONE), ReplyBytes.encode(reply));
   }
 
   @Override

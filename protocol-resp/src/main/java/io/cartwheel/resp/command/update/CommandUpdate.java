@@ -2,8 +2,10 @@ package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -11,6 +13,11 @@ import java.util.List;
  * reader takes. Immutable.
  */
 public interface CommandUpdate extends Update {
+
+  /** Leaves all keys as they are, and answers this. */
+  static Decision unchanged(List<Reading> current, Reply reply) {
+    return new Decision(Collections.nCopies(current.size(), Change.NONE), ReplyBytes.encode(reply));
+  }
 
   /** Whether it overwrites whatever is there, instead of computing something from it. */
   default boolean isPlain() {
