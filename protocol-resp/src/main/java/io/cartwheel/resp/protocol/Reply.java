@@ -54,6 +54,13 @@ public sealed interface Reply {
   /** Text for people; in RESP2 a bulk. */
   record Verbatim(String text) implements Reply {}
 
+  /** The bytes of another reply in either version, for one that is long and often asked for. */
+  record Encoded(byte[] resp2, byte[] resp3) implements Reply {
+    public byte[] in(int version) {
+      return version == 3 ? resp3 : resp2;
+    }
+  }
+
   static Reply bulk(String text) {
     return new Bulk(text.getBytes(StandardCharsets.UTF_8));
   }

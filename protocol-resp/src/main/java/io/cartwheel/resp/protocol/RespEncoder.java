@@ -19,6 +19,11 @@ public final class RespEncoder {
     return sink.toByteArray();
   }
 
+  /** The same reply, encoded once for all who will get it. */
+  public static Reply ahead(Reply reply) {
+    return new Reply.Encoded(encode(reply, 2), encode(reply, 3));
+  }
+
   /**
    * Appends a reply.
    *
@@ -82,6 +87,8 @@ public final class RespEncoder {
       } else {
         sink.line(':', bool.value() ? 1 : 0);
       }
+    } else if (reply instanceof Reply.Encoded encoded) {
+      sink.put(encoded.in(version));
     } else if (reply instanceof Reply.Verbatim verbatim) {
       byte[] text = verbatim.text().getBytes(StandardCharsets.UTF_8);
       if (version == 3) {

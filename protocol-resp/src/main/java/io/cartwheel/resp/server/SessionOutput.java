@@ -100,7 +100,7 @@ final class SessionOutput {
     if (reply instanceof Reply.Map map) {
       return sizeOf(map.keysAndValues());
     }
-    return 64;
+    return reply instanceof Reply.Encoded encoded ? encoded.resp2().length : 64;
   }
 
   private static long sizeOf(List<Reply> items) {

@@ -28,6 +28,7 @@ public final class FixedRing implements RingView {
   private final int partitions;
   private NodeName self;
   private String notReady;
+  private volatile Ownership ownership;
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
   public final FixedAdmin admin =
@@ -39,11 +40,13 @@ public final class FixedRing implements RingView {
     }
     this.partitions = partitions;
     this.self = names.get(0);
+    this.ownership = newOwnership();
   }
 
   /** From now on this node is the one with this name. */
   public void self(String name) {
     self = new NodeName(name);
+    ownership = newOwnership();
   }
 
   /** From now on there is no table, for this reason; null ends it. */
@@ -71,9 +74,10 @@ public final class FixedRing implements RingView {
 
   @Override
   public Ownership ownership() {
-    if (notReady != null) {
-      return null;
-    }
+    return notReady == null ? ownership : null;
+  }
+
+  private Ownership newOwnership() {
     List<PartitionTable.Entry> entries = new ArrayList<>();
     for (int p = 0; p < partitions; p++) {
       List<NodeName> owners = owners(p);

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClusterCommands {
   private static final String NONDETERMINISTIC = "nondeterministic_output";
 
-  /** What changes a Redis Cluster, or concerns replicas: here other commands do that. */
+  /** What changes a Redis Cluster, or concerns its bus: here other commands do that. */
   private static final List<String> UNSUPPORTED =
       List.of(
           "addslots",
@@ -40,13 +40,11 @@ public final class ClusterCommands {
           "failover",
           "flushslots",
           "links",
-          "replicas",
           "replicate",
           "reset",
           "saveconfig",
           "set-config-epoch",
-          "setslot",
-          "slaves");
+          "setslot");
 
   private ClusterCommands() {}
 
@@ -88,17 +86,21 @@ public final class ClusterCommands {
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns runs of slots with those of their owners that can be reached.",
-                local(ring::slots)));
+                local(call -> ring.slots(call.services().ring()))));
     all.add(
         cluster("shards", 2, "7.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
-            .build("Returns each member with the slots it heads.", local(ring::shards)));
+            .build(
+                "Returns each member with the slots it heads.",
+                local(call -> ring.shards(call.services().ring()))));
     all.add(
         cluster("nodes", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
-            .build("Returns a line for each member.", local(ring::nodes)));
+            .build(
+                "Returns a line for each member.",
+                local(call -> ring.nodes(call.services().ring()))));
     all.add(
         cluster("info", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
@@ -107,6 +109,13 @@ public final class ClusterCommands {
     all.add(
         cluster("myid", 2, "3.0.0")
             .build("Returns the id of this node.", local(ClusterCommands::myId)));
+    all.add(
+        cluster("myshardid", 2, "7.2.0")
+            .build(
+                "Returns the id of this node, which is a shard by itself.",
+                local(ClusterCommands::myId)));
+    all.add(replicas("replicas", "5.0.0"));
+    all.add(replicas("slaves", "3.0.0"));
     all.add(
         cluster("keyslot", 3, "3.0.0")
             .complexity("O(N), N the length of the key")
@@ -158,12 +167,34 @@ public final class ClusterCommands {
     return PlanCommands.join(call, text(call, 2) + ":" + text(call, 3));
   }
 
+  private static CommandSpec replicas(String name, String since) {
+    return cluster(name, 3, since)
+        .flags("admin", "stale")
+        .arguments("node-id")
+        .build(
+            "Returns no replicas: every member is a master.", local(ClusterCommands::noReplicas));
+  }
+
+  private static Reply noReplicas(Call call) throws ReplyException {
+    member(call);
+    return Reply.EMPTY_ARRAY;
+  }
+
   private static Plan forget(Call call) throws ReplyException {
+    return PlanCommands.remove(call, member(call).value());
+  }
+
+  /**
+   * The member whose id follows the subcommand.
+   *
+   * @throws ReplyException if there is none
+   */
+  private static NodeName member(Call call) throws ReplyException {
     RingView ring = call.services().ring();
     for (RingView.Peer peer : ring.members()) {
       NodeName name = peer.member().name();
       if (ClusterMap.idOf(ring.clusterName(), name).equals(text(call, 2))) {
-        return PlanCommands.remove(call, name.value());
+        return name;
       }
     }
     throw new ReplyException(Reply.err("Unknown node " + text(call, 2)));
@@ -199,8 +230,12 @@ public final class ClusterCommands {
                 "Show the hash slot of a key.",
                 "MYID",
                 "Show the id of this node.",
+                "MYSHARDID",
+                "The same as MYID: each member is a shard.",
                 "NODES",
                 "Show a line for each member; each is a master of the slots it heads.",
+                "REPLICAS <node-id>",
+                "Show the replicas of a member; there are none.",
                 "SHARDS",
                 "Show each member with the slots it heads.",
                 "SLOTS",

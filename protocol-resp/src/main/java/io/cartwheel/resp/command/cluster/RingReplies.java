@@ -7,13 +7,16 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.RespEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients of Redis Cluster are told of the ring. It is worked out once for each table and each
- * change among the members, because every client asks again and again. Safe for use by all threads.
+ * What clients of Redis Cluster are told of the ring. It is worked out, and encoded in both
+ * versions of the protocol, once for each table and each change among the members, because every
+ * client asks again and again. All listeners announce the same addresses, and so share the replies.
+ * Safe for use by all threads.
  */
 final class RingReplies {
   private record Seen(Member member, boolean reachable) {}
@@ -25,22 +28,22 @@ final class RingReplies {
 
   private volatile @Nullable Told last;
 
-  Reply slots(Call call) {
-    return told(call).slots;
+  Reply slots(RingView ring) {
+    return told(ring).slots;
   }
 
-  Reply shards(Call call) {
-    return told(call).shards;
+  Reply shards(RingView ring) {
+    return told(ring).shards;
   }
 
-  Reply nodes(Call call) {
-    return told(call).nodes;
+  Reply nodes(RingView ring) {
+    return told(ring).nodes;
   }
 
   Reply info(Call call) {
     MetricRegistry metrics = call.services().metrics();
     return new Reply.Verbatim(
-        told(call).info
+        told(call.services().ring()).info
             + "cluster_stats_messages_sent:"
             + metrics.counter("transport.messages.sent").getCount()
             + "\r\ncluster_stats_messages_received:"
@@ -48,8 +51,7 @@ final class RingReplies {
             + "\r\ntotal_cluster_links_buffer_limit_exceeded:0\r\n");
   }
 
-  private Told told(Call call) {
-    RingView ring = call.services().ring();
+  private Told told(RingView ring) {
     Ownership ownership = ring.ownership();
     List<RingView.Peer> members = ring.members();
     List<Seen> seen = new ArrayList<>(members.size());
@@ -58,7 +60,13 @@ final class RingReplies {
     Told told = last;
     if (told == null || !told.basis.equals(now)) {
       ClusterMap map = new ClusterMap(ring, ownership, members);
-      told = new Told(now, slots(map), shards(map), nodes(map), info(map));
+      told =
+          new Told(
+              now,
+              RespEncoder.ahead(slots(map)),
+              RespEncoder.ahead(shards(map)),
+              RespEncoder.ahead(nodes(map)),
+              info(map));
       last = told;
     }
     return told;

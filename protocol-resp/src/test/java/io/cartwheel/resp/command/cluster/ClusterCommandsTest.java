@@ -2,10 +2,15 @@ package io.cartwheel.resp.command.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.fake.Console;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.RespEncoder;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -101,7 +106,28 @@ class ClusterCommandsTest {
         console
             .line("CLUSTER FAILOVER")
             .startsWith("-ERR CLUSTER FAILOVER is not supported: every node is a peer"));
-    assertTrue(console.line("CLUSTER REPLICAS x").startsWith("-ERR CLUSTER REPLICAS is not"));
+  }
+
+  @Test
+  void aMember_isAShardWithoutReplicas() {
+    assertEquals(console.line("CLUSTER MYID"), console.line("CLUSTER MYSHARDID"));
+    assertEquals(
+        "*0\r\n", console.line("CLUSTER REPLICAS " + ClusterMap.idOf("test", new NodeName("b"))));
+    assertEquals("-ERR Unknown node x\r\n", console.line("CLUSTER SLAVES x"));
+  }
+
+  @Test
+  void topology_isEncodedOnce_untilTheRingChanges() {
+    RingReplies replies = new RingReplies();
+    Reply first = replies.slots(console.ring);
+    assertInstanceOf(Reply.Encoded.class, first);
+    assertSame(first, replies.slots(console.ring));
+
+    console.ring.unreachable("b");
+
+    assertFalse(
+        Arrays.equals(
+            RespEncoder.encode(first, 2), RespEncoder.encode(replies.slots(console.ring), 2)));
   }
 
   @Test
@@ -117,7 +143,8 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void readonly_isAccepted() {
+  void askingAndReadonly_areAccepted() {
+    assertEquals("+OK\r\n", console.line("ASKING"));
     assertEquals("+OK\r\n", console.line("READONLY"));
     assertEquals("+OK\r\n", console.line("READWRITE"));
   }
