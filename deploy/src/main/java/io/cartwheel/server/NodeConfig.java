@@ -103,11 +103,12 @@ final class NodeConfig implements ServerConfig {
   /** Settings that are numbers and nothing else, by their names. */
   private final Map<String, Long> numbers = new ConcurrentHashMap<>();
 
-  /** Three of them again, which are looked at for every command. */
+  /** Four of them again, which are looked at for every command. */
   private volatile long slowLogMicros;
 
   private volatile long latencyThresholdMillis;
   private volatile long queryBufferLimitBytes;
+  private volatile long protoMaxBulkLenBytes;
 
   private volatile byte[] password;
   private boolean passwordChanged;
@@ -193,7 +194,7 @@ final class NodeConfig implements ServerConfig {
       String value = entry.getValue();
       if (CHANGEABLE.contains(name)) {
         Setting setting = setting(name);
-        value = setting.kind() == Setting.Kind.CHOICE ? value.toLowerCase(Locale.ROOT) : value;
+        value = ownSpelling(setting, value);
         String wrong = wrong(setting, value);
         if (wrong != null) {
           return new Refusal(entry.getKey(), wrong);
@@ -236,6 +237,19 @@ final class NodeConfig implements ServerConfig {
 
   private static String ownName(String name) {
     return name.equals(MAX_MEMORY_CLIENTS) ? "clients.max-memory" : name;
+  }
+
+  /** To Redis, 1k is 1000 and 1kb is 1024; in a file of settings both are 1024. */
+  private static String ownSpelling(Setting setting, String value) {
+    String lower = value.toLowerCase(Locale.ROOT);
+    return switch (setting.kind()) {
+      case CHOICE -> lower;
+      case SIZE, MEMORY ->
+          lower.matches("[0-9]+[kmg]")
+              ? lower.replace("k", "000").replace("m", "000000").replace("g", "000000000")
+              : value;
+      default -> value;
+    };
   }
 
   /** What Redis says about a wrong value; null if it is right. */
@@ -309,7 +323,7 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public long protoMaxBulkLenBytes() {
-    return number("proto-max-bulk-len");
+    return protoMaxBulkLenBytes;
   }
 
   @Override
@@ -368,6 +382,7 @@ final class NodeConfig implements ServerConfig {
       case "slowlog-log-slower-than" -> slowLogMicros = value;
       case "latency-monitor-threshold" -> latencyThresholdMillis = value;
       case "client-query-buffer-limit" -> queryBufferLimitBytes = value;
+      case "proto-max-bulk-len" -> protoMaxBulkLenBytes = value;
       default -> {}
     }
   }

@@ -72,6 +72,8 @@ class NodeConfigTest {
     assertNull(config.set(Map.of("proto-max-bulk-len", "2mb", "slowlog-log-slower-than", "-1")));
     assertEquals(2 << 20, config.protoMaxBulkLenBytes());
     assertEquals("2097152", config.all().get("proto-max-bulk-len"));
+    assertNull(config.set(Map.of("proto-max-bulk-len", "2M")));
+    assertEquals(2_000_000, config.protoMaxBulkLenBytes());
     assertEquals(-1, config.slowLogMicros());
     assertEquals(128, config.slowLogLength());
     assertEquals(300, config.keepAliveSeconds());

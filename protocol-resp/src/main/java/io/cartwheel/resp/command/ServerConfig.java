@@ -51,6 +51,11 @@ public interface ServerConfig {
   /** The longest word that is read at all; a client that announces more is disconnected. */
   long protoMaxBulkLenBytes();
 
+  /** How long a command may make a string: as long as a client could have sent it. */
+  default long maxStringBytes() {
+    return Math.min(maxValueSizeBytes(), protoMaxBulkLenBytes());
+  }
+
   int maxClients();
 
   /** How much of this node's memory all clients together may take. */

@@ -314,7 +314,7 @@ public final class RespDecoder {
       return broken("expected '$', got '" + (char) (buffer[from] & 0xff) + "'");
     }
     long length = parseCount(from + 1, end);
-    if (length < 0 || length > limits.bulkBytes()) {
+    if (length < 0 || length > limits.bulkBytes().getAsLong()) {
       return broken("invalid bulk length");
     }
     if (length > RespLimits.STRANGER_BULK_BYTES && stranger.getAsBoolean()) {

@@ -1,16 +1,19 @@
 package io.cartwheel.resp.protocol;
 
+import java.util.function.LongSupplier;
+
 /**
  * How much a client may send.
  *
  * @param words how many a command may have; with more the frame is bad
- * @param bulkBytes how long a word may be to be read at all; a longer one makes the frame bad
+ * @param bulkBytes how long a word may be to be read at all, as it is set now; a longer one makes
+ *     the frame bad
  * @param wordBytes how long a word of a command may be; with a longer one the command is refused,
  *     and the connection stays
  * @param commandBytes how long all words of a command may be together; a longer command is refused,
  *     so that one client cannot fill the heap
  */
-public record RespLimits(int words, long bulkBytes, long wordBytes, long commandBytes) {
+public record RespLimits(int words, LongSupplier bulkBytes, long wordBytes, long commandBytes) {
   /** How long a line with a count of words or bytes may be. */
   public static final int LINE_BYTES = 64 * 1024;
 
@@ -52,8 +55,9 @@ public record RespLimits(int words, long bulkBytes, long wordBytes, long command
    *
    * @param roomBytes how much a command with more than one value may take
    */
-  public static RespLimits of(long maxValueSizeBytes, long protoMaxBulkLenBytes, long roomBytes) {
-    long wordBytes = Math.min(Math.min(maxValueSizeBytes, protoMaxBulkLenBytes), 1 << 30);
+  public static RespLimits of(
+      long maxValueSizeBytes, LongSupplier protoMaxBulkLenBytes, long roomBytes) {
+    long wordBytes = Math.min(maxValueSizeBytes, 1 << 30);
     long usual = Math.max(FULL_WORDS * wordBytes, (long) SMALL_WORDS * WORD_OVERHEAD_BYTES);
     return new RespLimits(
         WORDS,

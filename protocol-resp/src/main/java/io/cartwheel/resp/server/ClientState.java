@@ -17,7 +17,7 @@ final class ClientState implements Client {
   private final long createdNanos;
 
   /** Like {@link #lastCommand} not volatile: others may see it late, and it is set all the time. */
-  long lastCommandNanos;
+  private long lastCommandNanos;
 
   private volatile int protocolVersion = 2;
   private volatile boolean authenticated;

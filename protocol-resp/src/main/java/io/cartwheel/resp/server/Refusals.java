@@ -103,6 +103,6 @@ final class Refusals {
         spec.order() == Order.KEYS
             || spec.order() == Order.LOCAL
             || ALSO_STEPS.contains(spec.name());
-    return isQueued(spec, client) && !isStep ? NOT_IN_TRANSACTIONS : null;
+    return isQueued(spec, client) && (!isStep || spec.has("no_multi")) ? NOT_IN_TRANSACTIONS : null;
   }
 }

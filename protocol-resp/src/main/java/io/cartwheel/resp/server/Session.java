@@ -9,7 +9,6 @@ import io.cartwheel.resp.protocol.RespLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +69,7 @@ final class Session implements Connection, LoopShare.Member {
     RespLimits wordLimits =
         RespLimits.of(
             config.maxValueSizeBytes(),
-            config.protoMaxBulkLenBytes(),
+            config::protoMaxBulkLenBytes,
             config.clientsMaxMemoryBytes() / 2);
     this.client = new ClientState(this, identity, wordLimits.commandBytes());
     this.room = new SessionRoom(share);
@@ -416,8 +415,7 @@ final class Session implements Connection, LoopShare.Member {
             && !monitor.isOn()
             && input.isParsed()
             && idleTimeoutMillis > 0
-            && TimeUnit.NANOSECONDS.toMillis(share.time.nanos() - client.lastCommandNanos)
-                > idleTimeoutMillis;
+            && watch.silentMillis() >= idleTimeoutMillis;
     if (isIdle || (closing && watch.secondsStill() > CLOSE_SECONDS)) {
       disconnect();
     }

@@ -18,8 +18,12 @@ final class SessionWatch {
 
   private long sentAtTick;
   private boolean deaf;
-  private long movedAtSecond;
+  
+  /** Equal to no count at first: the first second is only a part of one. */
+  private long movedAtSecond = -1;
+
   private int secondsStill;
+  private long secondsSilent;
   private int secondsPastSoftLimit;
 
   SessionWatch(ServerConfig config, SessionInput input, SessionOutput output) {
@@ -36,6 +40,11 @@ final class SessionWatch {
   /** For how long it has been the client's turn, without a byte from it or to it. */
   int secondsStill() {
     return secondsStill;
+  }
+
+  /** For how long, at least, no byte has come from the client or gone to it. */
+  long silentMillis() {
+    return secondsSilent * MILLIS_PER_SECOND;
   }
 
   /** A while has passed; called while {@link #isDeaf} matters. */
@@ -55,6 +64,7 @@ final class SessionWatch {
     long moved = output.sentBytes() + input.readBytes();
     boolean isItsTurn = output.isStuck() || (!hasCommands && input.isHalfACommand());
     secondsStill = isItsTurn && moved == movedAtSecond ? secondsStill + 1 : 0;
+    secondsSilent = moved == movedAtSecond ? secondsSilent + 1 : 0;
     movedAtSecond = moved;
     if (output.isStuck() && secondsStill * MILLIS_PER_SECOND >= config.stallTimeoutMillis()) {
       return "does not read: it has taken nothing for "
@@ -63,7 +73,8 @@ final class SessionWatch {
     }
     OutputLimits.Limit limit = config.outputLimits().normal();
     secondsPastSoftLimit = limit.isPastSoft(output.waitingBytes()) ? secondsPastSoftLimit + 1 : 0;
-    return limit.isPassed(output.waitingBytes(), secondsPastSoftLimit)
+    // The first of these seconds may have begun before the limit was passed.
+    return limit.isPassed(output.waitingBytes(), secondsPastSoftLimit - 1)
         ? "has left more replies unread than client-output-buffer-limit allows"
         : null;
   }

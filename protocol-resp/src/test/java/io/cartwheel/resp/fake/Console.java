@@ -256,6 +256,7 @@ public final class Console implements Services {
           }
         };
     config.maxValueSizeBytes = maxValueBytes;
+    config.protoMaxBulkLenBytes = 512 << 20;
     return config;
   }
 

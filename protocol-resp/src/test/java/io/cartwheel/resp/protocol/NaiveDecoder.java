@@ -98,7 +98,7 @@ final class NaiveDecoder {
         throw new Broken("expected '$', got '" + stream.charAt(start) + "'");
       }
       long length = integer(lengthLine.substring(1), "invalid bulk length");
-      if (length < 0 || length > limits.bulkBytes()) {
+      if (length < 0 || length > limits.bulkBytes().getAsLong()) {
         throw new Broken("invalid bulk length");
       }
       if (stranger && length > 16_384) {

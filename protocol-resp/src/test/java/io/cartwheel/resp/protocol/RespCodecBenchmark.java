@@ -27,7 +27,8 @@ public class RespCodecBenchmark {
   private static final String VALUE = "x".repeat(100);
 
   private final RespDecoder decoder =
-      new RespDecoder(RespLimits.of(1 << 20, 1 << 20, 1 << 20), () -> false, new ReadBuffers());
+      new RespDecoder(
+          RespLimits.of(1 << 20, () -> 1 << 20, 1 << 20), () -> false, new ReadBuffers());
   private final ReplySink sink = new ReplySink();
   private byte[] sets =
       ("*3\r\n$3\r\nSET\r\n$16\r\nkey:000000000001\r\n$100\r\n" + VALUE + "\r\n")

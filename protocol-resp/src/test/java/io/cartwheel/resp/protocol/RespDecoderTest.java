@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class RespDecoderTest {
-  private static final RespLimits LIMITS = new RespLimits(1000, 100_000, 50_000, 200_000);
+  private static final RespLimits LIMITS = new RespLimits(1000, () -> 100_000, 50_000, 200_000);
 
   private boolean stranger;
 
@@ -136,7 +136,8 @@ class RespDecoderTest {
   void next_takesAsManyWordsAsFitIntoMemory() {
     int words = 1_500_000;
     RespDecoder decoder =
-        new RespDecoder(RespLimits.of(1024, 512 << 20, 1 << 30), () -> false, new ReadBuffers());
+        new RespDecoder(
+            RespLimits.of(1024, () -> 512 << 20, 1 << 30), () -> false, new ReadBuffers());
     byte[] head = bytes("*" + words + "\r\n");
     decoder.feed(head, 0, head.length);
     feedWords(decoder, words);
@@ -211,7 +212,7 @@ class RespDecoderTest {
     for (int i = 0; i < 200; i++) {
       RespDecoder decoder =
           new RespDecoder(
-              RespLimits.of(16 << 20, 512 << 20, 1 << 30), () -> false, new ReadBuffers());
+              RespLimits.of(16 << 20, () -> 512 << 20, 1 << 30), () -> false, new ReadBuffers());
       byte[] start = bytes("*1048576\r\n$16777216\r\nabc");
       decoder.feed(start, 0, start.length);
       assertEquals(RespDecoder.Status.LONG_WORD, decoder.next());

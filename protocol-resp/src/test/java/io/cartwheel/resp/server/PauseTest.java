@@ -114,4 +114,10 @@ class PauseTest {
     pause.end();
     assertFalse(pause.holds(get));
   }
+
+  @Test
+  void aPauseWhoseEndIsNoTime_isRefused() throws Exception {
+    admin.send("CLIENT PAUSE " + Long.MAX_VALUE + "\r\nPING\r\n");
+    admin.expect("-ERR timeout is out of range\r\n+PONG\r\n");
+  }
 }

@@ -95,6 +95,8 @@ class ProtocolDifferentialTest {
           "watch {k}a\r\nset {k}a 7\r\nmulti\r\ndiscard\r\nmulti\r\nget {k}a\r\nexec\r\n",
           "set {k}a 1\r\nwatch {k}a\r\nwatch {k}a {k}a\r\ndel {k}a\r\nmulti\r\nexec\r\nwatch {k}a\r\ndel {k}a\r\nmulti\r\nexec\r\n",
           "set {k}a 1\r\nwatch {k}a\r\nincrby {k}a 0\r\nmulti\r\nget {k}a\r\nexec\r\n",
+          "multi\r\nsave\r\nexec\r\nmulti\r\nshutdown abort\r\nexec\r\n",
+          "role\r\nrole x\r\ncommand info role\r\n",
           "POST / HTTP/1.1\r\nHost: a\r\n\r\n",
           "ping\r\nhost: a\r\nping\r\n");
 

@@ -112,7 +112,7 @@ public final class BitmapCommands {
   static long offset(Call call, byte[] word, int bits, boolean inFields) throws ReplyException {
     boolean counted = inFields && word.length > 0 && word[0] == '#';
     OptionalLong parsed = RedisNumbers.parseLong(word, counted ? 1 : 0, word.length);
-    long endBits = 8 * call.services().config().maxValueSizeBytes();
+    long endBits = 8 * call.services().config().maxStringBytes();
     int unitBits = counted ? bits : 1;
     if (parsed.isEmpty()
         || parsed.getAsLong() < 0

@@ -44,6 +44,9 @@ final class PauseCommands {
     if (millis.getAsLong() < 0) {
       return Reply.err("timeout is negative");
     }
+    if (millis.getAsLong() > Long.MAX_VALUE - call.services().coordinator().nowMillis()) {
+      return Reply.err("timeout is out of range");
+    }
     call.services().clients().pause(millis.getAsLong(), !onlyWrites);
     return Reply.OK;
   }

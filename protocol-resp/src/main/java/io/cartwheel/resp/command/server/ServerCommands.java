@@ -18,13 +18,16 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All commands on the server as a whole; here DBSIZE, FLUSHALL, FLUSHDB, MONITOR, DEBUG. */
+/** All commands on the server as a whole; here DBSIZE, FLUSHALL, FLUSHDB, MONITOR, ROLE, DEBUG. */
 public final class ServerCommands {
   private static final Reply NO_DEBUG =
       Reply.err(
           "DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can"
               + " run it from a local connection, otherwise you need to set this option in the"
               + " configuration file, and then restart the server.");
+
+  private static final Reply ROLE =
+      new Reply.Array(List.of(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY));
 
   private ServerCommands() {}
 
@@ -56,6 +59,12 @@ public final class ServerCommands {
             .build(
                 "Shows the commands of this node's clients as they begin.",
                 local(ServerCommands::monitor)),
+        command("role", 1, "server", "2.8.12")
+            .flags("noscript", "loading", "stale", "fast")
+            .acl("admin", "dangerous")
+            .build(
+                "Says that this node is a master without replicas, as all are.",
+                local(call -> ROLE)),
         command("debug", -2, "server", "1.0.0")
             .flags("admin", "noscript", "loading", "stale")
             .arguments("subcommand [arg [arg ...]]")

@@ -69,7 +69,7 @@ record LcsCommand(
     if (lengthOnly && runs) {
       throw new ReplyException(LENGTH_AND_RUNS);
     }
-    long maxTableBytes = Math.min(MAX_TABLE_BYTES, call.services().config().maxValueSizeBytes());
+    long maxTableBytes = Math.min(MAX_TABLE_BYTES, call.services().config().maxStringBytes());
     return new LcsCommand(lengthOnly, runs, minRunLength, runLengths, maxTableBytes);
   }
 
