@@ -53,6 +53,10 @@
     <jmh.version>1.37</jmh.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jedis.version>8.0.2</jedis.version>
+    <gson.version>2.14.0</gson.version>
+    <redisson.version>4.8.0</redisson.version>
+    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <spring-session.version>4.2.0</spring-session.version>
 
     <!-- The newest Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -97,6 +101,10 @@
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-rng-sampling</artifactId><version>${commons-rng.version}</version></dependency>
       <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>${lettuce.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version></dependency>
+      <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data-redis.version}</version></dependency>
+      <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -1,0 +1,155 @@
+package io.cartwheel.conformance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.conformance.clients.Driver.Topic;
+import io.cartwheel.conformance.clients.SpringDataDriver;
+import io.cartwheel.conformance.clients.Target;
+import java.util.AbstractMap;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.cache.Cache;
+import org.springframework.dao.DataAccessException;
+import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.connection.RedisConnection;
+import org.springframework.data.redis.core.RedisTemplate;
+import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.session.MapSession;
+import org.springframework.session.MapSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.data.redis.RedisSessionRepository;
+import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEventsAction;
+
+/**
+ * What builds on Spring Data Redis: Spring's cache, and Spring Session. The latter's repositories
+ * for Redis need hashes, and do not work. Its repository for any map does, on a map of strings.
+ */
+@ParameterizedClass(name = "cluster {0}, RESP{1}")
+@CsvSource({"false,2", "false,3", "true,2", "true,3"})
+@ExtendWith(SharedCluster.class)
+@Timeout(120)
+class SpringTest {
+  private final SpringDataDriver spring;
+  private final RedisTemplate<String, Object> redis = new RedisTemplate<>();
+
+  SpringTest(boolean clusterMode, int protocol, TestCluster cluster) {
+    spring =
+        new SpringDataDriver(
+            new Target("127.0.0.1", cluster.node(0).port(), clusterMode, protocol, "spring"));
+    redis.setConnectionFactory(spring.connections());
+    redis.setKeySerializer(RedisSerializer.string());
+    redis.afterPropertiesSet();
+  }
+
+  @AfterEach
+  void disconnect() {
+    spring.close();
+  }
+
+  @Test
+  void cache_loadsAValueOnce_untilItIsCleared() {
+    RedisCacheWriter writer =
+        RedisCacheWriter.create(spring.connections(), config -> config.immediateWrites());
+    Cache cache = RedisCacheManager.builder(writer).build().getCache("spring:" + UUID.randomUUID());
+
+    assertEquals("first", cache.get("page", () -> "first"));
+    assertEquals("first", cache.get("page", () -> "second"));
+    cache.clear();
+    assertEquals("third", cache.get("page", () -> "third"));
+  }
+
+  @Test
+  void redisSessionRepository_failsForWantOfHashes() {
+    DataAccessException refusal =
+        assertThrows(DataAccessException.class, () -> logIn(new RedisSessionRepository(redis)));
+
+    String reason = refusal.getMostSpecificCause().getMessage();
+    assertTrue(reason.startsWith("ERR unknown command 'HMSET'"), reason);
+  }
+
+  @Test
+  void sessionsInStrings_areFoundRenamedAndDeleted() {
+    MapSessionRepository sessions = new MapSessionRepository(new SessionStrings());
+    String firstId = logIn(sessions).getId();
+
+    MapSession found = sessions.findById(firstId);
+    String secondId = found.changeSessionId();
+    sessions.save(found);
+
+    assertNull(sessions.findById(firstId));
+    assertEquals("ada", sessions.findById(secondId).getAttribute("user"));
+    sessions.deleteById(secondId);
+    assertNull(sessions.findById(secondId));
+  }
+
+  /** Spring Session turns the notifications on by itself, and listens at one node. */
+  @Test
+  void endOfASession_isHeard(TestCluster cluster) {
+    MapSessionRepository sessions = new MapSessionRepository(new SessionStrings());
+    Set<String> heard = ConcurrentHashMap.newKeySet();
+    Runnable unsubscribe = spring.subscribe(Topic.CHANNEL, "__keyevent@0__:del", heard::add);
+    try (RedisConnection connection = spring.connections().getConnection()) {
+      new ConfigureNotifyKeyspaceEventsAction().configure(connection);
+      List<String> ids = Stream.generate(() -> logIn(sessions).getId()).limit(20).toList();
+
+      ids.forEach(sessions::deleteById);
+
+      Await.quietly(
+          "all are heard",
+          20_000,
+          () -> ids.stream().allMatch(id -> heard.contains(SessionStrings.PREFIX + id)));
+    } finally {
+      unsubscribe.run();
+      for (TestNode node : cluster.nodes()) {
+        RedisCli.run(node.port(), "CONFIG", "SET", "notify-keyspace-events", "");
+      }
+    }
+  }
+
+  private static <S extends Session> S logIn(SessionRepository<S> sessions) {
+    S session = sessions.createSession();
+    session.setAttribute("user", "ada");
+    sessions.save(session);
+    return session;
+  }
+
+  /** Each session is a string that expires with it. Only what the repository calls is there. */
+  private final class SessionStrings extends AbstractMap<String, Session> {
+    static final String PREFIX = "spring:session:";
+
+    @Override
+    public Session get(Object id) {
+      return (Session) redis.opsForValue().get(PREFIX + id);
+    }
+
+    @Override
+    public Session put(String id, Session session) {
+      return (Session)
+          redis.opsForValue().setGet(PREFIX + id, session, session.getMaxInactiveInterval());
+    }
+
+    @Override
+    public Session remove(Object id) {
+      return (Session) redis.opsForValue().getAndDelete(PREFIX + id);
+    }
+
+    @Override
+    public Set<Entry<String, Session>> entrySet() {
+      throw new UnsupportedOperationException("sessions are found by their ids");
+    }
+  }
+}

@@ -1,0 +1,45 @@
+// The methods of Driver.java, by node-redis.
+import { createClient, createCluster } from "redis";
+
+const SUBSCRIBE = { CHANNEL: "subscribe", PATTERN: "pSubscribe", SHARD: "sSubscribe" };
+const UNSUBSCRIBE = { CHANNEL: "unsubscribe", PATTERN: "pUnsubscribe", SHARD: "sUnsubscribe" };
+const px = (value) => ({ type: "PX", value });
+
+export async function connect({ host, port, cluster, protocol, name }, onMessage) {
+  function open(options) {
+    const socket = { host, port };
+    const client = cluster
+      ? createCluster({ rootNodes: [{ socket }], defaults: { name }, RESP: protocol, ...options })
+      : createClient({ socket, name, RESP: protocol, ...options });
+    return client.connect();
+  }
+  const redis = await open();
+  // In RESP3 one connection does both; a client of a cluster opens what it needs.
+  const subscriber = cluster || protocol === 3 ? redis : await open();
+  let caching;
+
+  return {
+    put: (key, value, millis) => redis.set(key, value, { expiration: px(millis) }),
+    getAll: (keys) => Promise.all(keys.map((key) => redis.get(key))),
+    getAndRenew: (key, millis) => redis.getEx(key, px(millis)),
+    delete: async (key) => (await redis.del(key)) === 1,
+    async scan(MATCH, COUNT) {
+      const nodes = cluster ? await Promise.all(redis.masters.map((node) => redis.nodeClient(node))) : [redis];
+      const keys = [];
+      for (const node of nodes) {
+        for await (const page of node.scanIterator({ MATCH, COUNT })) keys.push(...page);
+      }
+      return keys;
+    },
+    lock: async (key, token, millis) =>
+      (await redis.set(key, token, { condition: "NX", expiration: px(millis) })) === "OK",
+    count: async (key, seconds) => (await redis.multi().incr(key).expire(key, seconds).exec())[0],
+    subscribe: (kind, topic) => subscriber[SUBSCRIBE[kind]](topic, onMessage),
+    unsubscribe: (kind, topic) => subscriber[UNSUBSCRIBE[kind]](topic),
+    publish: (kind, channel, message) => redis[kind === "SHARD" ? "sPublish" : "publish"](channel, message),
+    async getCached(key) {
+      caching ??= await open({ clientSideCache: { maxEntries: 100 } });
+      return caching.get(key);
+    },
+  };
+}
