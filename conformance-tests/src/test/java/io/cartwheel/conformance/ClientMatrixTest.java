@@ -167,7 +167,9 @@ class ClientMatrixTest {
 
   @Test
   void rateLimiter_countsForAllClients_andBeginsAnewAfterItsWindow() throws IOException {
-    assertEquals(1, client.count(key, SHORT));
+    long before = calls("exec");
+assertEquals(1, client.count(key, SHORT));
+assertEquals(library.hasTransactions(target) ? before + 1 : before, calls("exec"));
     assertLives(SHORT, key);
     assertEquals(":2", other.ask("INCR", key));
     assertEquals(3, client.count(key, SHORT));
@@ -208,8 +210,8 @@ class ClientMatrixTest {
       await(
           "the value is read from the cache",
           () -> {
-            long before = gets();
-            return value.equals(client.getCached(key)) && gets() == before;
+            long before = calls("get");
+            return value.equals(client.getCached(key)) && calls("get") == before;
           });
     }
   }
@@ -235,12 +237,9 @@ class ClientMatrixTest {
     return false;
   }
 
-  private static long gets() throws IOException {
-    long gets = 0;
+  private static long calls(String command) throws IOException { long sum = 0;
     for (RawClient node : nodes) {
-      gets += calls(node, "get");
-    }
-    return gets;
+      sum += calls(node, command); } return sum;
   }
 
   private static long calls(RawClient node, String command) throws IOException {

@@ -1,5 +1,5 @@
 /**
- * Cartwheel from outside: real processes, real clients (Lettuce, Jedis, {@code redis-cli}, bare
+ * Cartwheel from outside: real processes, real clients (the package {@code clients}, {@code redis-cli}, bare
  * sockets), real faults. Nothing here imports the server's code; it is known by what it answers,
  * logs and leaves on the disk.
  *

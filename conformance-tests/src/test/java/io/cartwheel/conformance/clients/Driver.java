@@ -32,7 +32,7 @@ public interface Driver extends AutoCloseable {
   /** SET NX PX. */
   boolean lock(String key, String token, Duration lease);
 
-  /** INCR and EXPIRE in a transaction; returns the count. */
+  /** INCR and EXPIRE in a transaction where the library has them; returns the count. */
   long count(String key, Duration window);
 
   /**
@@ -45,7 +45,7 @@ public interface Driver extends AutoCloseable {
 
   void publish(Topic topic, String channel, String message);
 
-  /** Reads through the library's own cache, if {@link Library#hasCache}. */
+  /** Reads through the library's own cache, if it has one. */
   default String getCached(String key) {
     throw new UnsupportedOperationException("this library has no cache");
   }

@@ -79,13 +79,13 @@ final class RedissonDriver implements Driver {
   }
 
   @Override
-  public long count(String key, Duration window) {
+  @SuppressWarnings("deprecation") // The other ways to expire are a script, or a batch.
+public long count(String key, Duration window) {
     RBatch batch =
         redis.createBatch(
             BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC));
     batch.getAtomicLong(key).incrementAndGetAsync();
-    // The counter's own expire() is a script.
-    batch.getKeys().expireAsync(window, key);
+    batch.getKeys().expireAsync(key, window.toSeconds(), TimeUnit.SECONDS);
     return (Long) batch.execute().getResponses().get(0);
   }
 
