@@ -6,17 +6,18 @@ const PREFIX = { CHANNEL: "", PATTERN: "p", SHARD: "s" };
 export async function connect({ host, port, cluster, protocol, name }, onMessage) {
   async function open() {
     const redisOptions = { protocol, connectionName: name };
+    const ofCluster = { shardedSubscribers: true, slotsRefreshTimeout: 30_000 };
     const client = cluster
-      ? new Cluster([{ host, port }], { redisOptions, lazyConnect: true, shardedSubscribers: true, slotsRefreshTimeout: 30_000 })
+      ? new Cluster([{ host, port }], { redisOptions, lazyConnect: true, ...ofCluster })
       : new Redis({ host, port, lazyConnect: true, ...redisOptions });
     await client.connect();
     return client;
   }
   const redis = await open();
   const subscriber = await open();
-  for (const prefix of Object.values(PREFIX)) {
-    subscriber.on(`${prefix}message`, (...parts) => onMessage(parts.at(-1)));
-  }
+  subscriber.on("message", (channel, message) => onMessage(message));
+  subscriber.on("smessage", (channel, message) => onMessage(message));
+  subscriber.on("pmessage", (pattern, channel, message) => onMessage(message));
 
   return {
     put: (key, value, millis) => redis.set(key, value, "PX", millis),

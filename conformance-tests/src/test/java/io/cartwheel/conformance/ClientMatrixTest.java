@@ -168,8 +168,8 @@ class ClientMatrixTest {
   @Test
   void rateLimiter_countsForAllClients_andBeginsAnewAfterItsWindow() throws IOException {
     long before = calls("exec");
-assertEquals(1, client.count(key, SHORT));
-assertEquals(library.hasTransactions(target) ? before + 1 : before, calls("exec"));
+    assertEquals(1, client.count(key, SHORT));
+    assertEquals(library.hasTransactions(target) ? before + 1 : before, calls("exec"));
     assertLives(SHORT, key);
     assertEquals(":2", other.ask("INCR", key));
     assertEquals(3, client.count(key, SHORT));
@@ -237,9 +237,12 @@ assertEquals(library.hasTransactions(target) ? before + 1 : before, calls("exec"
     return false;
   }
 
-  private static long calls(String command) throws IOException { long sum = 0;
+  private static long calls(String command) throws IOException {
+    long sum = 0;
     for (RawClient node : nodes) {
-      sum += calls(node, command); } return sum;
+      sum += calls(node, command);
+    }
+    return sum;
   }
 
   private static long calls(RawClient node, String command) throws IOException {

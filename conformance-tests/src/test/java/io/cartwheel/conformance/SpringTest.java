@@ -1,5 +1,6 @@
 package io.cartwheel.conformance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,11 +10,12 @@ import io.cartwheel.conformance.clients.Driver.Topic;
 import io.cartwheel.conformance.clients.SpringDataDriver;
 import io.cartwheel.conformance.clients.Target;
 import java.util.AbstractMap;
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +26,7 @@ import org.springframework.cache.Cache;
 import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.connection.RedisClusterConnection;
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
@@ -96,7 +99,10 @@ class SpringTest {
     assertNull(sessions.findById(secondId));
   }
 
-  /** Spring Session turns the notifications on by itself, and listens at one node. */
+  /**
+   * Spring Session turns the notifications on by itself, and listens at one node. In cluster mode
+   * it therefore hears of that node's keys only, as with Redis Cluster.
+   */
   @Test
   void endOfASession_isHeard(TestCluster cluster) {
     MapSessionRepository sessions = new MapSessionRepository(new SessionStrings());
@@ -104,14 +110,20 @@ class SpringTest {
     Runnable unsubscribe = spring.subscribe(Topic.CHANNEL, "__keyevent@0__:del", heard::add);
     try (RedisConnection connection = spring.connections().getConnection()) {
       new ConfigureNotifyKeyspaceEventsAction().configure(connection);
-      List<String> ids = Stream.generate(() -> logIn(sessions).getId()).limit(20).toList();
+      Map<String, Set<String>> keysByTeller = new HashMap<>();
 
-      ids.forEach(sessions::deleteById);
+      for (int i = 0; i < 40; i++) {
+        String id = logIn(sessions).getId();
+        sessions.deleteById(id);
+        String key = SessionStrings.PREFIX + id;
+        String teller =
+            connection instanceof RedisClusterConnection nodes
+                ? nodes.clusterGetNodeForKey(key.getBytes(UTF_8)).getId()
+                : "any node";
+        keysByTeller.computeIfAbsent(teller, any -> new HashSet<>()).add(key);
+      }
 
-      Await.quietly(
-          "all are heard",
-          20_000,
-          () -> ids.stream().allMatch(id -> heard.contains(SessionStrings.PREFIX + id)));
+      Await.quietly("all are heard", 20_000, () -> keysByTeller.containsValue(heard));
     } finally {
       unsubscribe.run();
       for (TestNode node : cluster.nodes()) {

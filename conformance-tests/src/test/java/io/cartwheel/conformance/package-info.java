@@ -1,7 +1,7 @@
 /**
- * Cartwheel from outside: real processes, real clients (the package {@code clients}, {@code redis-cli}, bare
- * sockets), real faults. Nothing here imports the server's code; it is known by what it answers,
- * logs and leaves on the disk.
+ * Cartwheel from outside: real processes, real clients (the package {@code clients}, {@code
+ * redis-cli}, bare sockets), real faults. Nothing here imports the server's code; it is known by
+ * what it answers, logs and leaves on the disk.
  *
  * <p>{@link io.cartwheel.conformance.TestCluster} and {@link io.cartwheel.conformance.TestNode}
  * start, kill, stop and pause processes; {@link io.cartwheel.conformance.SharedCluster} is the one

@@ -1,9 +1,9 @@
 package io.cartwheel.server;
 
-import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.push.EventFilter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,7 +32,9 @@ final class NodeConfig implements ServerConfig {
           "clients.max-memory",
           "clients.stall-timeout",
           "latency-monitor-threshold",
-          "maxclients", "notify-keyspace-events", "proto-max-bulk-len",
+          "maxclients",
+          "notify-keyspace-events",
+          "proto-max-bulk-len",
           "protected-mode",
           "requirepass",
           "slowlog-log-slower-than",
@@ -88,7 +90,6 @@ final class NodeConfig implements ServerConfig {
           "0",
           "maxmemory-policy",
           "noeviction",
-          
           "enable-debug-command",
           "no",
           "save",
@@ -117,7 +118,7 @@ final class NodeConfig implements ServerConfig {
   private volatile long clientsMaxMemoryBytes;
   private volatile long stallTimeoutMillis;
   private volatile OutputLimits outputLimits;
-private volatile EventFilter keyspaceEvents;
+  private volatile EventFilter keyspaceEvents;
 
   NodeConfig(Settings settings) {
     this(settings, null);
@@ -137,7 +138,7 @@ private volatile EventFilter keyspaceEvents;
     idleTimeoutMillis = settings.number("timeout") * 1000L;
     clientsMaxMemoryBytes = settings.bytes("clients.max-memory");
     stallTimeoutMillis = settings.number("clients.stall-timeout");
-keyspaceEvents = new EventFilter(settings.text("notify-keyspace-events"));
+    keyspaceEvents = new EventFilter(settings.text("notify-keyspace-events"));
     outputLimits = OutputLimits.DEFAULT.with(settings.text("client-output-buffer-limit"));
   }
 
@@ -157,7 +158,7 @@ keyspaceEvents = new EventFilter(settings.text("notify-keyspace-events"));
     all.put("clients.stall-timeout", stallTimeoutMillis + "ms");
     all.put(MAX_MEMORY_CLIENTS, Long.toString(clientsMaxMemoryBytes));
     all.put("notify-keyspace-events", keyspaceEvents.toString());
-SECRET.forEach(all::remove);
+    SECRET.forEach(all::remove);
     return all;
   }
 
@@ -215,7 +216,7 @@ SECRET.forEach(all::remove);
         passwordChanged = true;
       }
       case "notify-keyspace-events" -> keyspaceEvents = new EventFilter(value);
-case "maxclients" -> maxClients = Integer.parseInt(value);
+      case "maxclients" -> maxClients = Integer.parseInt(value);
       case "protected-mode" -> protectedMode = value.equals("yes");
       case "timeout" -> idleTimeoutMillis = Long.parseLong(value) * 1000L;
       case "clients.max-memory" -> clientsMaxMemoryBytes = parsed(name, value);
@@ -285,7 +286,12 @@ case "maxclients" -> maxClients = Integer.parseInt(value);
     }
   }
 
-  private static @Nullable String wrongText(Setting setting, String value) { try { Object unused = setting.name().equals("notify-keyspace-events") ? new EventFilter(value) : OutputLimits.DEFAULT.with(value);
+  private static @Nullable String wrongText(Setting setting, String value) {
+    try {
+      Object unused =
+          setting.name().equals("notify-keyspace-events")
+              ? new EventFilter(value)
+              : OutputLimits.DEFAULT.with(value);
       return null;
     } catch (IllegalArgumentException e) {
       return e.getMessage();
@@ -347,9 +353,12 @@ case "maxclients" -> maxClients = Integer.parseInt(value);
     return outputLimits;
   }
 
-  @Override public EventFilter keyspaceEvents() { return keyspaceEvents; }
+  @Override
+  public EventFilter keyspaceEvents() {
+    return keyspaceEvents;
+  }
 
-@Override
+  @Override
   public boolean protectedMode() {
     return protectedMode;
   }

@@ -22,9 +22,11 @@ public enum Library {
   }
 
   /** Whether it has MULTI. */
-public boolean hasTransactions(Target target) { return this != SPRING_DATA || !target.cluster(); }
+  public boolean hasTransactions(Target target) {
+    return this != SPRING_DATA || !target.cluster();
+  }
 
-/** Whether it has SSUBSCRIBE and SPUBLISH. */
+  /** Whether it has SSUBSCRIBE and SPUBLISH. */
   public boolean hasShardChannels(Target target) {
     return this != SPRING_DATA && (this != JEDIS || target.cluster());
   }

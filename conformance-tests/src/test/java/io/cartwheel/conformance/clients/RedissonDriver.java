@@ -80,7 +80,7 @@ final class RedissonDriver implements Driver {
 
   @Override
   @SuppressWarnings("deprecation") // The other ways to expire are a script, or a batch.
-public long count(String key, Duration window) {
+  public long count(String key, Duration window) {
     RBatch batch =
         redis.createBatch(
             BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC));

@@ -69,9 +69,9 @@ public interface ServerConfig {
   OutputLimits outputLimits();
 
   /** Which keyspace notifications the subscribers at this node get. */
-EventFilter keyspaceEvents();
+  EventFilter keyspaceEvents();
 
-/** Whether clients from other machines are refused while no password is set. */
+  /** Whether clients from other machines are refused while no password is set. */
   boolean protectedMode();
 
   /** SLOWLOG keeps commands that took at least so many microseconds; negative for none. */

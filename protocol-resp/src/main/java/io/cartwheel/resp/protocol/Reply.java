@@ -46,9 +46,9 @@ public sealed interface Reply {
   record Push(List<Reply> items) implements Reply {}
 
   /** Pushes that take the place of a reply, one after the other; so SUBSCRIBE is answered. */
-record Pushes(List<Reply> pushes) implements Reply {}
+  record Pushes(List<Reply> pushes) implements Reply {}
 
-/** A float in Redis's format; in RESP2 a bulk. */
+  /** A float in Redis's format; in RESP2 a bulk. */
   record Double(double value) implements Reply {}
 
   /** In RESP2 an integer. */

@@ -60,8 +60,9 @@ public final class RespEncoder {
       items(version == 3 ? '~' : '*', set.items().size(), set.items(), version, sink);
     } else if (reply instanceof Reply.Push push) {
       items(version == 3 ? '>' : '*', push.items().size(), push.items(), version, sink);
-    } else if (reply instanceof Reply.Pushes several) { several.pushes().forEach(push -> write(push, version, sink));
-} else {
+    } else if (reply instanceof Reply.Pushes several) {
+      several.pushes().forEach(push -> write(push, version, sink));
+    } else {
       return false;
     }
     return true;
@@ -111,9 +112,11 @@ public final class RespEncoder {
   }
 
   /** The same for a push. */
-public static void beginPush(int count, int version, ReplySink sink) { sink.line(version == 3 ? '>' : '*', count); }
+  public static void beginPush(int count, int version, ReplySink sink) {
+    sink.line(version == 3 ? '>' : '*', count);
+  }
 
-/** The line in front of a bulk's bytes, which the caller writes, and {@link #endBulk} after. */
+  /** The line in front of a bulk's bytes, which the caller writes, and {@link #endBulk} after. */
   public static void beginBulk(int length, ReplySink sink) {
     sink.line('$', length);
   }

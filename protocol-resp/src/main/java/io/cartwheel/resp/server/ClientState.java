@@ -1,16 +1,16 @@
 package io.cartwheel.resp.server;
 
-import java.util.function.Supplier;
-import io.cartwheel.resp.push.Receiver;
-import io.cartwheel.resp.push.Channels;
-import org.jspecify.annotations.Nullable;
-import io.cartwheel.resp.push.TrackingMode;
-import io.cartwheel.resp.push.Subscriptions;
-import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.Transaction;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Channels;
+import io.cartwheel.resp.push.Receiver;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
+import io.cartwheel.resp.push.TrackingMode;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection has said about itself. Changed on its loop; {@link #infoLine} may be called
@@ -21,8 +21,8 @@ final class ClientState implements Client, Receiver {
   private final Connection connection;
   private final Transaction transaction;
   private final NodeServices services;
-private final Subscriptions subscriptions;
-private final Tracker tracker;
+  private final Subscriptions subscriptions;
+  private final Tracker tracker;
   final Identity identity;
   private final long createdNanos;
 
@@ -56,8 +56,8 @@ private final Tracker tracker;
     this.transaction = new Transaction(transactionBytes);
     this.services = connection.services();
     this.identity = identity;
-this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
-this.tracker = new Tracker(services.switchboard(), this);
+    this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
+    this.tracker = new Tracker(services.switchboard(), this);
     this.authenticated = !services.config().passwordRequired();
     this.createdNanos = services.clock().monotonicNanos();
     this.lastCommandNanos = createdNanos;
@@ -93,19 +93,37 @@ this.tracker = new Tracker(services.switchboard(), this);
     return transaction;
   }
 
-  @Override public Subscriptions subscriptions() { return subscriptions; }
+  @Override
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
 
-@Override public Tracker tracker() { return tracker; }
+  @Override
+  public Tracker tracker() {
+    return tracker;
+  }
 
-@Override public boolean isSubscribed() { return subscriptions.sizeBytes() > 0; }
+  @Override
+  public boolean isSubscribed() {
+    return subscriptions.sizeBytes() > 0;
+  }
 
-@Override public boolean isOnlyListening() { return isSubscribed() && protocolVersion == 2; }
+  @Override
+  public boolean isOnlyListening() {
+    return isSubscribed() && protocolVersion == 2;
+  }
 
-@Override public boolean isClusterClient() { return services.clusterFace(); }
+  @Override
+  public boolean isClusterClient() {
+    return services.clusterFace();
+  }
 
-@Override public void push(long sizeBytes, Supplier<@Nullable Reply> push) { connection.push(sizeBytes, push); }
+  @Override
+  public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
+    connection.push(sizeBytes, push);
+  }
 
-@Override
+  @Override
   public void run(Runnable task) {
     if (connection.loop().inLoop()) {
       task.run();
@@ -187,11 +205,15 @@ this.tracker = new Tracker(services.switchboard(), this);
 
   private String flags() {
     TrackingMode tracking = tracker.mode();
-String flags =
-        (monitoring ? "O" : "") + (isSubscribed() ? "P" : "")
+    String flags =
+        (monitoring ? "O" : "")
+            + (isSubscribed() ? "P" : "")
             + (transaction.isOpen() ? "x" : "")
             + (blocked ? "b" : "")
-            + (tracking != null ? "t" : "") + (tracker.isRedirectBroken() ? "R" : "") + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "") + (noEvict ? "e" : "")
+            + (tracking != null ? "t" : "")
+            + (tracker.isRedirectBroken() ? "R" : "")
+            + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "")
+            + (noEvict ? "e" : "")
             + (noTouch ? "T" : "");
     return flags.isEmpty() ? "N" : flags;
   }
@@ -215,7 +237,13 @@ String flags =
         + secondsSince(lastCommandNanos)
         + " flags="
         + flags()
-        + " db=0 sub=" + subscriptions.count(Channels.Kind.CHANNEL) + " psub=" + subscriptions.count(Channels.Kind.PATTERN) + " ssub=" + subscriptions.count(Channels.Kind.SHARD) + " multi="
+        + " db=0 sub="
+        + subscriptions.count(Channels.Kind.CHANNEL)
+        + " psub="
+        + subscriptions.count(Channels.Kind.PATTERN)
+        + " ssub="
+        + subscriptions.count(Channels.Kind.SHARD)
+        + " multi="
         + transaction.count()
         + " qbuf="
         + memory.query()
@@ -233,7 +261,9 @@ String flags =
         + memory.total()
         + " events=r cmd="
         + lastCommand
-        + " user=default redir=" + tracker.redirect() + " resp="
+        + " user=default redir="
+        + tracker.redirect()
+        + " resp="
         + protocolVersion
         + " lib-name="
         + libraryName

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.server;
 
-import java.util.regex.Pattern;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
@@ -10,6 +9,7 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Why a command is not carried out, in Redis's words. */
@@ -44,10 +44,19 @@ final class Refusals {
       Set.of("multi", "exec", "discard", "watch", "reset", "quit");
 
   /** They take effect when they are read, but can do so later. */
-  private static final Set<String> ALSO_STEPS = Set.of("unwatch", "select", "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "sunsubscribe");
+  private static final Set<String> ALSO_STEPS =
+      Set.of(
+          "unwatch",
+          "select",
+          "subscribe",
+          "psubscribe",
+          "unsubscribe",
+          "punsubscribe",
+          "sunsubscribe");
 
-/** All that a client may send whose replies cannot be told from messages. */
-private static final Pattern WHILE_LISTENING = Pattern.compile("[ps]?(un)?subscribe|ping|quit|reset");
+  /** All that a client may send whose replies cannot be told from messages. */
+  private static final Pattern WHILE_LISTENING =
+      Pattern.compile("[ps]?(un)?subscribe|ping|quit|reset");
 
   private Refusals() {}
 
@@ -101,14 +110,18 @@ private static final Pattern WHILE_LISTENING = Pattern.compile("[ps]?(un)?subscr
     if (!client.isAuthenticated() && !spec.has("no_auth")) {
       return NO_AUTH;
     }
-if (client.isOnlyListening() && !WHILE_LISTENING.matcher(spec.name()).matches()) {
- return Reply.err("Can't execute '" + spec.name() + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
-}
+    if (client.isOnlyListening() && !WHILE_LISTENING.matcher(spec.name()).matches()) {
+      return Reply.err(
+          "Can't execute '"
+              + spec.name()
+              + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+    }
     // What concerns all keys cannot be one step, and what changes how replies are read comes too
     // late.
     boolean isStep =
         spec.order() == Order.KEYS
-            || spec.order() == Order.LOCAL || spec.order() == Order.MESSAGE
+            || spec.order() == Order.LOCAL
+            || spec.order() == Order.MESSAGE
             || ALSO_STEPS.contains(spec.name());
     return isQueued(spec, client) && (!isStep || spec.has("no_multi")) ? NOT_IN_TRANSACTIONS : null;
   }

@@ -1,17 +1,17 @@
 package io.cartwheel.resp.server;
 
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ final class Session implements Connection, LoopShare.Member {
   private final SessionReplies replies;
   private final SessionCommands commands;
   private final SessionPushes pushes;
-private final SessionMonitor monitor;
+  private final SessionMonitor monitor;
   private final SessionWatch watch;
 
   /** Whether it is having its turn. */
@@ -49,7 +49,7 @@ private final SessionMonitor monitor;
   private boolean waiting;
 
   private boolean finishing;
-private boolean hasClosed;
+  private boolean hasClosed;
 
   /** Whether the client has said, in good order, that it will send no more. */
   private boolean saidAll;
@@ -89,7 +89,7 @@ private boolean hasClosed;
     this.replies = new SessionReplies(output);
     this.commands = new SessionCommands(this, client, share, replies, room);
     this.pushes = new SessionPushes(this, client, share.room, replies, output);
-this.monitor = new SessionMonitor(this, replies, pushes);
+    this.monitor = new SessionMonitor(this, replies, pushes);
     this.watch = new SessionWatch(config, input, output);
   }
 
@@ -153,7 +153,8 @@ this.monitor = new SessionMonitor(this, replies, pushes);
    * after them. But if the client had said that it would send no more, it may just have closed
    * without waiting for the replies, and all of them are carried out.
    */
-  void onClosed() { hasClosed = true;
+  void onClosed() {
+    hasClosed = true;
     if (!saidAll) {
       gone = true;
     }
@@ -339,7 +340,8 @@ this.monitor = new SessionMonitor(this, replies, pushes);
     }
     long outputBytes = output.waitingBytes() + replies.replyBytes();
     if (closing
-        || !input.isReadable() || commands.isHeld()
+        || !input.isReadable()
+        || commands.isHeld()
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
@@ -389,21 +391,27 @@ this.monitor = new SessionMonitor(this, replies, pushes);
     await();
   }
 
-  @Override public void push(long sizeBytes, Supplier<@Nullable Reply> push) { pushes.offer(sizeBytes, push); }
+  @Override
+  public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
+    pushes.offer(sizeBytes, push);
+  }
 
-@Override public void count() {
-if (hasClosed) {
-  // Not just once: commands may still be carried out after the connection has closed.
-  monitor.end();
-  client.subscriptions().end();
-  client.tracker().end();
-}
+  @Override
+  public void count() {
+    if (hasClosed) {
+      // Not just once: commands may still be carried out after the connection has closed.
+      monitor.end();
+      client.subscriptions().end();
+      client.tracker().end();
+    }
     room.count(
         input.queryBytes()
             + input.freeBytes()
             + input.wordBytes()
             + commands.paused().bytes()
-            + (hasClosed ? 0 : pushes.waitingBytes()) + client.subscriptions().sizeBytes() + client.tracker().sizeBytes()
+            + (hasClosed ? 0 : pushes.waitingBytes())
+            + client.subscriptions().sizeBytes()
+            + client.tracker().sizeBytes()
             + replies.wordBytes()
             + replies.replyBytes()
             + output.waitingBytes()
@@ -424,7 +432,8 @@ if (hasClosed) {
         !hasCommands
             && !waiting
             && !commands.paused().isThere()
-            && !monitor.isOn() && !client.isSubscribed()
+            && !monitor.isOn()
+            && !client.isSubscribed()
             && input.isParsed()
             && idleTimeoutMillis > 0
             && watch.silentMillis() >= idleTimeoutMillis;

@@ -148,8 +148,10 @@ final class SessionOutput {
       for (Reply item : array.items()) {
         encode(item, version);
       }
-    } else if (reply instanceof Reply.Push push) { RespEncoder.beginPush(push.items().size(), version, sink); push.items().forEach(item -> encode(item, version));
-} else {
+    } else if (reply instanceof Reply.Push push) {
+      RespEncoder.beginPush(push.items().size(), version, sink);
+      push.items().forEach(item -> encode(item, version));
+    } else {
       RespEncoder.write(reply, version, sink);
     }
   }

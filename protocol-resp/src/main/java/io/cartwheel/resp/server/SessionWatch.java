@@ -18,7 +18,7 @@ final class SessionWatch {
 
   private long sentAtTick;
   private boolean deaf;
-  
+
   /** Equal to no count at first: the first second is only a part of one. */
   private long movedAtSecond = -1;
 

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.resp.push.Switchboard;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
@@ -25,6 +24,7 @@ import io.cartwheel.resp.command.plan.Recipient;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.push.Switchboard;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -184,9 +184,12 @@ public final class Console implements Services {
     return faults;
   }
 
-  @Override public Switchboard switchboard() { return new Switchboard(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null); }
+  @Override
+  public Switchboard switchboard() {
+    return new Switchboard(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
+  }
 
-@Override
+  @Override
   public RingView ring() {
     return ring;
   }
