@@ -131,7 +131,10 @@ class ClientMatrixTest {
     }
 
     assertEquals(values, client.getAll(keys));
-    assertEquals(keys, client.scan(key + "*").stream().sorted().toList());
+    // A scan goes through all that other tests have left in the cluster.
+    if ((clusterMode && protocol == 3) || Boolean.getBoolean("cartwheel.long")) {
+      assertEquals(keys, client.scan(key + "*").stream().sorted().toList());
+    }
     assertLives(SHORT, keys.get(0));
     assertTrue(client.delete(keys.get(0)));
     assertFalse(client.delete(keys.get(0)));

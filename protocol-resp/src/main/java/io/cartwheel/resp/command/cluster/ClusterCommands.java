@@ -111,6 +111,7 @@ public final class ClusterCommands {
             .build("Returns the id of this node.", local(ClusterCommands::myId)));
     all.add(
         cluster("myshardid", 2, "7.2.0")
+            .tips(NONDETERMINISTIC)
             .build(
                 "Returns the id of this node, which is a shard by itself.",
                 local(ClusterCommands::myId)));
@@ -169,6 +170,7 @@ public final class ClusterCommands {
 
   private static CommandSpec replicas(String name, String since) {
     return cluster(name, 3, since)
+        .tips(NONDETERMINISTIC)
         .flags("admin", "stale")
         .arguments("node-id")
         .build(

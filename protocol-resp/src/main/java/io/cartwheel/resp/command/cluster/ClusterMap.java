@@ -49,6 +49,9 @@ final class ClusterMap {
   /** The owners of each partition in turn; none while there is no table. */
   private final List<Owners> partitions;
 
+  private final List<Run> ownedRuns = new ArrayList<>();
+  private final Map<NodeName, List<Run>> headedRuns = new LinkedHashMap<>();
+
   /**
    * @param ownership null while there is no table
    * @param members in order of their names
@@ -67,6 +70,14 @@ final class ClusterMap {
               port(member.peerAddress()),
               peer.reachable(),
               member.name().equals(ring.self())));
+    }
+    for (Owners owners : partitions) {
+      append(ownedRuns, owners.partition(), shown(owners));
+      Node head = nodes.get(owners.head(this::isReachable));
+      if (head != null) {
+        List<Run> headed = headedRuns.computeIfAbsent(head.name, name -> new ArrayList<>());
+        append(headed, owners.partition(), List.of(head));
+      }
     }
   }
 
@@ -107,11 +118,7 @@ final class ClusterMap {
 
   /** All slots with their owners, none while there is no table. */
   List<Run> runs() {
-    List<Run> runs = new ArrayList<>();
-    for (Owners owners : partitions) {
-      append(runs, owners.partition(), shown(owners));
-    }
-    return runs;
+    return List.copyOf(ownedRuns);
   }
 
   /**
@@ -119,13 +126,7 @@ final class ClusterMap {
    * that learn the topology from this would go on sending a dead node the keys of its slots.
    */
   List<Run> headedBy(Node node) {
-    List<Run> runs = new ArrayList<>();
-    for (Owners owners : partitions) {
-      if (owners.head(this::isReachable).equals(node.name)) {
-        append(runs, owners.partition(), List.of(node));
-      }
-    }
-    return runs;
+    return List.copyOf(headedRuns.getOrDefault(node.name, List.of()));
   }
 
   private boolean isReachable(NodeName name) {

@@ -9,7 +9,9 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,23 +75,29 @@ final class RingReplies {
   }
 
   private static Reply slots(ClusterMap map) {
+    Map<String, Reply> addresses = new HashMap<>();
     List<Reply> runs = new ArrayList<>();
     for (ClusterMap.Run run : map.runs()) {
       List<Reply> items = new ArrayList<>();
       items.add(Reply.integer(run.firstSlot()));
       items.add(Reply.integer(run.lastSlot()));
       for (ClusterMap.Node owner : run.owners()) {
-        items.add(
-            new Reply.Array(
-                List.of(
-                    Reply.bulk(owner.host()),
-                    Reply.integer(owner.port()),
-                    Reply.bulk(owner.id()),
-                    new Reply.Map(List.of()))));
+        items.add(addresses.computeIfAbsent(owner.id(), id -> address(owner)));
       }
       runs.add(new Reply.Array(items));
     }
     return new Reply.Array(runs);
+  }
+
+  /** Encoded, because it comes again with each run that the node owns. */
+  private static Reply address(ClusterMap.Node node) {
+    return RespEncoder.ahead(
+        new Reply.Array(
+            List.of(
+                Reply.bulk(node.host()),
+                Reply.integer(node.port()),
+                Reply.bulk(node.id()),
+                new Reply.Map(List.of()))));
   }
 
   private static Reply shards(ClusterMap map) {

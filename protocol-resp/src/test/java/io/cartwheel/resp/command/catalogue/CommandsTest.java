@@ -24,7 +24,7 @@ class CommandsTest {
 
   /** Redis's, but not in every version that may be installed. */
   private static final Set<String> NEWER_THAN_7_0 =
-      Set.of("client|setinfo", "client|no-touch", "delex", "digest");
+      Set.of("client|setinfo", "client|no-touch", "cluster|myshardid", "delex", "digest");
 
   /** Have another arity here; the last two have that of Redis 7.2, not of 7.0. */
   private static final Set<String> OTHER_ARITY =
