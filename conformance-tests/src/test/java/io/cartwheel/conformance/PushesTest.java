@@ -29,6 +29,7 @@ class PushesTest {
       GETEX @a PERSIST;PERSIST @a;EXPIRE @a 100;PERSIST @a;EXPIRE @a -1;GETDEL @b;DEL @b
       UNLINK @c;MSETNX @a 1 @b 2;SETBIT @a 20 1;SETBIT @a 20 1;BITFIELD @b SET u8 0 7
       BITOP OR @c @a @b;BITOP NOT @c @none;PFADD @h x;PFADD @h x;PFMERGE @i @h
+      MSET @a 5 @d 6;COPY @a @e;COPY @a @e;RENAME @e @f;RENAME @f @d;RENAMENX @a @d
       MULTI;SET @t 1;INCR @t;DEL @t;SET @u 1;EXEC;SET @last v PX 100""";
 
   @TempDir Path directory;

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.Plan;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,30 +31,23 @@ public final class Transaction {
       WatchedKeys watched,
       long sizeBytes) {
 
-    /** How it keeps its place: by its keys, unless one of its commands needs more. */
-    public CommandSpec.Order order() {
-      return commands.stream().anyMatch(Command::needsToBeAlone)
-          ? CommandSpec.Order.ALONE
-          : CommandSpec.Order.KEYS;
-    }
-
     /** All that it reads and writes, each once. */
     public List<Key> keys() {
       Set<Key> keys = new LinkedHashSet<>(watched.keys());
-      commands.forEach(command -> keys.addAll(command.call.keys()));
+      commands.forEach(command -> keys.addAll(command.keys()));
       return List.copyOf(keys);
     }
   }
 
   /** A command that waits for EXEC. */
-  public record Command(CommandSpec spec, Call call) {
-    /** Whether it may concern the connection's other commands, whatever their keys. */
-    private boolean needsToBeAlone() {
-      return switch (spec.order()) {
-        case LOCAL, MESSAGE, ALONE -> true;
-        default -> false;
-      };
-    }
+  public interface Command {
+    /** In lower case. */
+    String name();
+
+    List<Key> keys();
+
+    /** What it wants done. */
+    Plan plan();
   }
 
   private final long maxBytes;

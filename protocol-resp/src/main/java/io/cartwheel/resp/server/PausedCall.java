@@ -39,7 +39,7 @@ final class PausedCall {
     boolean isExec = next.spec().name().equals("exec");
     return pause.holds(next.spec())
         || (isExec
-            && client.transaction().commands().stream()
+            && PendingCall.of(client.transaction().commands()).stream()
                 .anyMatch(command -> pause.holds(command.spec())));
   }
 

@@ -16,7 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One command of a session, from its last byte to its reply. */
-final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, ClientRoom.Taker {
+final class PendingCall extends CommandOrder.Ticket
+    implements Call, Transaction.Command, Recipient, ClientRoom.Taker {
   private static final int LONG_BYTES = 64 * 1024;
 
   /** What a command costs besides its words. */
@@ -140,7 +141,7 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
       byte[][] argv,
       List<Key> keys,
       Transaction.Block block) {
-    super(block.order(), block.isOpen(), keys);
+    super(orderOf(block), block.isOpen(), keys);
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
@@ -185,8 +186,8 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
     return item != null;
   }
 
-  /** What it wants done. */
-  Plan plan() {
+  @Override
+  public Plan plan() {
     Plan plan = item != null ? item : spec().plan(this);
     Tracker tracker = client().tracker();
     return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
@@ -260,13 +261,30 @@ final class PendingCall extends CommandOrder.Ticket implements Call, Recipient, 
         ? keys()
         : queued().stream()
             .filter(one -> one.spec().has(flag))
-            .flatMap(one -> one.call().keys().stream())
+            .flatMap(one -> one.keys().stream())
             .toList();
   }
 
   /** What it carries out if it is an EXEC. */
-  List<Transaction.Command> queued() {
-    return block == null ? List.of() : block.commands();
+  List<PendingCall> queued() {
+    return block == null ? List.of() : of(block.commands());
+  }
+
+  /** The commands of a transaction, as the session has put them there. */
+  static List<PendingCall> of(List<Transaction.Command> queued) {
+    return queued.stream().map(PendingCall.class::cast).toList();
+  }
+
+  /**
+   * By its keys, unless one of its commands may concern the connection's others whatever their
+   * keys.
+   */
+  private static Order orderOf(Transaction.Block block) {
+    return of(block.commands()).stream()
+            .map(one -> one.spec().order())
+            .allMatch(order -> order == Order.KEYS || order == Order.READING)
+        ? Order.KEYS
+        : Order.ALONE;
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.cartwheel.resp.protocol.RespLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +74,7 @@ final class Session implements Connection, LoopShare.Member {
     RespLimits wordLimits =
         RespLimits.of(
             config.maxValueSizeBytes(),
-            config.protoMaxBulkLenBytes(),
+            config::protoMaxBulkLenBytes,
             config.clientsMaxMemoryBytes() / 2);
     this.client = new ClientState(this, identity, wordLimits.commandBytes());
     this.room = new SessionRoom(share);
@@ -443,8 +442,7 @@ final class Session implements Connection, LoopShare.Member {
             && !client.isSubscribed()
             && input.isParsed()
             && idleTimeoutMillis > 0
-            && TimeUnit.NANOSECONDS.toMillis(share.time.nanos() - client.lastCommandNanos)
-                > idleTimeoutMillis;
+            && watch.silentMillis() >= idleTimeoutMillis;
     if (isIdle || (closing && watch.secondsStill() > CLOSE_SECONDS)) {
       disconnect();
     }

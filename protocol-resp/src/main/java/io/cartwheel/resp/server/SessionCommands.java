@@ -177,7 +177,6 @@ final class SessionCommands {
     if (refusal != null) {
       if (spec != null) {
         metrics.of(spec.name()).rejected().inc();
-        
       }
       refuse(call, Refusals.abort(client.transaction(), spec, refusal));
       return;
@@ -215,7 +214,7 @@ final class SessionCommands {
 
   /** A command of a transaction waits for EXEC. */
   private void queue(PendingCall call) {
-    boolean fits = client.transaction().add(new Transaction.Command(call.spec(), call), call.bytes);
+    boolean fits = client.transaction().add(call, call.bytes);
     answerAtOnce(call, fits ? QUEUED : TOO_LONG);
   }
 
@@ -239,6 +238,7 @@ final class SessionCommands {
   }
 
   private void refuse(PendingCall call, Reply.Error reply) {
+    TrackedCalls.onRefused(client);
     client.transaction().onRefused();
     metrics.error(reply.text());
     answerAtOnce(call, reply);
@@ -258,7 +258,7 @@ final class SessionCommands {
   private void execute(PendingCall call) {
     if (call.state == PendingCall.State.WAITING && !call.isItem()) {
       if (call.spec().order() == Order.BLOCK) {
-        call.queued().forEach(queued -> tellMonitors(queued.spec(), queued.call()));
+        call.queued().forEach(queued -> tellMonitors(queued.spec(), queued));
       }
       tellMonitors(call.spec(), call);
     }

@@ -31,6 +31,11 @@ final class TrackedCalls {
     return isTracked;
   }
 
+  /** A command has been refused; it uses up CLIENT CACHING all the same. */
+  static void onRefused(Client client) {
+    client.tracker().opted(false);
+  }
+
   /**
    * Has the keys tracked that a command is about to read.
    *

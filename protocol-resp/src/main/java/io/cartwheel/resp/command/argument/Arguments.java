@@ -86,15 +86,18 @@ public final class Arguments {
   /**
    * A timeout in milliseconds.
    *
-   * @throws ReplyException if it is no integer, or negative
+   * @throws ReplyException if it is no integer, is negative, or would never end
    */
-  public static long timeoutMillis(byte[] word) throws ReplyException {
+  public static long timeoutMillis(Call call, byte[] word) throws ReplyException {
     OptionalLong millis = RedisNumbers.parseLong(word);
     if (millis.isEmpty()) {
       throw new ReplyException(Reply.err("timeout is not an integer or out of range"));
     }
     if (millis.getAsLong() < 0) {
       throw new ReplyException(Reply.err("timeout is negative"));
+    }
+    if (millis.getAsLong() > Long.MAX_VALUE - call.services().coordinator().nowMillis()) {
+      throw new ReplyException(Reply.err("timeout is out of range"));
     }
     return millis.getAsLong();
   }

@@ -36,7 +36,7 @@ final class PauseCommands {
     if (call.argc() == 4 && !onlyWrites && !Words.is(call.arg(3), "all")) {
       return Reply.err("CLIENT PAUSE mode must be WRITE or ALL");
     }
-    call.services().clients().pause(Arguments.timeoutMillis(call.arg(2)), !onlyWrites);
+    call.services().clients().pause(Arguments.timeoutMillis(call, call.arg(2)), !onlyWrites);
     return Reply.OK;
   }
 

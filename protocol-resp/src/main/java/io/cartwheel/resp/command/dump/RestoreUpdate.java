@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
@@ -54,6 +55,11 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
   @Override
   public int valueBytes() {
     return payload.length;
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.RESTORE);
   }
 
   @Override

@@ -75,11 +75,7 @@ public final class WaitCommands {
   }
 
   private static long timeoutMillis(Call call) throws ReplyException {
-    long millis = Arguments.timeoutMillis(call.arg(call.argc() - 1));
-    if (millis > Long.MAX_VALUE - call.services().coordinator().nowMillis()) {
-      throw refusal("timeout is out of range");
-    }
-    return millis;
+    return Arguments.timeoutMillis(call, call.arg(call.argc() - 1));
   }
 
   private static ReplyException refusal(String text) {

@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
@@ -29,6 +30,11 @@ public record CopyUpdate(boolean replaces) implements CommandUpdate {
     Sibling value = source.live().get(0);
     Change copy = new Change.Put(value.value(), value.type(), value.expiryMillis());
     return new Decision(List.of(Change.NONE, copy), ReplyBytes.encode(Reply.ONE));
+  }
+
+  @Override
+  public List<KeyEvent> eventsOfPut() {
+    return List.of(KeyEvent.COPY_TO);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
@@ -27,6 +28,13 @@ public record RenameUpdate(boolean replaces) implements CommandUpdate {
         ? new Decision(
             List.of(Change.DELETE, copy), ReplyBytes.encode(replaces ? Reply.OK : Reply.ONE))
         : copied;
+  }
+
+  @Override
+  public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+    return decision.changes().get(1) instanceof Change.Put
+        ? List.of(KeyEvent.NEW.of(1), KeyEvent.RENAME_FROM.of(0), KeyEvent.RENAME_TO.of(1))
+        : List.of();
   }
 
   @Override

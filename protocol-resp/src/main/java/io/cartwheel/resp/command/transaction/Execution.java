@@ -77,12 +77,12 @@ final class Execution {
     }
     List<Part> parts = new ArrayList<>();
     for (Transaction.Command command : block.commands()) {
-      Plan plan = command.spec().plan(command.call());
-      if (plan instanceof Plan.Task task && command.call().keys().isEmpty()) {
+      Plan plan = command.plan();
+      if (plan instanceof Plan.Task task && command.keys().isEmpty()) {
         tasks.put(parts.size(), task);
       }
       parts.add(
-          command.spec().name().equals("unwatch")
+          command.name().equals("unwatch")
               ? answers -> Reply.OK // After EXEC nothing is watched anyway.
               : part(plan));
     }

@@ -80,7 +80,6 @@ class UpdatesTest {
         new RenameUpdate(false),
         new SortStoreUpdate(),
         new RestoreUpdate(true, 5000, VALUE, 100),
-        
         new FieldsUpdate(
             List.of(
                 new FieldOperation(Action.GET, 3, 64, true, 0, Overflow.WRAP),

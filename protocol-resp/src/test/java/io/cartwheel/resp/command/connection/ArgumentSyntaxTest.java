@@ -54,7 +54,10 @@ class ArgumentSyntaxTest {
   void parse_givesEveryKeyOfTheTableItsType() {
     for (CommandSpec spec : Commands.table().all()) {
       String tree = tree(ArgumentSyntax.parse(spec.docs().arguments()));
-      assertTrue(spec.firstKey() == 0 || tree.contains(":key"), spec.name() + " " + tree);
+      // A sharded channel is only routed like a key.
+      assertTrue(
+          spec.firstKey() == 0 || spec.keyFlags().contains("not_key") || tree.contains(":key"),
+          spec.name() + " " + tree);
     }
   }
 }
