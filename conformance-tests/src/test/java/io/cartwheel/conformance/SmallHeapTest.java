@@ -196,4 +196,20 @@ class SmallHeapTest {
       assertEquals("+OK", reply);
     }
   }
+
+  @Test
+  void shortCommandOnManyLongValuesOfOneSlot_isRefused() throws IOException {
+    RawClient client = client(0);
+    List<String> words = new ArrayList<>(List.of("MSET"));
+    for (int i = 0; i < 80; i++) {
+      assertEquals("+OK", client.ask("SET", "one:{long}" + i, "v".repeat(MIB)));
+      words.addAll(List.of("one:{long}" + i, "x"));
+    }
+    for (String command : List.of("MSET", "MSETNX")) {
+      words.set(0, command);
+      String reply = client.ask(words.toArray(String[]::new));
+      assertTrue(reply.startsWith("-ERR too large for one step"), reply);
+    }
+    assertEquals(":" + MIB, client.ask("STRLEN", "one:{long}79"));
+  }
 }

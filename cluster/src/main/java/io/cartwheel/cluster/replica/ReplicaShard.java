@@ -21,6 +21,7 @@ import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.OwnRows;
 import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -138,8 +139,9 @@ public final class ReplicaShard implements Part, OwnRows {
       List<? extends EntryId> ids,
       UnaryOperator<List<StoredRow>> step,
       Durability durability,
-      Runnable stored) {
-    rows.update(ids, step, durability, () -> hints.whenTaken(ids, stored));
+      Runnable stored,
+      @Nullable RowBound bound) {
+    rows.update(ids, step, durability, () -> hints.whenTaken(ids, stored), bound);
   }
 
   @Override

@@ -86,11 +86,21 @@ public interface OwnRows {
    * @param stored called in the phase RELEASE once the rows are as durable as asked, even if
    *     nothing changed
    */
+  default void update(
+      List<? extends EntryId> ids,
+      UnaryOperator<List<StoredRow>> step,
+      Durability durability,
+      Runnable stored) {
+    update(ids, step, durability, stored, null);
+  }
+
+  /** The same within a bound, if there is one. */
   void update(
       List<? extends EntryId> ids,
       UnaryOperator<List<StoredRow>> step,
       Durability durability,
-      Runnable stored);
+      Runnable stored,
+      @Nullable RowBound bound);
 
   /**
    * Keeps a row for an owner that lacks it, and hands it on when that owner can be reached. This is

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -121,7 +122,8 @@ public final class FakeRows implements OwnRows {
       List<? extends EntryId> keys,
       UnaryOperator<List<StoredRow>> step,
       Durability durability,
-      Runnable stored) {
+      Runnable stored,
+      RowBound bound) {
     whenWarm(
         () -> {
           List<StoredRow> before = keys.stream().<StoredRow>map(this::get).toList();

@@ -390,4 +390,9 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
   private long nowMillis() {
     return shard.hybrid().expiry().nowMillis();
   }
+
+  /** Whether the answers show that this node has missed a write. */
+  public boolean hasMissed() {
+    return quorum().hasMissed(shard.self(), shard.hybrid().expiry().nowMillis());
+  }
 }

@@ -99,6 +99,17 @@ final class ReadQuorum {
     return !merged.sameDots(i < 0 || rows[i] == null ? Row.EMPTY : rows[i]);
   }
 
+  /**
+   * Whether this node has answered, and lacks more than a dead row that it may have cleared away.
+   */
+  boolean hasMissed(NodeName node, long nowMillis) {
+    int i = asking.candidates().indexOf(node);
+    return i >= 0
+        && rows[i] != null
+        && hasNewsFor(node)
+        && (!rows[i].isEmpty() || merged.liveCount(nowMillis) > 0);
+  }
+
   /** The first live sibling whose value was omitted, or null. */
   @Nullable Sibling missing(long nowMillis) {
     for (int i = 0; i < merged.count(); i++) {

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.write.PendingWrite.Stage;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -53,6 +54,11 @@ final class PutOperation extends Operation {
 
   private boolean hasNews;
 
+  /** Whether this node has turned out to lack a write. */
+  private boolean hasMissed;
+
+  private long learnedBytes;
+
   /** Whether the store has been asked to run {@link #step}, and whether that has run. */
   private boolean isStepAsked;
 
@@ -96,12 +102,16 @@ final class PutOperation extends Operation {
 
   private void refuse(Outcome why) {
     end();
+    if (next != null) {
+      next.finish();
+    }
     turns.onStamped(group);
     group.writes().forEach(write -> write.end(Ended.refused(why)));
   }
 
   private void learn() {
     rounds++;
+    learnedBytes = 0;
     hasNews = false;
     boolean knowsAll = rows[0].isFirstOwner(shard.self()) && shard.freshness().isCurrent(partition);
     boolean reads = writes.anyNeedsRead();
@@ -136,6 +146,7 @@ final class PutOperation extends Operation {
           } else {
             hasNews |=
                 rows.length > 1 && (rounds == 1 ? gather.hasNews() : !row.wasTold(gather.merged()));
+            hasMissed |= hasNews && gather.hasMissed();
             onLearned(row, gather.merged(), gather.answered());
           }
         });
@@ -157,6 +168,12 @@ final class PutOperation extends Operation {
     }
     row.onLearned(told, replicas);
     gathering--;
+    learnedBytes += told.sizeBytes();
+    if (rows.length > 1 && learnedBytes > limits().writeBytes()) {
+      gathering = 0;
+      refuse(Outcome.TOO_LARGE);
+      return;
+    }
     if (gathering > 0) {
       return;
     }
@@ -165,7 +182,7 @@ final class PutOperation extends Operation {
     } else if (rounds == MOST_ROUNDS) {
       refuse(Outcome.BUSY);
     } else {
-      if (shard.freshness().isCurrent(partition)) {
+      if (hasMissed && shard.freshness().isCurrent(partition)) {
         // It was mistaken: from now on the other owners count, and its own rows do not.
         shard.freshness().onMissed(partition);
       }
@@ -182,11 +199,27 @@ final class PutOperation extends Operation {
     }
     StampedWrites stamped = new StampedWrites(shard, turns, writes, rows, begunMachineNanos);
     next = stamped;
-    shard.rows().update(group.keys(), this::step, durability(), stamped::onStoredHere);
+    shard
+        .rows()
+        .update(
+            group.keys(),
+            this::step,
+            durability(),
+            stamped::onStoredHere,
+            rows.length == 1
+                ? null
+                : new RowBound(
+                    limits().writeBytes(),
+                    () -> refuse(Outcome.TOO_LARGE),
+                    () -> refuse(Outcome.BUSY)));
     isStepAsked = true;
     if (hasStepped) {
       afterStep();
     }
+  }
+
+  private Stamping.Limits limits() {
+    return new Stamping.Limits(shard.settings().siblingLimit(), shard.settings().rowLimitBytes());
   }
 
   private Durability durability() {
@@ -206,12 +239,7 @@ final class PutOperation extends Operation {
     for (int k = 0; k < rows.length; k++) {
       known.add(rows[k].known(own.get(k), isFresh));
     }
-    Stamping stamping =
-        new Stamping(
-            shard.minter(),
-            shard.hybrid(),
-            new Stamping.Limits(shard.settings().siblingLimit(), shard.settings().rowLimitBytes()),
-            known);
+    Stamping stamping = new Stamping(shard.minter(), shard.hybrid(), limits(), known);
     long nowNanos = shard.time().exactMachineNanos();
     for (PendingWrite write : writes.all()) {
       write.onDisks(noSpace(write));

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,11 @@ final class ColdRows {
      */
     int ready;
 
+    @Nullable RowBound bound;
+
+    /** Of its rows that are there, if it has a bound. */
+    long bytes;
+
     Operation(List<? extends EntryId> ids, Consumer<List<StoredRow>> body) {
       this.ids = ids;
       this.distinctIds = new LinkedHashSet<>(ids);
@@ -56,6 +62,9 @@ final class ColdRows {
   private final StorageMetrics metrics;
   private final Map<EntryId, Slot> slots = new HashMap<>();
   private int waiting;
+
+  /** What all operations with a bound hold. */
+  private long boundBytes;
 
   /**
    * @param maxWaiting how many operations may wait at once, of those that can be refused: each
@@ -97,7 +106,7 @@ final class ColdRows {
       return true;
     }
     List<StoredRow> none = Collections.singletonList(null);
-    return await(List.of(id), none, rows -> body.accept(rows.get(0)), mayBeRefused);
+    return await(new Operation(List.of(id), rows -> body.accept(rows.get(0))), none, mayBeRefused);
   }
 
   /**
@@ -107,33 +116,54 @@ final class ColdRows {
    */
   boolean submit(
       List<? extends EntryId> ids, Consumer<List<StoredRow>> body, boolean mayBeRefused) {
+    return submit(ids, body, mayBeRefused, null);
+  }
+
+  /** The same within a bound, if there is one. */
+  boolean submit(
+      List<? extends EntryId> ids,
+      Consumer<List<StoredRow>> body,
+      boolean mayBeRefused,
+      @Nullable RowBound bound) {
     List<StoredRow> rows = new ArrayList<>(ids.size());
     boolean ready = true;
+    long bytes = 0;
     for (EntryId id : ids) {
       StoredRow row = atHand(id);
       ready &= row != null;
       rows.add(row);
+      if (bound != null && row != null) {
+        bytes += row.row().sizeBytes();
+        if (bytes > bound.maxBytes()) {
+          bound.onTooLarge().run();
+          return true;
+        }
+      }
     }
     if (ready) {
       body.accept(rows);
       return true;
     }
-    return await(ids, rows, body, mayBeRefused);
+    if (bound != null && boundBytes + bytes > bound.maxBytes()) {
+      bound.onCrowded().run();
+      return true;
+    }
+    Operation operation = new Operation(ids, body);
+    operation.bound = bound;
+    operation.bytes = bytes;
+    return await(operation, rows, mayBeRefused);
   }
 
   /**
    * @param rows those at hand, null for the others
    */
-  private boolean await(
-      List<? extends EntryId> ids,
-      List<@Nullable StoredRow> rows,
-      Consumer<List<StoredRow>> body,
-      boolean mayBeRefused) {
+  private boolean await(Operation operation, List<@Nullable StoredRow> rows, boolean mayBeRefused) {
     if (mayBeRefused && waiting >= maxWaiting) {
       metrics.overloads.inc();
       return false;
     }
-    Operation operation = new Operation(ids, body);
+    List<? extends EntryId> ids = operation.ids;
+    boundBytes += operation.bytes;
     waiting++;
     metrics.waiting.inc();
     Set<EntryId> joined = new LinkedHashSet<>();
@@ -175,9 +205,34 @@ final class ColdRows {
   void onLoaded(EntryId id, StoredRow row) {
     slotOf(id).row = row;
     Queue<EntryId> moved = new ArrayDeque<>(List.of(id));
+    for (Operation operation : List.copyOf(slotOf(id).queue)) {
+      count(operation, row, moved);
+    }
     while (!moved.isEmpty()) {
       runFrom(moved.remove(), moved);
     }
+  }
+
+  /** One more row of an operation is there; gives the operation up if that is too much. */
+  private void count(Operation operation, StoredRow row, Queue<EntryId> moved) {
+    RowBound bound = operation.bound;
+    if (bound == null) {
+      return;
+    }
+    operation.bytes += row.row().sizeBytes();
+    boundBytes += row.row().sizeBytes();
+    if (boundBytes > bound.maxBytes()) {
+      operation.distinctIds.forEach(its -> slotOf(its).queue.remove(operation));
+      moved.addAll(operation.distinctIds);
+      onLeft(operation);
+      (operation.bytes > bound.maxBytes() ? bound.onTooLarge() : bound.onCrowded()).run();
+    }
+  }
+
+  private void onLeft(Operation operation) {
+    boundBytes -= operation.bytes;
+    waiting--;
+    metrics.waiting.dec();
   }
 
   /**
@@ -197,11 +252,11 @@ final class ColdRows {
           moved.add(its);
         }
       }
-      waiting--;
-      metrics.waiting.dec();
+      onLeft(operation);
       operation.body.accept(rows);
     }
-    if (slot != null && slot.queue.isEmpty()) {
+    // A row that is still being read keeps its slot: no change may pass that read.
+    if (slot != null && slot.queue.isEmpty() && slot.row != null) {
       slots.remove(id);
     }
   }

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -243,7 +244,17 @@ public final class RowStore {
       UnaryOperator<List<StoredRow>> step,
       Durability durability,
       Runnable stored) {
-    cold.submit(ids, rows -> apply(ids, rows, step.apply(rows), durability, stored), false);
+    update(ids, step, durability, stored, null);
+  }
+
+  /** The same within a bound, if there is one. */
+  public void update(
+      List<? extends EntryId> ids,
+      UnaryOperator<List<StoredRow>> step,
+      Durability durability,
+      Runnable stored,
+      @Nullable RowBound bound) {
+    cold.submit(ids, rows -> apply(ids, rows, step.apply(rows), durability, stored), false, bound);
   }
 
   /**
