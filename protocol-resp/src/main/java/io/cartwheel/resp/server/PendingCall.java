@@ -90,8 +90,8 @@ final class PendingCall extends CommandOrder.Ticket
   /** Its place among the commands of its session, from 1. */
   long number;
 
-  /** Whether its client is to be told when what it reads changes. */
-  boolean isTracked;
+  /** Whether what it reads has to be tracked, and is not yet. */
+  boolean needsTracking;
 
   /** Whether CLIENT REPLY suppresses its reply. */
   boolean silent;
@@ -203,11 +203,15 @@ final class PendingCall extends CommandOrder.Ticket
     return state == State.WAITING || state == State.POSTPONED || state == State.BY_ITEMS;
   }
 
-  /** Whether it concerns more than this connection and this node, and ends in time. */
+  /**
+   * Whether it concerns more than this connection and this node, and ends in time even while a node
+   * is silent.
+   */
   boolean travels() {
     return spec != null
         && spec.order() != Order.READING
         && spec.order() != Order.LOCAL
+        && spec.order() != Order.MESSAGE
         && !mayBlock();
   }
 

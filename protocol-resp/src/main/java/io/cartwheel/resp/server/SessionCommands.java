@@ -13,7 +13,10 @@ import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +53,10 @@ final class SessionCommands {
 
   /** How many commands are under way that may be answered with values. */
   private int values;
+
+  /** Commands whose keys are tracked now, so that they may begin. */
+  private final Queue<PendingCall> tracked =
+      new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
 
   private final PausedCall paused;
 
@@ -93,17 +100,47 @@ final class SessionCommands {
         first != null
             && first.state == PendingCall.State.POSTPONED
             && (first.roomBytes > 0 || (!first.asksForRoom && replies.isAwaited(first)));
-    return again ? first : item != null ? item : (PendingCall) order.peek();
+    return again ? first : item != null ? item : nextInOrder();
+  }
+
+  private @Nullable PendingCall nextInOrder() {
+    PendingCall ready = (PendingCall) order.peek();
+    PendingCall back = tracked.peek();
+    return back != null && (ready == null || back.number < ready.number) ? back : ready;
   }
 
   /** Begins the command that {@link #peek} has returned. */
   void begin(PendingCall next) {
     if (next == item) {
       item = null;
+    } else if (next == tracked.peek()) {
+      tracked.remove();
     } else if (next.state == PendingCall.State.WAITING) {
       order.poll();
     }
-    execute(next);
+    if (next.needsTracking) {
+      track(next);
+    } else {
+      execute(next);
+    }
+  }
+
+  /**
+   * It takes no place in the loop's window meanwhile: a slow owner would hold up all other clients.
+   */
+  private void track(PendingCall call) {
+    call.needsTracking = false;
+    // An invalidation that came before the value would leave that in the client's cache.
+    replies.holdPushes(call);
+    TrackedCalls.track(
+        client,
+        call.keysIf("readonly"),
+        () -> {
+          if (!dropped) {
+            tracked.add(call);
+            connection.await();
+          }
+        });
   }
 
   /**
@@ -192,7 +229,10 @@ final class SessionCommands {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
-    call.isTracked = client.tracker().mode() != null && TrackedCalls.onArrived(call);
+    call.needsTracking =
+        client.tracker().mode() != null
+            && TrackedCalls.onArrived(call)
+            && !call.keysIf("readonly").isEmpty();
     enter(call);
     if (call.spec().order() == Order.READING) {
       execute(call);
@@ -268,25 +308,9 @@ final class SessionCommands {
       share.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
-    List<Key> tracked = call.isTracked ? call.keysIf("readonly") : List.of();
-    if (call.causesPushes() || !tracked.isEmpty()) {
-      // An invalidation that came before the value would leave that in the client's cache.
+    if (call.causesPushes()) {
       replies.holdPushes(call);
     }
-    if (tracked.isEmpty()) {
-      run(call);
-    } else {
-      TrackedCalls.track(
-          client,
-          tracked,
-          () -> {
-            run(call);
-            connection.onAnswered();
-          });
-    }
-  }
-
-  private void run(PendingCall call) {
     executing = call;
     try {
       if (call.isRead() && connection.isClosed()) {
@@ -467,8 +491,10 @@ final class SessionCommands {
     call.silent |= dropped && call.mayBlock();
     replies.answer(call, reply, bytes);
     if (client.tracker().mode() != null) {
-      replies.holdPushes(call);
-      call.keysIf("write").forEach(client.tracker()::onWritten);
+      for (Key written : call.keysIf("write")) {
+        replies.holdPushes(call);
+        client.tracker().onWritten(written);
+      }
     }
   }
 
@@ -496,6 +522,7 @@ final class SessionCommands {
       paused.drop();
       client.blocking().unblock(false);
       order.forgetAll();
+      tracked.clear();
       replies.dropUnbegun(
           call -> {
             room.onKept(call.roomBytes);

@@ -11,6 +11,9 @@ import java.util.function.LongConsumer;
 public final class LocalNotices implements Notices {
   public volatile Listener listener;
 
+  /** Whether nothing is answered, as if a peer were silent. */
+  public volatile boolean silent;
+
   @Override
   public void listen(Listener next) {
     listener = next;
@@ -18,7 +21,9 @@ public final class LocalNotices implements Notices {
 
   @Override
   public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
-    done.accept(listener.onPublished(channel, payload, sharded));
+    if (!silent) {
+      done.accept(listener.onPublished(channel, payload, sharded));
+    }
   }
 
   @Override
@@ -28,7 +33,9 @@ public final class LocalNotices implements Notices {
 
   @Override
   public void track(Key key, Runnable done) {
-    done.run();
+    if (!silent) {
+      done.run();
+    }
   }
 
   @Override

@@ -204,6 +204,29 @@ class PushTest {
     }
   }
 
+  @Test
+  void messagesAndTrackedReadsThatWaitForAPeer_holdUpNoOtherCommand() throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = tracking(server)) {
+      server.notices.silent = true;
+      client.send("PUBLISH c m\r\n".repeat(50) + "EXISTS k\r\n".repeat(50) + "HOLD other\r\n");
+      server.awaitHeld(1);
+    }
+  }
+
+  @Test
+  void commandThatBlocks_holdsBackNoInvalidation() throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = tracking(server)) {
+      client.send("GET k\r\nHOLD a\r\nSELECT 0\r\nHOLD b\r\n").expect("_\r\n");
+      server.awaitHeld(2);
+      server.notices.listener.onChanged(new Key(new byte[] {'k'}), null);
+      client.expect(INVALIDATED);
+      server.answer(0, "a");
+      server.answer(0, "b");
+    }
+  }
+
   private static RawClient tracking(TestServer server) throws IOException {
     return server
         .client()

@@ -111,6 +111,23 @@ final class Payload {
     }
   }
 
+  /**
+   * How much memory a payload takes when it is opened, at most, if no more than {@code maxBytes}
+   * are let out.
+   */
+  static int openedBytes(byte[] payload, int maxBytes) {
+    ByteBuffer in = ByteBuffer.wrap(payload);
+    try {
+      if (in.get() != STRING || (in.get() & 0xff) != COMPRESSED) {
+        return payload.length;
+      }
+      long unusedCompressed = length(in.get() & 0xff, in);
+      return Math.max(payload.length, atMost(maxBytes, length(in.get() & 0xff, in)));
+    } catch (ReplyException | BufferUnderflowException e) {
+      return payload.length; // It will be refused unopened.
+    }
+  }
+
   private static boolean isSealed(byte[] payload) {
     if (payload.length < FOOT_BYTES) {
       return false;

@@ -54,7 +54,7 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
 
   @Override
   public int valueBytes() {
-    return payload.length;
+    return Payload.openedBytes(payload, maxBytes);
   }
 
   @Override

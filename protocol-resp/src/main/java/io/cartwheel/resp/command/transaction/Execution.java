@@ -48,6 +48,7 @@ final class Execution {
   private final Transaction.Block block;
   private final Map<Key, Integer> places = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
+  private final List<Key> written = new ArrayList<>();
 
   /** The greatest W that a command asks for, and the greatest of those that ask for none. */
   private int w;
@@ -105,7 +106,7 @@ final class Execution {
                 .write(
                     WriteRequest.readModifyWrite(keys, update, quorum()),
                     result -> {
-                      ledger.note(keys, result);
+                      ledger.note(written, result);
                       exec.client().run(() -> onWritten(result, parts, done));
                     }));
   }
@@ -134,6 +135,7 @@ final class Execution {
           keyspaceW = Math.max(keyspaceW, exec.services().coordinator().keyspaceOf(key).w());
         }
       }
+      written.addAll(write.keys());
       int[] keys = write.keys().stream().mapToInt(this::placeOf).toArray();
       steps.add(new TransactionUpdate.Change(keys, write.update()));
       return StepAnswers::reply;

@@ -145,11 +145,11 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps, long maxBytes)
 
   @Override
   public int valueBytes() {
-    int bytes = 0;
+    long bytes = 0;
     for (Step step : steps) {
       bytes += step instanceof Change change ? change.update.valueBytes() : 0;
     }
-    return bytes;
+    return (int) Math.min(bytes, Integer.MAX_VALUE);
   }
 
   @Override

@@ -106,4 +106,11 @@ class PayloadTest {
       return ((Reply.Error) e.reply()).text();
     }
   }
+
+  @Test
+  void roomIsAskedForTheExpandedValue() {
+    assertEquals(
+        30,
+        new RestoreUpdate(true, 0, sealed(HEX.parseHex(COMPRESSED), 9), MAX_BYTES).valueBytes());
+  }
 }
