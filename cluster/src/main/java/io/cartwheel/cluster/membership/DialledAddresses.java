@@ -1,16 +1,27 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Seat;
+import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
 
-/** The addresses that a node dials: those of the seeds and of all members. On the control loop. */
+/**
+ * The addresses that a node dials: those of the seeds and of all members. A member that has moved
+ * dials the others; but two that have both moved find each other only through a third. On the
+ * control loop.
+ */
 final class DialledAddresses {
+  /** While members are missing, one peer is asked for them in so many ticks. */
+  private static final int TICKS_PER_QUESTION = 10;
+
   private final NodeName self;
   private final List<String> addresses;
+  private long ticks;
 
   DialledAddresses(NodeName self, List<String> seeds) {
     this.self = self;
@@ -37,10 +48,49 @@ final class DialledAddresses {
         if (addresses.remove(address)) {
           links.forget(address);
         }
-      } else if (seat.isMember() && !seat.name().equals(self) && !addresses.contains(address)) {
-        addresses.add(address);
-        links.dial(address);
+      } else if (seat.isMember() && !seat.name().equals(self)) {
+        dial(address, links);
       }
+    }
+  }
+
+  /** Now and then asks a peer, each in turn, where the members are that are not connected. */
+  void onTick(List<Seat> seats, SortedSet<NodeName> connected, Network.Links links) {
+    ticks++;
+    if (ticks % TICKS_PER_QUESTION != 0 || connected.isEmpty()) {
+      return;
+    }
+    List<NodeName> missing =
+        seats.stream()
+            .filter(Seat::isMember)
+            .map(Seat::name)
+            .filter(name -> !name.equals(self) && !connected.contains(name))
+            .toList();
+    if (!missing.isEmpty()) {
+      NodeName peer =
+          List.copyOf(connected).get((int) (ticks / TICKS_PER_QUESTION % connected.size()));
+      links.send(Share.CONTROL, peer, new Message.AskAddresses(missing));
+    }
+  }
+
+  static Message.TellAddresses answer(
+      Message.AskAddresses asked, List<Seat> seats, SortedSet<NodeName> connected) {
+    return new Message.TellAddresses(
+        seats.stream()
+            .filter(
+                seat -> connected.contains(seat.name()) && asked.members().contains(seat.name()))
+            .toList());
+  }
+
+  /** Nothing is believed: whoever answers there says who it is. */
+  void onTold(Message.TellAddresses told, Network.Links links) {
+    told.seats().forEach(seat -> dial(seat.member().peerAddress(), links));
+  }
+
+  private void dial(String address, Network.Links links) {
+    if (!addresses.contains(address)) {
+      addresses.add(address);
+      links.dial(address);
     }
   }
 

@@ -234,6 +234,10 @@ public final class Membership {
         listener.onHadUsDown(heartbeat.from());
       }
       gossip.onDigest(from, heartbeat.ring());
+    } else if (message instanceof Message.AskAddresses asked) {
+      send(from, DialledAddresses.answer(asked, formation.seats(), reachability.connected()));
+    } else if (message instanceof Message.TellAddresses told) {
+      addresses.onTold(told, links);
     } else {
       gossip.onMessage(from, message);
       formIfPossible();
@@ -429,6 +433,7 @@ public final class Membership {
     }
     gossip.change(() -> formation.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
+    addresses.onTick(view.seats(), connected, links);
     if (isFirst()) {
       gossip.mendPlan();
     }

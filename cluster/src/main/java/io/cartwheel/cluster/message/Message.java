@@ -402,6 +402,12 @@ public sealed interface Message {
   /** Asks for the partition table. */
   record AskTable() implements Control {}
 
+  /** Asks where these members are, to which the sender has no connection. */
+  record AskAddresses(List<NodeName> members) implements Control {}
+
+  /** Those of them to which the sender is connected, as they have introduced themselves there. */
+  record TellAddresses(List<Seat> seats) implements Control {}
+
   /** Asks for the entry of one partition. */
   record AskEntry(int partition) implements Control {}
 

@@ -150,6 +150,16 @@ final class NodeFormats {
               },
               in -> new CompareRing(in.readLong(), longs(in))),
           new Format<>(
+              62,
+              Message.AskAddresses.class,
+              (out, m) -> Fields.names(out, m.members()),
+              in -> new Message.AskAddresses(Fields.names(in))),
+          new Format<>(
+              63,
+              Message.TellAddresses.class,
+              (out, m) -> RingCodec.writeSeats(out, m.seats()),
+              in -> new Message.TellAddresses(RingCodec.readSeats(in))),
+          new Format<>(
               60,
               Checkpoint.class,
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.begin()),
