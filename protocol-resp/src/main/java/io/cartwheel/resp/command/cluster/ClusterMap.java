@@ -111,9 +111,11 @@ final class ClusterMap {
     return List.copyOf(nodes.values());
   }
 
-  /** The highest epoch of the table, 0 without one. */
+  /** Grows with the epoch of any partition, from 1; 0 without a table. */
   long epoch() {
-    return partitions.stream().mapToLong(Owners::epoch).max().orElse(0);
+    return partitions.isEmpty()
+        ? 0
+        : 1 + partitions.stream().mapToLong(owners -> owners.epoch() - 1).sum();
   }
 
   /** All slots with their owners, none while there is no table. */
