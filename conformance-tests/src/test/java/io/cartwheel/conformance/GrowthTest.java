@@ -91,6 +91,11 @@ class GrowthTest {
       assertEquals(List.of(), load.check(fifth.port()));
       assertFilled(fifth);
       assertTrue(ask(fifth, "GET", "large").endsWith(large));
+      String all = " keys=" + ask(fifth, "DBSIZE").substring(1) + " ";
+      Await.until(
+          "each of the three holds every key",
+          60_000,
+          () -> ask(fifth, "RING", "NODES").split(all, -1).length == 4);
     }
   }
 
@@ -183,6 +188,11 @@ class GrowthTest {
     return Long.parseLong(transfers.replaceAll("(?s).*partitions-to-move=(\\d+).*", "$1"));
   }
 
+  private static long epoch(TestNode node) throws IOException {
+    return Long.parseLong(
+        ask(node, "CLUSTER", "INFO").replaceAll(".*cluster_current_epoch:(\\d+).*", "$1"));
+  }
+
   private static boolean isCurrent(TestNode node) throws IOException {
     return ask(node, "INFO", "ring").contains("ring_partitions_not_current:0");
   }
@@ -218,8 +228,10 @@ class GrowthTest {
   private static void commit(TestNode at) throws IOException {
     long begun = System.nanoTime();
     String plan = ask(at, "RING", "PLAN");
+    long epoch = epoch(at);
     assertEquals("+OK", ask(at, "RING", "COMMIT"));
     Await.until("all has moved", 120_000, () -> toMove(at) == 0);
+    assertTrue(epoch(at) > epoch, "clients of Redis Cluster see a later epoch");
     System.out.println(
         plan.substring(plan.indexOf("copies-to-move"))
             + ", at least "

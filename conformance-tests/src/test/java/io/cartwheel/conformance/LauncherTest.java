@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -118,6 +120,9 @@ class LauncherTest {
       Ended ring = launch("ring", "--port", Integer.toString(port), "where", "k");
       assertEquals(0, ring.code, ring.output);
       assertTrue(ring.output.contains("127.0.0.1:" + port), ring.output);
+      Ended json = launch("ring", "--port", Integer.toString(port), "--json", "nodes");
+      JsonArray nodes = JsonParser.parseString(json.output).getAsJsonArray();
+      assertEquals("member", nodes.get(1).getAsJsonObject().get("status").getAsString());
       Ended status = launch("ring", "--port", Integer.toString(port), "status");
       assertTrue(
           status.output.matches("(?s)NODE .*member +yes .*nothing moves\\s*"), status.output);

@@ -142,6 +142,7 @@ class NodeConfigTest {
           List.of(
                       "latency-monitor-threshold",
                       "maxclients",
+                      "notify-keyspace-events",
                       "proto-max-bulk-len",
                       "protected-mode",
                       "requirepass",

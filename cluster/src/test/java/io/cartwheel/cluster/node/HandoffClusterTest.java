@@ -63,7 +63,7 @@ class HandoffClusterTest {
   }
 
   private static void awaitNoHints(SimulatedCluster cluster) {
-    cluster.await(() -> hints(cluster).isEmpty(), "delivery of " + hints(cluster).size());
+    cluster.awaitLasting(() -> hints(cluster).isEmpty(), "delivery of " + hints(cluster).size());
   }
 
   private static List<Integer> owners(SimulatedCluster cluster, String key) {
@@ -425,7 +425,7 @@ class HandoffClusterTest {
       write(cluster, 0, count, "v");
       long begun = cluster.time.monotonicNanos();
       restart(cluster, 2);
-      cluster.await(() -> cluster.machine(2).storedKeys().size() == count, "delivery");
+      cluster.awaitLasting(() -> cluster.machine(2).storedKeys().size() == count, "delivery");
       long millis = (cluster.time.monotonicNanos() - begun) / 1_000_000;
       assertTrue(millis < 3_000, millis + " ms");
     }

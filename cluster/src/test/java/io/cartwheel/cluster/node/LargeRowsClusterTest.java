@@ -98,7 +98,7 @@ class LargeRowsClusterTest {
       assertEquals(3, cluster.values(at, LARGE).size());
     }
     assertNull(cluster.set(1, LARGE, "resolved").failure());
-    cluster.await(() -> areAll(cluster, i -> siblings(cluster, i) == 1), "the plain value");
+    cluster.awaitLasting(() -> areAll(cluster, i -> siblings(cluster, i) == 1), "the plain value");
     for (int at = 0; at < cluster.size(); at++) {
       assertEquals(List.of("resolved"), cluster.values(at, LARGE));
     }
@@ -117,7 +117,7 @@ class LargeRowsClusterTest {
       cluster.await(cluster::allSeeEachOther, "connections");
       cluster.await(() -> areAll(cluster, i -> hasSmall(cluster, i)), "small rows");
       assertFalse(areAll(cluster, i -> siblings(cluster, i) == 3), "the large one is on its way");
-      cluster.await(() -> areAll(cluster, i -> siblings(cluster, i) == 3), "the large row");
+      cluster.awaitLasting(() -> areAll(cluster, i -> siblings(cluster, i) == 3), "the large row");
       cluster.await(() -> areCurrent(cluster), "current replicas");
       checkReadsAndOverwrites(cluster);
     }
@@ -139,7 +139,7 @@ class LargeRowsClusterTest {
       cluster.await(cluster::allSeeEachOther, "connections");
       cluster.await(() -> hasSmall(cluster, 2), "small rows");
       assertEquals(0, siblings(cluster, 2), "the large one is on its way");
-      cluster.await(() -> siblings(cluster, 2) == 2, "the large row");
+      cluster.awaitLasting(() -> siblings(cluster, 2) == 2, "the large row");
       cluster.await(
           () -> areAll(cluster, i -> cluster.machine(i).storedHints().isEmpty()),
           "delivery of all hints");
@@ -168,7 +168,8 @@ class LargeRowsClusterTest {
         assertEquals(failed, failedExchanges(cluster), "no exchange fails for it");
         writeSmall(cluster, 1);
         cluster.network.narrow(pipe(Long.MAX_VALUE));
-        cluster.await(() -> areAll(cluster, i -> siblings(cluster, i) == 3), "the large row");
+        cluster.awaitLasting(
+            () -> areAll(cluster, i -> siblings(cluster, i) == 3), "the large row");
         cluster.await(() -> areCurrent(cluster), "current replicas");
         assertTrue(exchanges(cluster) > exchanges);
         checkReadsAndOverwrites(cluster);

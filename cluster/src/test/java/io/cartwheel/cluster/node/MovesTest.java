@@ -61,11 +61,11 @@ class MovesTest {
         if (nodesDie) {
           kill(cluster, random);
         }
-        cluster.await(() -> isSettled(cluster), "end of the moves");
+        cluster.awaitLasting(() -> isSettled(cluster), "end of the moves");
       }
       clients.forEach(client -> client.isLast = true);
       cluster.await(() -> clients.stream().allMatch(client -> client.hasEnded), "answers");
-      cluster.await(() -> misplaced(cluster) == null, "order: " + misplaced(cluster));
+      cluster.awaitLasting(() -> misplaced(cluster) == null, "order: " + misplaced(cluster));
       for (Client client : clients) {
         for (SimulatedCluster.Machine machine : serving(cluster)) {
           client.check(cluster.values(machine.index, client.key));

@@ -116,7 +116,8 @@ class RowsInPartsClusterTest {
           };
       cluster.startAll();
 
-      cluster.await(() -> entries.stream().allMatch(id -> isEverywhere(cluster, id)), "exchange");
+      cluster.awaitLasting(
+          () -> entries.stream().allMatch(id -> isEverywhere(cluster, id)), "exchange");
 
       assertTrue(comparisons.size() > 4, comparisons.size() + " comparisons");
       for (int i = 0; i < entries.size(); i++) {

@@ -47,6 +47,8 @@ final class SimulatedCluster implements AutoCloseable {
   /** Far more than anything may take. */
   private static final long LIMIT_MILLIS = 60_000;
 
+  private static final long LOOK_MILLIS = 10;
+
   static final int PARTITIONS = 32;
 
   /** Those of all nodes that start from now on. */
@@ -331,6 +333,19 @@ final class SimulatedCluster implements AutoCloseable {
   void await(java.util.function.BooleanSupplier condition, String what) {
     if (!time.runUntil(condition, LIMIT_MILLIS)) {
       throw new AssertionError("seed " + seed + ": no " + what);
+    }
+  }
+
+  /**
+   * The same for a state that lasts and is dear to look at: not after every event, but every few
+   * milliseconds.
+   */
+  void awaitLasting(java.util.function.BooleanSupplier condition, String what) {
+    for (long waited = 0; !condition.getAsBoolean(); waited += LOOK_MILLIS) {
+      if (waited >= LIMIT_MILLIS) {
+        throw new AssertionError("seed " + seed + ": no " + what);
+      }
+      time.advanceMillis(LOOK_MILLIS);
     }
   }
 

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RingCommandsTest {
@@ -61,6 +62,36 @@ class RingCommandsTest {
             .contains("copies-to-move=0 keys-to-move=0 bytes-to-move=0\n"));
     assertEquals("+OK\r\n", console.line("RING COMMIT"));
     assertEquals(1, console.ring.admin.commits);
+  }
+
+  private void join(String name, String rack) {
+    Member fresh =
+        new Member(new NodeName(name), 9, name + ":1", name + ":2", name + ":3", rack, 1);
+    console.ring.admin.said.add(Seat.of(fresh, Seat.Status.WAITING));
+    assertEquals("+OK\r\n", console.line("RING JOIN " + name));
+  }
+
+  private void assertWarned(String warning) {
+    String plan = console.line("RING PLAN");
+    assertTrue(plan.contains("\nwarning=" + warning + "\n"), plan);
+  }
+
+  @Test
+  void plan_warnsOfTooFewNodesOrRacks_andOfMoreThanAShare() {
+    console.line("RING LEAVE c");
+    assertWarned("too-few-nodes copies=2");
+    join("d", "rack0");
+    assertWarned("too-few-racks racks=2");
+    // The only node of its rack has to own a copy of everything.
+    join("e", "rack0");
+    assertWarned("more-than-its-share name=b");
+  }
+
+  @Test
+  void moreNodesThanPartitions_areRefused() {
+    IntStream.range(0, 14).forEach(i -> join("n" + i, ""));
+    assertEquals("-ERR 17 nodes cannot share 16 partitions\r\n", console.line("RING COMMIT"));
+    assertEquals(0, console.ring.admin.commits);
   }
 
   @Test
