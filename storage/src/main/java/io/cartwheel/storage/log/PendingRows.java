@@ -7,6 +7,7 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ final class PendingRows implements AutoCloseable {
   /** One part in this many of a generation is filled with care, see {@link #isAhead}. */
   private static final int PACED_PARTS = 3;
 
+  /** So much of the processor's time is work, not just a look now and then at what is awaited. */
+  private static final long WORK_NANOS = 50_000_000;
+
   private final BackingStore engine;
   private final SegmentedLog log;
   private final Path directory;
@@ -61,6 +65,9 @@ final class PendingRows implements AutoCloseable {
 
   /** Who may see a generation that is gone from {@link #generations}. */
   private final Readers readers = new Readers();
+
+  /** The thread that is giving rows to the engine, or null. */
+  private volatile @Nullable Thread loader;
 
   private volatile @Nullable Throwable broken;
 
@@ -301,11 +308,14 @@ final class PendingRows implements AutoCloseable {
     }
     // Else the engine might keep, when the power goes, what came after something that is lost.
     log.sync();
+    loader = Thread.currentThread();
     try {
       seen.leaving.loadInto(engine);
     } catch (UnavailableException e) {
       unavailable = true;
       throw e;
+    } finally {
+      loader = null;
     }
     unavailable = false;
     synchronized (commits) {
@@ -361,7 +371,14 @@ final class PendingRows implements AutoCloseable {
    */
   long progress() {
     Generation leaving = generations.leaving;
-    return leaving == null || unavailable ? 0 : leaving.handedOverBytes();
+    if (leaving == null || unavailable) {
+      return 0;
+    }
+    // Between two rows an engine may compress or tidy for long, on a busy machine for seconds.
+    Thread loading = loader;
+    long busyNanos =
+        loading == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(loading.getId());
+    return leaving.handedOverBytes() + busyNanos / WORK_NANOS;
   }
 
   /** What this says of itself, as {@link BackingStore#gauges}. */

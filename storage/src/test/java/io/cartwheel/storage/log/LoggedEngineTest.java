@@ -44,6 +44,7 @@ class LoggedEngineTest {
   private volatile Semaphore perRow;
 
   private volatile boolean fails;
+  private volatile boolean computes;
   private StorageEngine engine;
 
   @BeforeEach
@@ -64,6 +65,9 @@ class LoggedEngineTest {
             (proxy, method, arguments) -> {
               if (method.getName().equals("load")) {
                 loads.acquireUninterruptibly();
+                while (computes) {
+                  Thread.onSpinWait();
+                }
                 if (fails) {
                   throw new StorageException("the disk has had enough");
                 }
@@ -80,6 +84,7 @@ class LoggedEngineTest {
 
   @AfterEach
   void close() {
+    computes = false;
     loads.release(1_000_000);
     engine.close();
   }
@@ -98,6 +103,18 @@ class LoggedEngineTest {
       Thread.onSpinWait();
     }
     assertEquals(taken + 1, count());
+  }
+
+  @Test
+  void anEngineThatComputesMakesProgress_thoughItTakesNoRow() {
+    int taken = fill();
+    long waiting = engine.progress();
+    computes = true;
+    loads.release();
+    while (engine.progress() == waiting) {
+      assertFalse(Thread.interrupted(), "no progress in time");
+    }
+    assertFalse(tryPut(taken, 1_000));
   }
 
   /** Else who writes more than the engine takes would wait as long as it takes for half of all. */
