@@ -89,6 +89,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isWaiting(NodeName node) {
+    return statusOf(node) == Seat.Status.WAITING;
+  }
+
+  @Override
   public boolean isToGo(NodeName node) {
     return isGone(node) || statusOf(node) == Seat.Status.LEAVING;
   }

@@ -53,6 +53,9 @@ public interface Ring {
    */
   boolean isGone(NodeName node);
 
+  /** Whether the node of this name is such a new one, with a directory of its own. */
+  boolean isWaiting(NodeName node);
+
   /** Whether an administrator has said that the node is to leave, or is gone. */
   boolean isToGo(NodeName node);
 

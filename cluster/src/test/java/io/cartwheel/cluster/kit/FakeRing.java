@@ -102,6 +102,11 @@ public class FakeRing implements Ring {
   }
 
   @Override
+  public final boolean isWaiting(NodeName node) {
+    return false;
+  }
+
+  @Override
   public final boolean isToGo(NodeName node) {
     return false;
   }

@@ -73,6 +73,17 @@ class SimulationTest {
     assertNull(report.failure(), report.toString());
   }
 
+  /**
+   * A member came back with an old copy of its disk, and gave rows to a newcomer that had the name
+   * of one that had left.
+   */
+  @Test
+  void newcomerThatWasTakenForAMember_handsOnWhatItGot() {
+    Report report =
+        new Seeds(new Plan.Given(0, 0, true), Backing.IN_MEMORY, false, Run.SILENT).one(2_408);
+    assertNull(report.failure(), report.toString());
+  }
+
   @Test
   void seedsDiffer() {
     Plan.Given small = new Plan.Given(3, 20, false);
