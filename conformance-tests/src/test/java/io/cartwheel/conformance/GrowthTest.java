@@ -12,9 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes join and leave while clients write, read and scan. */
-@Timeout(300)
+@Timeout(1_800)
 class GrowthTest {
   private static final int KEYS = Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 20_000;
+
+  /** A million keys take a minute or two. */
+  private static final int MOVE_MILLIS = Math.max(120_000, KEYS / 10 * 7);
+
   private static final int PER_WRITE = 500;
   private static final int LARGE_BYTES = 12 << 20;
 
@@ -117,7 +121,7 @@ class GrowthTest {
       long begun = System.nanoTime();
       commit(cluster.node(0));
       for (TestNode node : List.of(cluster.node(0), cluster.node(1), fresh)) {
-        Await.until("all copies are whole", 120_000, () -> isCurrent(node));
+        Await.until("all copies are whole", MOVE_MILLIS, () -> isCurrent(node));
       }
       System.out.println("replaced in " + (System.nanoTime() - begun) / 1_000_000 + " ms");
       load.awaitMore(500);
@@ -167,7 +171,7 @@ class GrowthTest {
         victim.awaitServing();
         System.out.println(before + " partitions were to move when a node was killed");
       }
-      Await.until("all has moved", 120_000, () -> toMove(cluster.node(0)) == 0);
+      Await.until("all has moved", MOVE_MILLIS, () -> toMove(cluster.node(0)) == 0);
       load.awaitMore(500);
       load.stop();
       assertEquals(List.of(), load.complaints());
@@ -230,7 +234,7 @@ class GrowthTest {
     String plan = ask(at, "RING", "PLAN");
     long epoch = epoch(at);
     assertEquals("+OK", ask(at, "RING", "COMMIT"));
-    Await.until("all has moved", 120_000, () -> toMove(at) == 0);
+    Await.until("all has moved", MOVE_MILLIS, () -> toMove(at) == 0);
     assertTrue(epoch(at) > epoch, "clients of Redis Cluster see a later epoch");
     System.out.println(
         plan.substring(plan.indexOf("copies-to-move"))

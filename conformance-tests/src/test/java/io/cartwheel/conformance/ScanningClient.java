@@ -18,6 +18,9 @@ import java.util.concurrent.FutureTask;
 final class ScanningClient implements AutoCloseable {
   private static final List<Integer> COUNTS = List.of(1, 10, 100, 1000, 7, 333, 500);
 
+  /** Of more keys than this the pages are longer in proportion. */
+  private static final int KEYS_FOR_COUNTS = 100_000;
+
   /** So many of its own keys live at a time: some outlive a scan. */
   private static final int OWN_KEYS = 100;
 
@@ -81,7 +84,8 @@ final class ScanningClient implements AutoCloseable {
 
   /** Returns the next cursor. */
   private String page(RawClient client, String cursor, BitSet seen) throws IOException {
-    String count = COUNTS.get(next % COUNTS.size()).toString();
+    String count =
+        Integer.toString(COUNTS.get(next % COUNTS.size()) * Math.max(1, lasting / KEYS_FOR_COUNTS));
     String reply =
         client.call("SCAN", cursor, "MATCH", prefix + "*", "COUNT", count, "TYPE", "string");
     assertTrue(reply.startsWith("*2"), reply);
