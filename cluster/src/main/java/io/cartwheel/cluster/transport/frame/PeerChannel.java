@@ -77,6 +77,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
 
   private boolean paused;
   private boolean ended;
+  private boolean closeTold;
   private volatile boolean settled;
 
   public PeerChannel(NettyLoops loops, TransportMetrics metrics) {
@@ -189,6 +190,10 @@ public final class PeerChannel extends ByteToMessageDecoder {
         .deregister()
         .addListener(
             gone -> {
+              if (!channel.isOpen()) {
+                onClosedInMove();
+                return;
+              }
               loop = home;
               home.netty()
                   .register(channel)
@@ -196,6 +201,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
                       there -> {
                         if (!there.isSuccess()) {
                           channel.close();
+                          onClosedInMove();
                           return;
                         }
                         home.run(
@@ -205,6 +211,13 @@ public final class PeerChannel extends ByteToMessageDecoder {
                             });
                       });
             });
+  }
+
+  /** Netty does not tell of a close that comes while a channel leaves its loop. */
+  private void onClosedInMove() {
+    // Frees what the decoder holds, unless Netty has taken it out of the pipeline already.
+    context.pipeline().fireChannelInactive();
+    tellClosed();
   }
 
   @Override
@@ -229,6 +242,20 @@ public final class PeerChannel extends ByteToMessageDecoder {
       conversation.onBytes();
     }
     super.channelRead(ctx, message);
+  }
+
+  /**
+   * A decoder that has passed nothing on asks for more bytes even if reading is switched off. That
+   * would undo a pause. And with io_uring the request would be cancelled by a move, yet count as
+   * open on the next loop, so that the channel would never read again.
+   */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+    if (paused) {
+      discardSomeReadBytes();
+    } else {
+      super.channelReadComplete(ctx);
+    }
   }
 
   @Override
@@ -288,7 +315,14 @@ public final class PeerChannel extends ByteToMessageDecoder {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     super.channelInactive(ctx);
-    loop.run(conversation::onClosed);
+    tellClosed();
+  }
+
+  private void tellClosed() {
+    if (!closeTold) {
+      closeTold = true;
+      loop.run(conversation::onClosed);
+    }
   }
 
   @Override
