@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.NettyNode;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -57,7 +58,7 @@ final class Server implements AutoCloseable {
    * Starts a node. It serves once its ring is formed; until then it answers that it does not.
    *
    * @param file the settings file or empty
-   * @throws UserError if it cannot use the data directory, or listen on an address
+   * @throws UserError if it cannot use the data directory, make its loops, or listen on an address
    */
   static Server start(Settings settings, String file) {
     long startMillis = System.currentTimeMillis();
@@ -72,12 +73,16 @@ final class Server implements AutoCloseable {
               Commands.updates(),
               new NettyNode.Host(
                   settings.loops(),
+                  Io.named(settings.text("node.io")),
                   new DataDisk(data, settings.minFreeDisk()),
                   random(),
                   metrics,
                   Server::halt));
     } catch (StorageException | StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
+    } catch (Io.UnavailableException e) {
+      throw new UserError(
+          UserError.OTHER, e.getMessage() + "; choose another with cartwheel.node.io");
     }
     log.info(
         "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
@@ -98,6 +103,7 @@ final class Server implements AutoCloseable {
               settings.text("storage.engine"),
               file,
               settings.loops(),
+              node.loops().io().text(),
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
       ServerProcess process =
           new ServerProcess(

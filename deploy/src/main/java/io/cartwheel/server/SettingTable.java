@@ -46,6 +46,15 @@ final class SettingTable {
               "with less room on its disk the node takes in no values; a size or a share; 0 for"
                   + " never"),
           number("node.loops", 0, 0, 256, "event loops and shards; 0 for one per core"),
+          new Setting(
+              "node.io",
+              CHOICE,
+              "auto",
+              0,
+              0,
+              List.of("auto", "epoll", "io_uring", "nio"),
+              false,
+              "how sockets are watched; auto is epoll where that works, otherwise nio"),
           bind("resp.bind", "addresses on which clients are served"),
           number("resp.port", 6379, 1, 65535, "port on which clients are served"),
           text(

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.IoThreads;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
@@ -40,6 +41,7 @@ public final class NettyNode implements AutoCloseable {
    * The process around the node.
    *
    * @param loops how many, 1 or more
+   * @param io how they watch their sockets
    * @param space on the disk of the engine
    * @param random different at every start
    * @param metrics where the node's are registered
@@ -48,6 +50,7 @@ public final class NettyNode implements AutoCloseable {
    */
   public record Host(
       int loops,
+      Io io,
       DiskSpace space,
       SplittableRandom random,
       MetricRegistry metrics,
@@ -67,7 +70,12 @@ public final class NettyNode implements AutoCloseable {
       Host host) {
     this.settings = settings;
     this.engine = storage.apply(Node.TABLES);
-    this.loops = new NettyLoops(host.loops(), host.onBroken());
+    try {
+      this.loops = new NettyLoops(host.loops(), host.io(), host.onBroken());
+    } catch (Io.UnavailableException e) {
+      engine.close();
+      throw e;
+    }
     this.io = new IoThreads(host.loops() + SPARE_IO_THREADS, host.onBroken());
     try {
       NettyNetwork network =
@@ -111,6 +119,7 @@ public final class NettyNode implements AutoCloseable {
    * @throws io.cartwheel.storage.StorageException if the directory cannot be used
    * @throws io.cartwheel.cluster.membership.StartRefusedException if the directory belongs to
    *     another node
+   * @throws Io.UnavailableException if the loops cannot be made
    */
   public static NettyNode open(
       NodeSettings settings,

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.StorageEngine;
@@ -107,6 +108,7 @@ final class NettyCluster implements AutoCloseable {
             new TestUpdates(),
             new NettyNode.Host(
                 2,
+                Io.best(),
                 DiskSpace.AMPLE,
                 new SplittableRandom(System.nanoTime() + i),
                 metrics[i],

@@ -15,8 +15,9 @@ import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.transport.frame.Frames;
+import io.cartwheel.cluster.transport.loop.Io;
+import io.cartwheel.cluster.transport.loop.Ios;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
-import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What becomes of messages between nodes that are connected. */
 class NettyTransportTest {
@@ -57,8 +58,8 @@ class NettyTransportTest {
   }
 
   @ParameterizedTest
-  @EnumSource(NettyLoops.Io.class)
-  void messages_travelBothWaysToTheLoopOfTheirShard(NettyLoops.Io io) {
+  @MethodSource(Ios.AVAILABLE)
+  void messages_travelBothWaysToTheLoopOfTheirShard(Io io) {
     SocketNode a = nodes.start(new SocketNode.Builder("a").loops(2).io(io).secret("s"));
     SocketNode b = nodes.start(new SocketNode.Builder("b").loops(2).io(io).secret("s"));
     SocketNode.dial(a, b);
@@ -79,10 +80,11 @@ class NettyTransportTest {
     }
   }
 
-  @Test
-  void sixteenMegabytes_letHeartbeatsPass() throws Exception {
-    SocketNode a = nodes.start("a");
-    SocketNode b = nodes.start("b");
+  @ParameterizedTest
+  @MethodSource(Ios.AVAILABLE)
+  void sixteenMegabytes_letHeartbeatsPass(Io io) throws Exception {
+    SocketNode a = nodes.start(new SocketNode.Builder("a").io(io));
+    SocketNode b = nodes.start(new SocketNode.Builder("b").io(io));
     SocketNode.dial(a, b);
     SocketNode.awaitLinked(a, b);
     Merge first = merge(1, 16 * MEGABYTE);
@@ -252,8 +254,8 @@ class NettyTransportTest {
 
   /** What a node sent before it died must not be lost because one loop is slower than another. */
   @ParameterizedTest
-  @EnumSource(NettyLoops.Io.class)
-  void mergesThatHadCome_areTakenThoughAnotherLaneIsLost(NettyLoops.Io io) throws Exception {
+  @MethodSource(Ios.AVAILABLE)
+  void mergesThatHadCome_areTakenThoughAnotherLaneIsLost(Io io) throws Exception {
     SocketNode a = nodes.start(new SocketNode.Builder("a").loops(2).io(io));
     SocketNode b = nodes.start(new SocketNode.Builder("b").loops(2).io(io));
     SocketNode.dial(a, b);

@@ -9,6 +9,8 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.loop.Io;
+import io.cartwheel.cluster.transport.loop.Ios;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.version.HybridClock;
 import java.io.IOException;
@@ -53,7 +55,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
     private long maxSentBytes = 128 << 20;
     private long maxReceivedBytes = 128 << 20;
     private int handshakeTimeoutMillis = 5_000;
-    private NettyLoops.Io io = NettyLoops.Io.best();
+    private Io io = Ios.chosen();
     private Function<Member, String> refuse = member -> null;
 
     Builder(String name) {
@@ -68,7 +70,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
       return this;
     }
 
-    Builder io(NettyLoops.Io which) {
+    Builder io(Io which) {
       io = which;
       return this;
     }

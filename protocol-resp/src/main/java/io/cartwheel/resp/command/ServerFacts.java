@@ -11,6 +11,7 @@ package io.cartwheel.resp.command;
  * @param storageEngine its name
  * @param configFile the settings file or empty
  * @param loops number of shards
+ * @param io how sockets are watched, such as epoll
  * @param startHeapBytes what objects took on the heap when it started
  */
 public record ServerFacts(
@@ -22,6 +23,7 @@ public record ServerFacts(
     String storageEngine,
     String configFile,
     int loops,
+    String io,
     long startHeapBytes) {
   /** What clients are told this server is: the Redis whose commands it speaks. */
   public static final String REDIS_VERSION = "7.2.0";

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.resp.command.CommandTable;
@@ -16,8 +17,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -187,16 +186,17 @@ public final class RespServer implements AutoCloseable {
     channel.pipeline().addLast(new SessionHandler(session, share, registry));
   }
 
-  private static void probeWhenSilent(SocketChannel channel, int afterSeconds) {
+  private void probeWhenSilent(SocketChannel channel, int afterSeconds) {
     channel.config().setKeepAlive(afterSeconds > 0);
-    if (channel instanceof EpollSocketChannel && afterSeconds > 0) {
+    if (afterSeconds > 0) {
       // The system takes no more than this.
       int idleSeconds = Math.min(afterSeconds, Short.MAX_VALUE);
-      channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, idleSeconds);
+      Io.KeepAlive options = loops.io().keepAlive();
+      channel.config().setOption(options.idleSeconds(), idleSeconds);
       channel
           .config()
-          .setOption(EpollChannelOption.TCP_KEEPINTVL, Math.max(1, idleSeconds / KEEPALIVE_PROBES));
-      channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
+          .setOption(options.intervalSeconds(), Math.max(1, idleSeconds / KEEPALIVE_PROBES));
+      channel.config().setOption(options.probes(), KEEPALIVE_PROBES);
     }
   }
 

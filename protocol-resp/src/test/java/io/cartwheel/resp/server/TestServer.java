@@ -3,6 +3,7 @@ package io.cartwheel.resp.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.command.Call;
@@ -36,7 +37,8 @@ import java.util.function.Consumer;
 /**
  * A server on a free port, with all commands and a few more: HOLD key and HOLDMANY key... (writes),
  * PEEK key (a read) and HOLDALL are answered when the test says so; BIG n answers n bytes; BOOM
- * throws; LATER throws, and answers afterwards.
+ * throws; LATER throws, and answers afterwards. {@code -Dcartwheel.io=io_uring} chooses its {@link
+ * Io}.
  */
 final class TestServer implements AutoCloseable {
   private static final long DEADLINE_SECONDS = 10;
@@ -48,7 +50,8 @@ final class TestServer implements AutoCloseable {
   final PartlyFailing faults = new PartlyFailing(coordinator);
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
-  final NettyLoops loops = new NettyLoops(2, broken::set);
+  final NettyLoops loops =
+      new NettyLoops(2, Io.named(System.getProperty("cartwheel.io", "auto")), broken::set);
   final LocalNotices notices = new LocalNotices();
   final RespServer server;
   final InetSocketAddress address;
@@ -71,7 +74,8 @@ final class TestServer implements AutoCloseable {
                 notices,
                 ring,
                 config,
-                new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory-log", "", 2, 1),
+                new ServerFacts(
+                    "test", 0, 0, "0".repeat(40), "", "memory-log", "", 2, loops.io().text(), 1),
                 process,
                 metrics,
                 new SystemClock()),

@@ -2,19 +2,10 @@ package io.cartwheel.cluster.transport.loop;
 
 import io.cartwheel.cluster.ring.Share;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,24 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The event loops of a process, one for each shard, on epoll if available, otherwise on NIO. Client
- * and peer channels live on them. One more, the control loop, owns no partitions and serves no
- * clients, so that it keeps telling the peers that this node is alive while a shard is held up.
+ * The event loops of a process, one for each shard, all with the same {@link Io}. Client and peer
+ * channels live on them. One more, the control loop, owns no partitions and serves no clients, so
+ * that it keeps telling the peers that this node is alive while a shard is held up.
  */
 public final class NettyLoops implements AutoCloseable {
-  /** How sockets are watched. */
-  public enum Io {
-    /** Linux's own, where its native library loads. */
-    EPOLL,
-    /** The JDK's. */
-    NIO;
-
-    /** The better of those that work here. */
-    public static Io best() {
-      return Epoll.isAvailable() ? EPOLL : NIO;
-    }
-  }
-
   /** How long a loop may take to finish what it is doing. */
   private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
@@ -58,21 +36,30 @@ public final class NettyLoops implements AutoCloseable {
     this(count, Io.best(), onBroken);
   }
 
+  /**
+   * @throws Io.UnavailableException if {@code io} does not work here
+   */
   public NettyLoops(int count, Io io, Consumer<Throwable> onBroken) {
     this.io = io;
-    IoHandlerFactory factory =
-        io == Io.EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    group =
-        new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("cartwheel-loop"), factory);
+    group = io.newGroup(count, "cartwheel-loop");
     List<NettyEventLoop> all = new ArrayList<>(count);
     for (EventExecutor loop : group) {
       all.add(new NettyEventLoop(all.size(), (SingleThreadEventLoop) loop, onBroken));
     }
     loops = List.copyOf(all);
-    controlGroup =
-        new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("cartwheel-control"), factory);
+    try {
+      controlGroup = io.newGroup(1, "cartwheel-control");
+    } catch (Io.UnavailableException e) {
+      group.shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      throw e;
+    }
     control =
         new NettyEventLoop(Share.CONTROL, (SingleThreadEventLoop) controlGroup.next(), onBroken);
+  }
+
+  /** How the loops watch their sockets. */
+  public Io io() {
+    return io;
   }
 
   /** How many loops there are, without the control loop. */
@@ -125,12 +112,12 @@ public final class NettyLoops implements AutoCloseable {
 
   /** The class of channels that listen on these loops. */
   public Class<? extends ServerSocketChannel> serverChannel() {
-    return io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    return io.serverChannel();
   }
 
   /** The class of channels that connect on these loops. */
   public Class<? extends SocketChannel> socketChannel() {
-    return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+    return io.socketChannel();
   }
 
   /**

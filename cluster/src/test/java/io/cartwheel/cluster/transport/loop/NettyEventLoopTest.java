@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class NettyEventLoopTest {
   private final AtomicReference<Throwable> broken = new AtomicReference<>();
@@ -42,13 +42,13 @@ class NettyEventLoopTest {
     }
   }
 
-  private NettyEventLoop loop(NettyLoops.Io io) {
+  private NettyEventLoop loop(Io io) {
     loops = new NettyLoops(1, io, e -> assertTrue(broken.compareAndSet(null, e)));
     return loops.loop(0);
   }
 
   private NettyEventLoop loop() {
-    return loop(NettyLoops.Io.best());
+    return loop(Ios.chosen());
   }
 
   private static void await(NettyEventLoop loop, Runnable onLoop) throws Exception {
@@ -64,8 +64,8 @@ class NettyEventLoopTest {
   }
 
   @ParameterizedTest
-  @EnumSource(NettyLoops.Io.class)
-  void phases_runInOrderAfterAllTasksThatWait(NettyLoops.Io io) throws Exception {
+  @MethodSource(Ios.AVAILABLE)
+  void phases_runInOrderAfterAllTasksThatWait(Io io) throws Exception {
     NettyEventLoop loop = loop(io);
     List<String> order = Collections.synchronizedList(new ArrayList<>());
     await(
@@ -83,8 +83,8 @@ class NettyEventLoopTest {
   }
 
   @ParameterizedTest
-  @EnumSource(NettyLoops.Io.class)
-  void lateTimer_letsWhatHasArrivedRunFirst(NettyLoops.Io io) throws Exception {
+  @MethodSource(Ios.AVAILABLE)
+  void lateTimer_letsWhatHasArrivedRunFirst(Io io) throws Exception {
     NettyEventLoop loop = loop(io);
     List<String> order = Collections.synchronizedList(new ArrayList<>());
     CountDownLatch begun = new CountDownLatch(1);
@@ -239,8 +239,8 @@ class NettyEventLoopTest {
   }
 
   @ParameterizedTest
-  @EnumSource(NettyLoops.Io.class)
-  void inputOfSeveralSockets_endsUpInOneCommit(NettyLoops.Io io) throws Exception {
+  @MethodSource(Ios.AVAILABLE)
+  void inputOfSeveralSockets_endsUpInOneCommit(Io io) throws Exception {
     NettyEventLoop loop = loop(io);
     int sockets = 20;
     List<Integer> commits = Collections.synchronizedList(new ArrayList<>());

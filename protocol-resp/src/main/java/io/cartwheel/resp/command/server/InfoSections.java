@@ -88,6 +88,7 @@ final class InfoSections {
             + " "
             + System.getProperty("os.arch"));
     fields.put("arch_bits", 64);
+    fields.put("multiplexing_api", facts.io());
     fields.put("java_version", System.getProperty("java.version"));
     fields.put("process_id", ProcessHandle.current().pid());
     fields.put("process_supervised", "no");
