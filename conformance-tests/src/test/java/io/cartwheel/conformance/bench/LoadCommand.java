@@ -7,6 +7,7 @@ import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Result;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Shape;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Until;
+import io.cartwheel.conformance.bench.load.Keys;
 import io.cartwheel.conformance.bench.load.OpenLoop;
 import io.cartwheel.conformance.bench.load.Workload;
 import io.cartwheel.conformance.bench.report.Figure;
@@ -25,15 +26,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.HdrHistogram.Histogram;
-import org.apache.commons.rng.sampling.distribution.DiscreteSampler;
-import org.apache.commons.rng.sampling.distribution.RejectionInversionZipfSampler;
 
 /** {@code deploy/bin/bench load}: loads of any shape, and how the servers do, in a table. */
 final class LoadCommand {
   /** Before the first measurement; of what comes of it only the errors count. */
   private static final Plan WARM_UP = new Plan("warm-up SET", 50, 16, 0);
-
-  private static final double ZIPF_EXPONENT = 1;
 
   /**
    * One measurement to be made.
@@ -199,12 +196,8 @@ final class LoadCommand {
 
   /** Draws numbers of keys, from 0. */
   private IntSupplier keys(SplittableRandom random) {
-    if (!options.zipf()) {
-      return () -> random.nextInt(options.keys());
-    }
-    DiscreteSampler ranks =
-        RejectionInversionZipfSampler.of(random::nextLong, options.keys(), ZIPF_EXPONENT);
-    return () -> ranks.sample() - 1;
+    int keys = options.keys();
+    return options.zipf() ? Keys.zipf(keys, random) : Keys.uniform(keys, random);
   }
 
   private static Table table(Map<Plan, Measured> ours, Map<Plan, Measured> redis) {

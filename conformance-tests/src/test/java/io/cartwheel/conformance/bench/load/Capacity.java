@@ -1,11 +1,11 @@
 package io.cartwheel.conformance.bench.load;
 
+import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Result;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Shape;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Until;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** How much servers can do once they are warm. */
 public final class Capacity {
@@ -22,11 +22,13 @@ public final class Capacity {
    * @throws IOException where a write is answered with an error
    */
   public static void fill(List<Integer> ports, Workload workload) throws IOException {
-    withoutErrors(
-        ClosedLoop.run(
-            new Shape(ports, CONNECTIONS, FILL_PIPELINE),
-            workload.fill(),
-            Until.commands(workload.keys())));
+    fill(ports, workload.fill(""), workload.keys());
+  }
+
+  /** The same for this many writes of any kind. */
+  public static void fill(List<Integer> ports, Load writes, int count) throws IOException {
+    Shape shape = new Shape(ports, CONNECTIONS, FILL_PIPELINE);
+    withoutErrors(ClosedLoop.run(shape, writes, Until.commands(count)));
   }
 
   /**
@@ -45,7 +47,7 @@ public final class Capacity {
 
   private static Result mixed(List<Integer> ports, Workload workload, long millis)
       throws IOException {
-    Until until = new Until(TimeUnit.MILLISECONDS.toNanos(millis), Long.MAX_VALUE);
+    Until until = Until.millis(millis);
     return withoutErrors(ClosedLoop.run(new Shape(ports, CONNECTIONS, 1), workload.mixed(), until));
   }
 

@@ -56,6 +56,10 @@ public final class ClosedLoop {
       return new Until(TimeUnit.SECONDS.toNanos(seconds), Long.MAX_VALUE);
     }
 
+    public static Until millis(long millis) {
+      return new Until(TimeUnit.MILLISECONDS.toNanos(millis), Long.MAX_VALUE);
+    }
+
     public static Until commands(long commands) {
       return new Until(Long.MAX_VALUE, commands);
     }

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance.bench.load;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
@@ -42,6 +43,16 @@ public final class Latencies {
     Latencies part = new Latencies();
     int end = (int) Math.min(reads.size(), toMillis / SLICE_MILLIS);
     for (int slice = (int) (fromMillis / SLICE_MILLIS); slice < end; slice++) {
+      part.reads.add(reads.get(slice));
+      part.writes.add(writes.get(slice));
+    }
+    return part;
+  }
+
+  /** Those that were due in these slices, by their numbers from 0. */
+  public Latencies within(BitSet slices) {
+    Latencies part = new Latencies();
+    for (int slice : slices.get(0, reads.size()).stream().toArray()) {
       part.reads.add(reads.get(slice));
       part.writes.add(writes.get(slice));
     }

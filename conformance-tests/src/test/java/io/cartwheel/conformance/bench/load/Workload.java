@@ -17,12 +17,16 @@ public record Workload(int keys, int valueBytes) {
     return "key:" + Long.toString(TWELVE_DIGITS + number).substring(1);
   }
 
-  /** Writes one key after the other. */
-  public Load fill() {
+  /**
+   * Writes one key after the other.
+   *
+   * @param prefix of their names; empty for those that other loads ask for
+   */
+  public Load fill(String prefix) {
     String value = value();
     int[] next = {0};
     return (connection, number, out) -> {
-      out.command("SET", key(next[0]), value);
+      out.command("SET", prefix + key(next[0]), value);
       next[0] = (next[0] + 1) % keys;
     };
   }

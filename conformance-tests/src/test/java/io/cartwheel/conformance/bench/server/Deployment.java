@@ -1,16 +1,23 @@
 package io.cartwheel.conformance.bench.server;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * What can be started and measured.
  *
- * @param nodes of Cartwheel; 0 for a redis-server
- * @param fsync {@code always}, {@code everysec} or {@code no}; of a redis-server that writes no log
- *     {@link #NO_LOG}
+ * @param nodes of a cluster; 0 for a redis-server
+ * @param fsync {@code always}, {@code everysec} or {@code no}; of what writes no log {@link
+ *     #NO_LOG}
  * @param engine that stores the bytes of Cartwheel; empty for the usual one
+ * @param settings of Cartwheel that are not as usual, by their names
  */
-public record Deployment(int nodes, String fsync, String engine) {
+public record Deployment(int nodes, String fsync, String engine, Map<String, String> settings) {
   /** A redis-server that keeps nothing on the disk. */
   public static final Deployment REDIS = new Deployment(0, Deployment.NO_LOG);
+
+  /** Three nodes of Infinispan that each have every key, and nothing on the disk. */
+  public static final Deployment INFINISPAN = new Deployment(3, Deployment.NO_LOG);
 
   static final String NO_LOG = "no log";
 
@@ -19,9 +26,21 @@ public record Deployment(int nodes, String fsync, String engine) {
     this(nodes, fsync, "");
   }
 
+  /** With the usual settings. */
+  public Deployment(int nodes, String fsync, String engine) {
+    this(nodes, fsync, engine, Map.of());
+  }
+
   /** A redis-server with an append-only file. */
   public static Deployment redisWithLog(String fsync) {
     return new Deployment(0, fsync);
+  }
+
+  /** The same with one more setting, such as {@code node.loops}. */
+  public Deployment with(String setting, String value) {
+    Map<String, String> more = new TreeMap<>(settings);
+    more.put(setting, value);
+    return new Deployment(nodes, fsync, engine, more);
   }
 
   public boolean isRedis() {
@@ -32,7 +51,13 @@ public record Deployment(int nodes, String fsync, String engine) {
     if (isRedis()) {
       return fsync.equals(NO_LOG) ? "redis-server, no persistence" : "redis-server, AOF " + fsync;
     }
-    String name = (nodes == 1 ? "1 node" : nodes + " nodes") + ", fsync " + fsync;
-    return engine.isEmpty() ? name : engine + ", " + name;
+    if (equals(INFINISPAN)) {
+      return "Infinispan, " + nodes + " nodes, no persistence";
+    }
+    StringBuilder name = new StringBuilder(engine.isEmpty() ? "" : engine + ", ");
+    name.append(nodes == 1 ? "1 node" : nodes + " nodes").append(", fsync ").append(fsync);
+    settings.forEach(
+        (setting, value) -> name.append(", " + setting.replaceAll(".*\\.", "") + " " + value));
+    return name.toString();
   }
 }

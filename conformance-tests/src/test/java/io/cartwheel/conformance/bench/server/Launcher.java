@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Starts what is to be measured, on free ports of this machine. */
 public final class Launcher {
@@ -19,9 +21,11 @@ public final class Launcher {
   private static final String READY = "Ctrl-C stops all nodes.";
   private static final String FSYNC = "CARTWHEEL_KEYSPACES_DEFAULT_FSYNC";
   private static final String ENGINE = "CARTWHEEL_STORAGE_ENGINE";
+  private static final String INFINISPAN_READY = "All nodes own all keys.";
+  private static final int PEER_PORT_OFFSET = 10_000;
   private static final long START_SECONDS = 120;
   private static final long BUILD_MILLIS = TimeUnit.MINUTES.toMillis(20);
-  private static final long POLL_MILLIS = 20;
+  private static final long POLL_MILLIS = 10;
 
   private final Sandbox sandbox;
   private final Path command;
@@ -45,16 +49,46 @@ public final class Launcher {
    */
   public Servers start(Deployment deployment) throws IOException {
     progress.accept(deployment.name() + " starts");
+    if (deployment.equals(Deployment.INFINISPAN)) {
+      return infinispan(deployment.nodes());
+    }
     return deployment.isRedis() ? redis(deployment.fsync()) : cluster(deployment);
   }
 
-  /** {@code cartwheel local}, as a user starts it. */
-  private Servers cluster(Deployment deployment) throws IOException {
+  /** How long {@code cartwheel server} takes without data until it has acknowledged a write. */
+  public long millisToFirstWrite() throws IOException {
+    build();
+    int port = FreePorts.row(1).get(0);
+    Path directory = sandbox.newDirectory();
+    Path printed = directory.resolve("printed");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            command.toString(),
+            "server",
+            "-Dresp.port=" + port,
+            "-Dnode.data-dir=" + directory.resolve("data"));
+    long begunNanos = System.nanoTime();
+    Process server = start(builder, printed);
+    await(
+        server,
+        printed,
+        () -> isListening(port) && Console.ask(port, "SET key value").startsWith("+OK"));
+    long nanos = System.nanoTime() - begunNanos;
+    end(server, directory);
+    return TimeUnit.NANOSECONDS.toMillis(nanos);
+  }
+
+  private void build() throws IOException {
     if (!isBuilt) {
       // Every command builds what is missing, which may take longer than a start.
       sandbox.run(List.of(command.toString(), "--version"), BUILD_MILLIS);
       isBuilt = true;
     }
+  }
+
+  /** {@code cartwheel local}, as a user starts it. */
+  private Servers cluster(Deployment deployment) throws IOException {
+    build();
     int port = FreePorts.row(deployment.nodes()).get(0);
     Path directory = sandbox.newDirectory();
     ProcessBuilder builder =
@@ -71,6 +105,9 @@ public final class Launcher {
     if (!deployment.engine().isEmpty()) {
       builder.environment().put(ENGINE, deployment.engine());
     }
+    deployment
+        .settings()
+        .forEach((setting, value) -> builder.environment().put(variable(setting), value));
     Path printed = directory.resolve("printed");
     Process local = start(builder, printed);
     await(local, printed, () -> Files.readString(printed).contains(READY));
@@ -84,6 +121,51 @@ public final class Launcher {
               nodes.add(ProcessHandle.of(Long.parseLong(node.group(2))).orElseThrow());
             });
     return new Servers(ports, nodes, directory, () -> end(local, directory));
+  }
+
+  private static String variable(String setting) {
+    return "CARTWHEEL_" + setting.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
+  }
+
+  /** With the heap and the collector of the nodes of {@code cartwheel local}. */
+  private Servers infinispan(int count) throws IOException {
+    List<Integer> ports = FreePorts.row(count);
+    String all =
+        ports.stream()
+            .map(port -> "127.0.0.1[" + (port + PEER_PORT_OFFSET) + "]")
+            .collect(Collectors.joining(","));
+    Path directory = sandbox.newDirectory();
+    List<Process> nodes = new ArrayList<>();
+    Runnable end = () -> nodes.forEach(node -> end(node, directory));
+    try {
+      for (int port : ports) {
+        ProcessBuilder builder =
+            new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "-Djava.net.preferIPv4Stack=true",
+                "-cp",
+                System.getProperty("cartwheel-peers-class-path", ""),
+                "InfinispanNode",
+                Integer.toString(port),
+                Integer.toString(port + PEER_PORT_OFFSET),
+                all);
+        Path printed = directory.resolve("printed-" + port);
+        Process node = start(builder, printed);
+        nodes.add(node);
+        // One after the other: nodes that start together may each found a cluster.
+        await(node, printed, () -> isListening(port));
+      }
+      for (int i = 0; i < count; i++) {
+        Path printed = directory.resolve("printed-" + ports.get(i));
+        await(nodes.get(i), printed, () -> Files.readString(printed).contains(INFINISPAN_READY));
+      }
+    } catch (IOException e) {
+      end.run();
+      throw e;
+    }
+    return new Servers(ports, nodes.stream().map(Process::toHandle).toList(), directory, end);
   }
 
   private Servers redis(String fsync) throws IOException {
@@ -121,7 +203,8 @@ public final class Launcher {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (!isReady.holds()) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
-        String text = Files.readString(printed).strip();
+        // Without the indented lines of a stack trace, its last line is the cause.
+        String text = Files.readString(printed).replaceAll("\n\t.*", "").strip();
         end(process, printed.getParent());
         throw new IOException(
             "a server does not start: " + text.substring(text.lastIndexOf('\n') + 1));

@@ -20,6 +20,7 @@ public final class Sandbox implements AutoCloseable {
 
   private final Path directory;
   private final Set<Process> running = new LinkedHashSet<>();
+  private final List<Runnable> atEnd = new ArrayList<>();
   private boolean closed;
 
   /**
@@ -43,6 +44,11 @@ public final class Sandbox implements AutoCloseable {
     Process process = builder.start();
     running.add(process);
     return process;
+  }
+
+  /** Adds what is to be done when this is closed, once all processes have ended. */
+  synchronized void atEnd(Runnable action) {
+    atEnd.add(action);
   }
 
   /** Whether nothing can be started any more. */
@@ -118,11 +124,14 @@ public final class Sandbox implements AutoCloseable {
   @Override
   public void close() {
     List<Process> left;
+    List<Runnable> actions;
     synchronized (this) {
       closed = true;
       left = new ArrayList<>(running);
+      actions = new ArrayList<>(atEnd);
     }
     left.forEach(this::end);
+    actions.forEach(Runnable::run);
     delete(directory.toFile());
   }
 }

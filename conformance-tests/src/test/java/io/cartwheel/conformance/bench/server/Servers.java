@@ -1,16 +1,18 @@
 package io.cartwheel.conformance.bench.server;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Processes that serve together, from their start to their end. */
 public final class Servers implements AutoCloseable {
-  private static final String RESIDENT = "VmRSS:";
-
   private final List<Integer> ports;
   private final List<ProcessHandle> processes;
   private final Path directory;
@@ -45,9 +47,37 @@ public final class Servers implements AutoCloseable {
         .sum();
   }
 
+  /** The same of their threads that have this name; 0 where the system has no {@code /proc}. */
+  public long cpuMicros(String threadName) {
+    long nanos = 0;
+    for (long pid : pids()) {
+      for (File thread : children(proc(pid, "task").toFile())) {
+        if (text(thread.toPath().resolve("comm")).startsWith(threadName)) {
+          nanos += number(thread.toPath().resolve("schedstat"), "");
+        }
+      }
+    }
+    return TimeUnit.NANOSECONDS.toMicros(nanos);
+  }
+
   /** Resident memory of all together; 0 where the system has no {@code /proc}. */
   public long residentBytes() {
-    return processes.stream().mapToLong(Servers::residentBytes).sum();
+    return residentBytesOfEach().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** In the order of the ports. */
+  public List<Long> residentBytesOfEach() {
+    return pids().stream().map(pid -> number(proc(pid, "status"), "VmRSS:") * 1024).toList();
+  }
+
+  /** What they have read and the system had not cached; 0 where it has no {@code /proc}. */
+  public long diskReadBytes() {
+    return pids().stream().mapToLong(pid -> number(proc(pid, "io"), "read_bytes:")).sum();
+  }
+
+  /** In the order of the ports. */
+  public List<Long> pids() {
+    return processes.stream().map(ProcessHandle::pid).toList();
   }
 
   /** What they have written and not deleted. */
@@ -55,18 +85,39 @@ public final class Servers implements AutoCloseable {
     return directory;
   }
 
-  private static long residentBytes(ProcessHandle process) {
+  /** Those in which RocksDB has rows now. Only a compaction deletes one. */
+  public List<File> tableFiles() {
+    return below(directory.toFile()).filter(file -> file.getName().matches("\\d+\\.sst")).toList();
+  }
+
+  private static Stream<File> below(File directory) {
+    return children(directory).stream()
+        .flatMap(file -> file.isDirectory() ? below(file) : Stream.of(file));
+  }
+
+  /** None of a directory that is gone. */
+  private static List<File> children(File directory) {
+    File[] files = directory.listFiles();
+    return files == null ? List.of() : List.of(files);
+  }
+
+  private static Path proc(long pid, String name) {
+    return Path.of("/proc", Long.toString(pid), name);
+  }
+
+  /** The first in a file that follows this at the start of a line; 0 where there is none. */
+  private static long number(Path file, String label) {
+    Matcher found = Pattern.compile("(?m)^" + label + "\\s*(\\d+)").matcher(text(file));
+    return found.find() ? Long.parseLong(found.group(1)) : 0;
+  }
+
+  /** Empty where the process has ended, or the system has no such file. */
+  private static String text(Path file) {
     try {
-      for (String line :
-          Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status"))) {
-        if (line.startsWith(RESIDENT)) {
-          return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
-        }
-      }
+      return Files.readString(file);
     } catch (IOException e) {
-      // Told above.
+      return "";
     }
-    return 0;
   }
 
   /** {@code kill -9} to the process behind a port. */
