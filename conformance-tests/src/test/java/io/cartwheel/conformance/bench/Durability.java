@@ -2,6 +2,7 @@ package io.cartwheel.conformance.bench;
 
 import io.cartwheel.conformance.bench.load.Latencies;
 import io.cartwheel.conformance.bench.load.OpenLoop.Event;
+import io.cartwheel.conformance.bench.report.Figure;
 import io.cartwheel.conformance.bench.report.Plot;
 import io.cartwheel.conformance.bench.report.Report;
 import io.cartwheel.conformance.bench.server.Deployment;
@@ -18,15 +19,16 @@ import java.util.Map;
  * its engine, or did not; here {@code fsync} says whether an acknowledgement waits.
  */
 final class Durability implements Experiment {
-  /** The slowest first: what it can do, all can. */
-  private static final List<String> MODES = List.of("always", "everysec", "no");
-
   private final int nodes;
+  private final Deployment allSync;
+  private final Deployment oneSyncs;
   private final Launcher launcher;
   private final FixedRates loops;
 
   Durability(BenchOptions options, Launcher launcher, FixedRates loops) {
     this.nodes = options.mostNodes();
+    this.allSync = new Deployment(nodes, "always");
+    this.oneSyncs = allSync.with("keyspaces.default.durable-replicas", "1");
     this.launcher = launcher;
     this.loops = loops;
   }
@@ -35,13 +37,14 @@ final class Durability implements Experiment {
   public List<String> run(Report report) throws IOException {
     Map<String, List<Double>> overTime = new LinkedHashMap<>();
     long perSecond = 0;
-    for (String fsync : MODES) {
-      Deployment deployment = new Deployment(nodes, fsync);
+    Map<Deployment, Double> tailMicros = new LinkedHashMap<>();
+    for (Deployment deployment : deployments()) {
       try (Servers cluster = launcher.start(deployment)) {
         long possible = Collections.max(loops.warmUp(cluster.ports()));
         perSecond = perSecond == 0 ? possible : perSecond;
         Latencies latencies = loops.run(deployment.name(), cluster.ports(), perSecond, Event.NONE);
         loops.row(deployment.name(), perSecond, latencies.writes());
+        tailMicros.put(deployment, (double) latencies.writes().getValueAtPercentile(99.9));
         overTime.put(deployment.name(), latencies.overTime(Latencies::writes, 99));
       }
     }
@@ -51,11 +54,26 @@ final class Durability implements Experiment {
             + " acknowledged, and of writes that are not, while as many reads go on. In the paper a"
             + " buffer in memory took the 99.9th percentile of writes down to a fifth.");
     loops.write(report);
+    if (tailMicros.containsKey(oneSyncs)) {
+      report.text(
+          "With `durable-replicas = 1` the 99.9th percentile is "
+              + Figure.ratio(tailMicros.get(oneSyncs) / tailMicros.get(allSync))
+              + " times what it is where all replicas that count sync.");
+    }
     report.plot(
         "fsync",
         "Latency of writes over time",
         Plot.lines(
             "99th percentile of writes in ms, over time", Latencies.SLICE_SECONDS, overTime));
     return loops.failures();
+  }
+
+  /** The slowest first: what it can do, all can. */
+  private List<Deployment> deployments() {
+    Deployment everySecond = new Deployment(nodes, "everysec");
+    Deployment never = new Deployment(nodes, "no");
+    return nodes == 1
+        ? List.of(allSync, everySecond, never)
+        : List.of(allSync, oneSyncs, everySecond, never);
   }
 }
