@@ -7,6 +7,7 @@ import java.util.List;
 final class Samples {
   private final List<Double> perSecond = new ArrayList<>();
   private final List<Double> ratios = new ArrayList<>();
+  private final List<Double> ratiosToAlike = new ArrayList<>();
   private final List<Double> cpuMicros = new ArrayList<>();
 
   /**
@@ -18,6 +19,16 @@ final class Samples {
     this.perSecond.add(perSecond);
     this.cpuMicros.add(cpuMicros);
     this.ratios.add(perSecond / redisPerSecond);
+  }
+
+  /** Adds to the latest round what a redis-server did in it that syncs as often. */
+  void addAlike(double alikePerSecond) {
+    ratiosToAlike.add(perSecond.get(perSecond.size() - 1) / alikePerSecond);
+  }
+
+  /** As {@link #ratio}, to the redis-server that syncs as often. */
+  double ratioToAlike() {
+    return median(ratiosToAlike);
   }
 
   double perSecond() {

@@ -19,11 +19,21 @@ import java.util.function.Consumer;
 
 /**
  * What {@code redis-benchmark} finds. Each run is followed by one against a redis-server without
- * persistence that keeps running alongside: the ratio of the two holds on a busy machine, too.
+ * persistence that keeps running alongside: the ratio of the two holds on a busy machine, too. For
+ * the same reason a redis-server that syncs as often as the cluster has its turn in each round.
  */
 final class Throughput implements Experiment {
   private static final List<Integer> PIPELINES = List.of(1, 16);
   private static final List<String> COMMANDS = List.of("SET", "GET");
+
+  /** Servers that take turns with others, and what asks them. */
+  private record Contender(Deployment deployment, Servers servers, RedisBenchmark client)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      servers.close();
+    }
+  }
 
   private final BenchOptions options;
   private final Sandbox sandbox;
@@ -41,42 +51,66 @@ final class Throughput implements Experiment {
 
   @Override
   public List<String> run(Report report) throws IOException {
-    try (Servers redis = launcher.start(Deployment.REDIS)) {
-      findings.put(Deployment.REDIS, Findings.atRest(redis));
-      RedisBenchmark beside = new RedisBenchmark(sandbox, redis);
-      for (Deployment deployment : deployments()) {
-        try (Servers servers = launcher.start(deployment)) {
-          findings.put(deployment, Findings.atRest(servers));
-          RedisBenchmark client = new RedisBenchmark(sandbox, servers);
-          for (int valueBytes : options.valueBytes()) {
-            Workload workload = options.workload(valueBytes);
-            Capacity.fill(redis.ports(), workload);
-            Capacity.fill(servers.ports(), workload);
-            measure(deployment, client, beside, works(workload));
+    try (Contender redis = start(Deployment.REDIS)) {
+      for (String fsync : options.fsync()) {
+        if (fsync.equals("no")) {
+          measureClusters(fsync, List.of(redis));
+        } else {
+          try (Contender alike = start(Deployment.redisWithLog(fsync))) {
+            measureClusters(fsync, List.of(redis, alike));
           }
-          findings.get(deployment).onLoadEnded(servers.residentBytes());
         }
       }
-      findings.get(Deployment.REDIS).onLoadEnded(redis.residentBytes());
     }
-    write(report);
+    report.section("Throughput");
+    write(report, "throughput");
     return failures;
   }
 
-  /** All but the one that stands beside. */
-  private List<Deployment> deployments() {
-    List<Deployment> deployments = new ArrayList<>();
-    for (String fsync : options.fsync()) {
-      if (!fsync.equals("no")) {
-        deployments.add(Deployment.redisWithLog(fsync));
-      }
+  /** Instead of {@link #run}: the same for another store that has three copies, and for ours. */
+  List<String> runPeers(Report report) throws IOException {
+    Deployment ours = new Deployment(Deployment.INFINISPAN.nodes(), "everysec");
+    try (Contender redis = start(Deployment.REDIS)) {
+      measure(ours, List.of(redis));
+      measure(Deployment.INFINISPAN, List.of(redis));
     }
+    report.section("Beside another store with three copies");
+    report.text(
+        "Infinispan (`DIST_SYNC`, three owners) acknowledges a write that all nodes have in memory,"
+            + " and answers a read from the node that is asked. Cartwheel acknowledges a write that"
+            + " two nodes have in their logs, and asks two for a read.");
+    write(report, "peers");
+    return failures;
+  }
+
+  private Contender start(Deployment deployment) throws IOException {
+    Servers servers = launcher.start(deployment);
+    findings.put(deployment, Findings.atRest(servers));
+    return new Contender(deployment, servers, new RedisBenchmark(sandbox, servers));
+  }
+
+  private void measureClusters(String fsync, List<Contender> beside) throws IOException {
     for (int nodes : options.nodes()) {
-      for (String fsync : options.fsync()) {
-        deployments.add(new Deployment(nodes, fsync));
-      }
+      measure(new Deployment(nodes, fsync), beside);
     }
-    return deployments;
+  }
+
+  /**
+   * @param beside the redis-server without persistence, and perhaps the one that syncs as often
+   */
+  private void measure(Deployment deployment, List<Contender> beside) throws IOException {
+    try (Contender cluster = start(deployment)) {
+      List<Contender> all = new ArrayList<>(beside);
+      all.add(cluster);
+      for (int valueBytes : options.valueBytes()) {
+        Workload workload = options.workload(valueBytes);
+        for (Contender contender : all) {
+          Capacity.fill(contender.servers.ports(), workload);
+        }
+        measure(cluster, beside, works(workload));
+      }
+      all.forEach(one -> findings.get(one.deployment).onLoadEnded(one.servers.residentBytes()));
+    }
   }
 
   private static List<Work> works(Workload workload) {
@@ -93,23 +127,20 @@ final class Throughput implements Experiment {
    * Round 0 is the warm-up. Each round does all works, so that a moment in which the machine is
    * busy spoils one round of several works, and not all rounds of one.
    */
-  private void measure(
-      Deployment deployment, RedisBenchmark client, RedisBenchmark beside, List<Work> works) {
+  private void measure(Contender cluster, List<Contender> beside, List<Work> works) {
     for (int round = 0; round <= options.rounds(); round++) {
       for (Work work : works) {
-        String what = deployment.name() + ": " + work.name() + ", " + work.valueBytes() + " bytes";
+        String what =
+            cluster.deployment.name() + ": " + work.name() + ", " + work.valueBytes() + " bytes";
         try {
           if (round == 0) {
             progress.accept(what + ", warm-up");
-            client.warmUp(work, options.warmUpMillis());
-            beside.warmUp(work, options.millis() / 2);
+            cluster.client.warmUp(work, options.warmUpMillis());
+            for (Contender redis : beside) {
+              redis.client.warmUp(work, options.millis() / 2);
+            }
           } else {
-            Run run = client.run(work, options.millis());
-            Run redis = beside.run(work, options.millis());
-            double theirs = redis.perSecond();
-            findings.get(deployment).of(work).add(run.perSecond(), run.cpuMicros(), theirs);
-            findings.get(Deployment.REDIS).of(work).add(theirs, redis.cpuMicros(), theirs);
-            progress.accept(what + ": " + Figure.whole(run.perSecond()) + "/s");
+            progress.accept(what + ": " + Figure.whole(takeTurns(cluster, beside, work)) + "/s");
           }
         } catch (IOException e) {
           failures.add(what + ": " + e.getMessage());
@@ -118,8 +149,28 @@ final class Throughput implements Experiment {
     }
   }
 
-  private void write(Report report) throws IOException {
-    report.section("Throughput");
+  /** Returns the cluster's operations per second. */
+  private double takeTurns(Contender cluster, List<Contender> beside, Work work)
+      throws IOException {
+    Run run = cluster.client.run(work, options.millis());
+    Run redis = beside.get(0).client.run(work, options.millis());
+    Samples samples = add(cluster, work, run, redis);
+    add(beside.get(0), work, redis, redis);
+    for (Contender alike : beside.subList(1, beside.size())) {
+      Run theirs = alike.client.run(work, options.millis());
+      add(alike, work, theirs, redis);
+      samples.addAlike(theirs.perSecond());
+    }
+    return run.perSecond();
+  }
+
+  private Samples add(Contender contender, Work work, Run run, Run redis) {
+    Samples samples = findings.get(contender.deployment).of(work);
+    samples.add(run.perSecond(), run.cpuMicros(), redis.perSecond());
+    return samples;
+  }
+
+  private void write(Report report, String part) throws IOException {
     report.text(
         "`redis-benchmark` at one node: "
             + Capacity.CONNECTIONS
@@ -129,7 +180,7 @@ final class Throughput implements Experiment {
             + ".");
     ThroughputReport tables = new ThroughputReport(findings);
     for (int valueBytes : options.valueBytes()) {
-      tables.write(report, valueBytes, works(options.workload(valueBytes)));
+      tables.write(report, part, valueBytes, works(options.workload(valueBytes)));
     }
     report.text("### Memory of all processes together");
     report.table(tables.memory());

@@ -27,9 +27,10 @@ final class ThroughputReport {
   /**
    * Writes what belongs to values of one size.
    *
+   * @param part names the plot
    * @param works all of that size
    */
-  void write(Report report, int valueBytes, List<Work> works) throws IOException {
+  void write(Report report, String part, int valueBytes, List<Work> works) throws IOException {
     String values = ", values of " + valueBytes + " bytes";
     report.text("### Operations per second" + values);
     report.table(table(works, Samples::perSecond, Figure::whole));
@@ -39,7 +40,7 @@ final class ThroughputReport {
     findings.forEach(
         (deployment, found) -> bars.put(deployment.name(), values(found, works, Samples::ratio)));
     report.plot(
-        "throughput-" + valueBytes,
+        part + "-" + valueBytes,
         "The ratios as bars",
         Plot.bars("Operations per second, redis-server = 1" + values, names(works), bars));
     Table alike = ratiosOfAlike(works);
@@ -79,14 +80,9 @@ final class ThroughputReport {
     Table table = new Table("", names(works));
     findings.forEach(
         (deployment, found) -> {
-          Findings alike = findings.get(Deployment.redisWithLog(deployment.fsync()));
-          if (!deployment.isRedis() && alike != null) {
-            table.row(
-                deployment.name(),
-                works.stream()
-                    .map(work -> found.of(work).perSecond() / alike.of(work).perSecond())
-                    .map(Figure::ratio)
-                    .toList());
+          List<Double> ratios = values(found, works, Samples::ratioToAlike);
+          if (ratios.stream().anyMatch(Double::isFinite)) {
+            table.row(deployment.name(), ratios.stream().map(Figure::ratio).toList());
           }
         });
     return table;

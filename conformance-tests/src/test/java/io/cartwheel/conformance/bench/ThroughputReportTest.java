@@ -29,10 +29,10 @@ class ThroughputReportTest {
   }
 
   @Test
-  void clusters_areComparedWithTheRedisThatSyncsAsOften() {
+  void clusters_areComparedWithTheRedisThatSyncsAsOftenInTheSameRound() {
     add(Deployment.REDIS, 1000, 1000);
-    add(Deployment.redisWithLog("always"), 200, 1000);
-    add(new Deployment(1, "always"), 100, 1000);
+    add(Deployment.redisWithLog("always"), 400, 1000);
+    add(new Deployment(1, "always"), 100, 1000).of(SET).addAlike(200);
     add(new Deployment(1, "no"), 900, 1000);
     assertEquals(
         """
@@ -49,7 +49,7 @@ class ThroughputReportTest {
     add(new Deployment(3, "everysec"), 123, 1000).onLoadEnded(20 << 20);
     Report report = new Report(directory, "test");
     ThroughputReport throughput = new ThroughputReport(findings);
-    throughput.write(report, 100, List.of(SET, GET));
+    throughput.write(report, "throughput", 100, List.of(SET, GET));
     report.table(throughput.memory());
     String page = report.page();
     assertTrue(page.contains("| 3 nodes, fsync everysec      |    123 |      - |"), page);
