@@ -59,6 +59,9 @@
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
 
+    <!-- For the benchmark alone; see the profile peers. -->
+    <infinispan.version>16.0.7</infinispan.version>
+
     <!-- The newest Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -164,6 +167,18 @@
   </build>
 
   <profiles>
+    <!-- What deploy/bin/bench fetches when it is asked to measure other stores; no build turns it on. -->
+    <profile>
+      <id>peers</id>
+      <properties>
+        <!-- The one that this Infinispan is built with. -->
+        <netty.version>4.1.130.Final</netty.version>
+      </properties>
+      <dependencies>
+        <dependency><groupId>org.infinispan</groupId><artifactId>infinispan-server-resp</artifactId><version>${infinispan.version}</version></dependency>
+        <dependency><groupId>org.infinispan</groupId><artifactId>infinispan-api</artifactId><version>${infinispan.version}</version></dependency>
+      </dependencies>
+    </profile>
     <!-- What the tests turn on, on JDK 17: formatter, Error Prone, and every warning an error. -->
     <profile>
       <id>checks</id>
