@@ -114,13 +114,16 @@ public final class Bench {
     FixedRates loops = new FixedRates(options, progress);
     return switch (part) {
       case "throughput" -> new Throughput(options, sandbox, launcher, progress);
-      case "latency" -> new TailLatency(options, launcher, loops);
+      case "latency" -> new TailLatency(options, sandbox, launcher, loops);
       case "coordination" -> new Coordination(options, launcher, loops);
       case "fsync" -> new Durability(options, launcher, loops);
       case "moves" -> new Moves(options, sandbox, launcher, loops);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
       case "engines" -> new Engines(options, sandbox, launcher, loops, progress);
       case "versions" -> new Divergence(options, launcher, progress);
+      case "footprint" -> new Footprint(options, sandbox, launcher, progress);
+      case "large" -> new LargeData(options, sandbox, launcher, progress);
+      case "peers" -> new Throughput(options, sandbox, launcher, progress)::runPeers;
       default -> throw new IllegalArgumentException(part);
     };
   }

@@ -17,6 +17,8 @@ import java.util.List;
  * @param millis that a measurement takes
  * @param rates of the open loops, in commands per second; empty where the cluster decides
  * @param shares of what a cluster can do, in percent, which the open loops ask for then
+ * @param thorough whether there is time for latency during compactions and Merkle exchanges
+ * @param memoryMegabytes of the node that has much data; 0 for no limit
  * @param out the folder of the report, null for a new one
  */
 record BenchOptions(
@@ -30,6 +32,8 @@ record BenchOptions(
     long millis,
     List<Integer> rates,
     List<Integer> shares,
+    boolean thorough,
+    int memoryMegabytes,
     String out,
     boolean help) {
 
@@ -41,25 +45,28 @@ record BenchOptions(
           "fsync",
           "versions",
           "moves",
+          "footprint",
           "engines",
-          "collections");
+          "collections",
+          "peers",
+          "large");
   static final List<String> ENGINES =
       List.of("rocksdb", "bdb", "mvstore", "memory-log", "memory", "jdbc");
   static final List<String> FSYNC = List.of("everysec", "always", "no");
 
   static final String USAGE =
       """
-      usage: deploy/bin/bench [OPTION ...]             the benchmark; takes about half an hour
+      usage: deploy/bin/bench [OPTION ...]             the benchmark; takes about 40 minutes
              deploy/bin/bench load [OPTION ...]        one load of any shape; see load --help
              deploy/bin/bench micro [PATTERN ...]      pieces of the code, by JMH; see micro -h
 
       Starts clusters and redis-servers on this machine, one after the other, measures them, and
       stops them. Prints a report and writes it to a folder, with plots.
 
-        --quick              takes about three minutes: less of everything
-        --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves
-                             (these), engines,
-                             collections
+        --quick              takes about three minutes: less of everything, and unless --only asks
+                             for their parts, no footprint, compactions or Merkle exchanges
+        --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
+                             footprint (these), engines, collections, peers, large
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --nodes N[,...]      sizes of clusters (1,3); parts that need one take the largest
@@ -70,19 +77,27 @@ record BenchOptions(
         --seconds S          of each measurement (2); open loops take five times as long
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
                              cluster can do)
+        --memory-mb M        limits the node of the part large by a control group, where one may be
+                             made; its heap has 512 MB (no limit)
         --out DIR            folder of the report, empty or new (.cartwheel/bench/DATE-TIME); the
                              servers' data are below it as long as they run
 
       throughput    redis-benchmark, SET and GET, 50 connections, one or 16 commands at once
-      latency       at fixed rates, also while a node is killed
+      latency       at fixed rates, also while a node is killed, RocksDB compacts, or a Merkle
+                    exchange brings rows
       coordination  clients that ask any node, against clients that know the first owner of each key
-      fsync         latency by when writes are synced
+      fsync         latency by when writes are synced, and by how many replicas
       versions      how many versions of a cart its readers see
       moves         latency while one of four nodes hands its partitions to the others
+      footprint     time of a start, memory at rest, the first seconds, one loop against two, and 50
+                    to 2000 connections
       engines       one node on each storage engine; --keys says how many rows there are of the first
                     size, and there are as many bytes of each other size
       collections   hashes, sets, sorted sets, lists and streams beside SET and GET; the space of a hash of
                     ten times --keys fields beside that of as many strings
+      peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
+      large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
+                    beside the disk alone, and writes beside those of a node with few rows
       """;
 
   /** More than that is more than a quick disk takes in seconds. */
@@ -107,10 +122,12 @@ record BenchOptions(
                 "--rounds",
                 "--seconds",
                 "--rates",
+                "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
     return new BenchOptions(
-        given.choices("--only", PARTS, PARTS.subList(0, PARTS.indexOf("engines"))),
+        given.choices(
+            "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines"))),
         given.choices("--engines", ENGINES, ENGINES),
         given.numbers("--nodes", List.of(1, 3)),
         given.choices("--fsync", FSYNC, quick ? List.of("everysec") : FSYNC),
@@ -120,6 +137,8 @@ record BenchOptions(
         given.millis("--seconds", quick ? 700 : 2_000),
         given.numbers("--rates", List.of()),
         quick ? List.of(50) : List.of(25, 50),
+        !quick || given.has("--only"),
+        given.number("--memory-mb", 0),
         given.text("--out", null),
         given.has("--help"));
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,7 +46,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(11, options.size());
+    assertEquals(12, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {
@@ -61,6 +62,14 @@ class BenchOptionsTest {
     assertEquals(List.of(100L, 2000L), parse("--rates 2000,100").rates(10));
     assertEquals(List.of(250L, 500L), parse("--nodes 1").rates(1000));
     assertEquals(List.of(500L), parse("--quick").rates(1000));
+  }
+
+  @Test
+  void quickRun_leavesOutWhatTakesLong_unlessItsPartIsNamed() {
+    assertFalse(parse("--quick").thorough());
+    assertFalse(parse("--quick").parts().contains("footprint"));
+    assertTrue(parse("--quick --only latency").thorough());
+    assertTrue(parse("--rounds 1").parts().contains("footprint"));
   }
 
   @Test

@@ -85,8 +85,33 @@ class BenchTest {
         "3 nodes, fsync everysec, one killed: later",
         "writes at the first owner",
         "3 nodes, fsync always",
+        "3 nodes, fsync always, durable-replicas 1",
         "3 nodes, fsync everysec, one just killed");
     assertFalse(ended.output.contains("100.0000 %"), "clients never met: " + ended.output);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
+  void latency_isAlsoMeasuredWhileNodesCompactAndExchangeRows() throws Exception {
+    Ended ended =
+        run(
+            "--only latency --nodes 3 --seconds 1 --keys 2000 --value-bytes 2000 --rates 2000 --out "
+                + directory.resolve("out"));
+    assertHasRows(
+        ended,
+        "3 nodes, fsync everysec, during compactions",
+        "3 nodes, fsync everysec, during a Merkle exchange");
+    assertFalse(ended.output.contains("there is no figure"), ended.output);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
+  void footprintAndLargeData_printTheirTables() throws Exception {
+    Ended ended =
+        run(
+            "--only footprint,large --nodes 1 --seconds 0.1 --keys 1000 --rounds 1 --out "
+                + directory.resolve("out"));
+    assertHasRows(ended, "up to", "2000 connections, P16", "SET P16", "SET, Zipf, P1", "4 at once");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.cartwheel.conformance.bench.report.Plot;
 import io.cartwheel.conformance.bench.report.Report;
 import io.cartwheel.conformance.bench.server.Deployment;
 import io.cartwheel.conformance.bench.server.Launcher;
+import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -14,7 +15,8 @@ import java.util.Map;
 
 /**
  * How long clients wait at rates that do not adapt to the servers: those of a cluster and of a
- * redis-server at the same rates, and those of the cluster while one of its nodes is killed.
+ * redis-server at the same rates, and those of the cluster while one of its nodes is killed, or has
+ * {@link BackgroundWork}.
  */
 final class TailLatency implements Experiment {
   /** What clients notice of a dead node at first is shown apart from what they notice later. */
@@ -23,12 +25,14 @@ final class TailLatency implements Experiment {
   private final BenchOptions options;
   private final Launcher launcher;
   private final FixedRates loops;
+  private final BackgroundWork background;
   private final Map<String, List<Double>> overTime = new LinkedHashMap<>();
 
-  TailLatency(BenchOptions options, Launcher launcher, FixedRates loops) {
+  TailLatency(BenchOptions options, Sandbox sandbox, Launcher launcher, FixedRates loops) {
     this.options = options;
     this.launcher = launcher;
     this.loops = loops;
+    this.background = new BackgroundWork(options, sandbox, launcher, loops);
   }
 
   @Override
@@ -37,8 +41,15 @@ final class TailLatency implements Experiment {
       loops.warmUp(redis.ports());
       for (int nodes : options.nodes()) {
         Deployment deployment = new Deployment(nodes, "everysec");
+        long perSecond;
         try (Servers cluster = launcher.start(deployment)) {
-          measure(deployment, cluster, redis);
+          perSecond = measure(deployment, cluster, redis);
+        }
+        if (options.thorough()) {
+          background.measureCompaction(deployment, perSecond);
+          if (nodes > 2) {
+            background.measureExchange(deployment, perSecond);
+          }
         }
       }
     }
@@ -48,6 +59,9 @@ final class TailLatency implements Experiment {
             + " servers do, and its time counts from then. What a killed node leaves without a reply"
             + " is sent to another.");
     loops.write(report);
+    for (String evidence : background.evidence()) {
+      report.text(evidence);
+    }
     report.plot(
         "latency",
         "Latency over time",
@@ -55,7 +69,8 @@ final class TailLatency implements Experiment {
     return loops.failures();
   }
 
-  private void measure(Deployment deployment, Servers cluster, Servers redis) throws IOException {
+  /** Returns the highest rate. */
+  private long measure(Deployment deployment, Servers cluster, Servers redis) throws IOException {
     List<Long> rates = loops.warmUp(cluster.ports());
     for (long perSecond : rates) {
       row(Deployment.REDIS.name(), perSecond, run(Deployment.REDIS, redis, perSecond, Event.NONE));
@@ -72,6 +87,7 @@ final class TailLatency implements Experiment {
       row(name + "the first second", perSecond, latencies.between(killMillis, laterMillis));
       row(name + "later", perSecond, latencies.between(laterMillis, Long.MAX_VALUE));
     }
+    return rates.get(rates.size() - 1);
   }
 
   private Latencies run(Deployment deployment, Servers servers, long perSecond, Event event)
