@@ -29,6 +29,7 @@ final class Generation {
   /** What {@link #apply} works with. */
   private final int[] hashes = new int[AHEAD];
 
+  private final int[] tablesAhead = new int[AHEAD];
   private final int[] places = new int[AHEAD];
 
   /** Of no use, but without it the compiler would leave out the looking. */
@@ -65,7 +66,11 @@ final class Generation {
       int count = Math.min(left, AHEAD);
       for (int i = 0; i < count && ahead.next(); i++) {
         hashes[i] = TableBuffer.hash(ahead);
-        places[i] = buffers[ahead.table()].guess(hashes[i]);
+        tablesAhead[i] = ahead.table();
+      }
+      // Loops that do nothing but load: the processor then has the most loads under way at once.
+      for (int i = 0; i < count; i++) {
+        places[i] = buffers[tablesAhead[i]].guess(hashes[i]);
       }
       for (int i = 0; i < count; i++) {
         seen += records.look(places[i]);

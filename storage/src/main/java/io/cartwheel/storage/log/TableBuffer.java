@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,10 @@ final class TableBuffer {
   private final Map<Integer, SortedChain> orders = new ConcurrentHashMap<>();
 
   /** Odd while a value is being replaced. */
-  private volatile int sequence;
+  private final AtomicInteger sequence = new AtomicInteger();
+
+  /** Of all keys and values in the chains. */
+  private long contentBytes;
 
   /**
    * @param records where the rows go; other tables may put theirs there too
@@ -70,7 +74,7 @@ final class TableBuffer {
   byte @Nullable [] get(byte[] key) {
     int hash = hash(key, 0, key.length);
     while (true) {
-      int before = sequence;
+      int before = sequence.getAcquire();
       if ((before & 1) == 0) {
         int place = find(key, hash);
         if (place == 0) {
@@ -78,7 +82,7 @@ final class TableBuffer {
         }
         byte[] value = records.value(place);
         VarHandle.loadLoadFence();
-        if (sequence == before) {
+        if (sequence.getOpaque() == before) {
           return value;
         }
       }
@@ -103,22 +107,16 @@ final class TableBuffer {
    * @param hash of its key
    * @return how many bytes the buffer takes more
    */
-  // Only one thread puts at a time.
-  @SuppressWarnings("NonAtomicVolatileUpdate")
   long put(WriteBatch.Cursor row, int hash) {
     int chain = prefix(row.bytes(), row.keyFrom(), row.keyBytes());
     long before = records.sizeBytes();
     int slot = slotOf(row, hash);
     int place = (int) slots[slot];
-    if (place != 0 && records.age(place) == ages[chain]) {
-      sequence++;
-      VarHandle.storeStoreFence();
-      boolean isReplaced = records.replace(place, row);
-      sequence++;
-      if (isReplaced) {
-        return 0;
-      }
+    if (place != 0 && records.age(place) == ages[chain] && replace(place, row)) {
+      return 0;
     }
+    contentBytes += row.keyBytes() + Math.max(0, row.valueBytes());
+
     int added = records.add(fronts[chain], ages[chain], row);
     fronts[chain] = added;
     SLOTS.setRelease(slots, slot, (long) hash << Integer.SIZE | added);
@@ -129,6 +127,18 @@ final class TableBuffer {
       }
     }
     return records.sizeBytes() - before + (place == 0 ? SLOT_BYTES : 0);
+  }
+
+  /** No full fence: that would wait for each row to reach the processor's cache. */
+  private boolean replace(int place, WriteBatch.Cursor row) {
+    int oldBytes = records.valueBytes(place);
+    int before = sequence.getPlain();
+    sequence.setOpaque(before + 1);
+    VarHandle.storeStoreFence();
+    boolean isReplaced = records.replace(place, row);
+    sequence.setRelease(before + 2);
+    contentBytes += isReplaced ? Math.max(0, row.valueBytes()) - oldBytes : 0;
+    return isReplaced;
   }
 
   /**
@@ -179,6 +189,7 @@ final class TableBuffer {
     Arrays.fill(slots, 0);
     Arrays.fill(fronts, 0);
     orders.clear();
+    contentBytes = 0;
     count = 0;
   }
 
@@ -195,6 +206,10 @@ final class TableBuffer {
 
   /** About how many bytes the keys and values of a range have; bounds as in {@link #snapshot}. */
   long sizeBytes(byte @Nullable [] from, byte @Nullable [] to) {
+    if (from == null && to == null) {
+      // This is asked every few seconds, and all writers wait meanwhile.
+      return contentBytes;
+    }
     long sum = 0;
     int last = to == null ? (1 << PREFIX_BITS) - 1 : prefix(to, 0, to.length);
     for (int chain = from == null ? 0 : prefix(from, 0, from.length); chain <= last; chain++) {
@@ -228,9 +243,11 @@ final class TableBuffer {
     for (; i <= end - Long.BYTES; i += Long.BYTES) {
       hash = mix(hash ^ (long) KEY_LONGS.get(from, i));
     }
+    long rest = 0;
     for (; i < end; i++) {
-      hash = mix(hash ^ (from[i] & 0xff));
+      rest = rest << Byte.SIZE | (from[i] & 0xff);
     }
+    hash = mix(hash ^ rest);
     // Only the upper half of a product depends on all bits of its factor.
     return (int) (mix(hash) >>> Integer.SIZE);
   }
