@@ -1,9 +1,12 @@
 package io.cartwheel.server;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;
+import io.cartwheel.cluster.transport.loop.LoopCounts;
+import io.cartwheel.cluster.transport.loop.PerLoop;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +17,36 @@ import org.HdrHistogram.HistogramIterationValue;
 
 /**
  * A registry whose histograms keep every value since the start, to two digits, instead of a sample.
+ * Each loop counts for itself, see {@link PerLoop}.
  */
 final class HdrMetricRegistry extends MetricRegistry {
   @Override
   public Histogram histogram(String name) {
     return histogram(name, () -> new HdrHistogram(new HdrReservoir()));
+  }
+
+  @Override
+  public Counter counter(String name) {
+    return counter(name, LoopCounter::new);
+  }
+
+  private static final class LoopCounter extends Counter {
+    private final LoopCounts count = new LoopCounts(1);
+
+    @Override
+    public void inc(long amount) {
+      count.add(0, amount);
+    }
+
+    @Override
+    public void dec(long amount) {
+      count.add(0, -amount);
+    }
+
+    @Override
+    public long getCount() {
+      return count.get(0);
+    }
   }
 
   /** What is recorded is counted once, there, and not here as well. */
@@ -37,7 +65,7 @@ final class HdrMetricRegistry extends MetricRegistry {
 
     @Override
     public long getCount() {
-      return all.values.getTotalCount();
+      return all.count();
     }
   }
 
@@ -48,21 +76,33 @@ final class HdrMetricRegistry extends MetricRegistry {
     /** Values are microseconds or counts; what is larger than an hour counts as an hour. */
     private static final long MOST = TimeUnit.HOURS.toMicros(1);
 
-    private final AtomicHistogram values = new AtomicHistogram(MOST, DIGITS);
+    private final AtomicHistogram ofOthers = new AtomicHistogram(MOST, DIGITS);
+
+    /** They never grow, so a reader at worst misses the latest values. */
+    private final PerLoop<org.HdrHistogram.Histogram> ofLoops =
+        new PerLoop<>(() -> new org.HdrHistogram.Histogram(MOST, DIGITS));
+
+    long count() {
+      return ofOthers.getTotalCount()
+          + ofLoops.all().stream().mapToLong(org.HdrHistogram.Histogram::getTotalCount).sum();
+    }
 
     @Override
     public int size() {
-      return (int) Math.min(Integer.MAX_VALUE, values.getTotalCount());
+      return (int) Math.min(Integer.MAX_VALUE, count());
     }
 
     @Override
     public void update(long value) {
-      values.recordValue(Math.min(MOST, Math.max(0, value)));
+      org.HdrHistogram.Histogram own = ofLoops.own();
+      (own == null ? ofOthers : own).recordValue(Math.min(MOST, Math.max(0, value)));
     }
 
     @Override
     public Snapshot getSnapshot() {
-      return new HdrSnapshot(values.copy());
+      org.HdrHistogram.Histogram all = ofOthers.copy();
+      ofLoops.all().forEach(all::add);
+      return new HdrSnapshot(all);
     }
   }
 

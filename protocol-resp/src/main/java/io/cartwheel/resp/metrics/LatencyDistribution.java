@@ -1,8 +1,8 @@
 package io.cartwheel.resp.metrics;
 
+import io.cartwheel.cluster.transport.loop.LoopCounts;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * How often a command took how long, by powers of two, as LATENCY HISTOGRAM shows it. Safe for use
@@ -23,7 +23,7 @@ public final class LatencyDistribution {
     }
   }
 
-  private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
+  private final LoopCounts counts = new LoopCounts(BUCKETS);
 
   void add(long micros) {
     int bucket = micros <= 1 ? 0 : Long.SIZE - Long.numberOfLeadingZeros(micros - 1);
@@ -31,7 +31,7 @@ public final class LatencyDistribution {
     while (bucket > 0 && micros <= ENDS_MICROS[Math.min(bucket, BUCKETS) - 1]) {
       bucket--;
     }
-    counts.incrementAndGet(Math.min(bucket, BUCKETS - 1));
+    counts.add(Math.min(bucket, BUCKETS - 1), 1);
   }
 
   /**

@@ -83,6 +83,12 @@ public final class NettyEventLoop implements EventLoop {
     return index;
   }
 
+  /** The index of the loop that the caller runs on; negative if that is no shard's. */
+  static int presentIndex() {
+    NettyEventLoop present = PRESENT.getIfExists();
+    return present == null ? Share.CONTROL : present.index;
+  }
+
   /**
    * The Netty loop with which to register channels whose input belongs to the turns of this loop.
    */
