@@ -1,6 +1,9 @@
 package io.cartwheel.cluster.ring;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Place implements Comparable<Place> {
   private static final int KEY_AT = Long.BYTES + Integer.BYTES;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   /** After all entries, because no key is that long. */
   public static final Place END = new Place(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1});
@@ -77,12 +85,8 @@ public final class Place implements Comparable<Place> {
 
   private static byte[] bytesOf(byte[] key, byte[] element, long position) {
     byte[] bytes = new byte[KEY_AT + key.length + element.length];
-    for (int i = 0; i < Long.BYTES; i++) {
-      bytes[i] = (byte) (position >>> (56 - 8 * i));
-    }
-    for (int i = 0; i < Integer.BYTES; i++) {
-      bytes[Long.BYTES + i] = (byte) (key.length >>> (24 - 8 * i));
-    }
+    LONGS.set(bytes, 0, position);
+    INTS.set(bytes, Long.BYTES, key.length);
     System.arraycopy(key, 0, bytes, KEY_AT, key.length);
     System.arraycopy(element, 0, bytes, KEY_AT + key.length, element.length);
     return bytes;

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.version;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * Reads what {@link ByteWriter} wrote. Whatever the bytes are, a method returns a value or throws
@@ -76,12 +75,17 @@ public final class ByteReader {
    * A number, 0 or more. Forms longer than needed are malformed, so each value has one encoding.
    */
   public long readVarint() {
-    long value = 0;
-    for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+    int first = readByte();
+    return first < 0x80 ? first : readLongVarint(first);
+  }
+
+  private long readLongVarint(int first) {
+    long value = first & 0x7f;
+    for (int shift = 7; shift < Long.SIZE - 1; shift += 7) {
       int next = readByte();
       value |= (long) (next & 0x7f) << shift;
       if (next < 0x80) {
-        if (next == 0 && shift > 0) {
+        if (next == 0) {
           throw new MalformedException("a varint with a useless byte");
         }
         return value;
@@ -117,7 +121,8 @@ public final class ByteReader {
   /** The next {@code length} bytes. */
   public byte[] readRaw(int length) {
     need(length);
-    byte[] value = Arrays.copyOfRange(bytes, position, position + length);
+    byte[] value = new byte[length];
+    System.arraycopy(bytes, position, value, 0, length);
     position += length;
     return value;
   }

@@ -61,16 +61,23 @@ public final class ByteWriter {
    * @param value 0 or more
    */
   public ByteWriter writeVarint(long value) {
+    return (value & ~0x7fL) == 0 ? writeByte((int) value) : writeLongVarint(value);
+  }
+
+  private ByteWriter writeLongVarint(long value) {
     if (value < 0) {
       throw new IllegalArgumentException("varint " + value);
     }
     reserve(9);
+    byte[] to = bytes;
+    int at = size;
     long rest = value;
     while (rest > 0x7f) {
-      bytes[size++] = (byte) (rest | 0x80);
+      to[at++] = (byte) (rest | 0x80);
       rest >>>= 7;
     }
-    bytes[size++] = (byte) rest;
+    to[at] = (byte) rest;
+    size = at + 1;
     return this;
   }
 
@@ -119,11 +126,15 @@ public final class ByteWriter {
   }
 
   private void reserve(int more) {
-    int needed = Math.addExact(size, more);
-    if (needed > bytes.length) {
-      // Doubling in long arithmetic: a buffer past 1 GB must not turn negative.
-      long doubled = Math.min((long) bytes.length * 2, Integer.MAX_VALUE - 8);
-      bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, needed));
+    if (more > bytes.length - size) {
+      grow(more);
     }
+  }
+
+  private void grow(int more) {
+    int needed = Math.addExact(size, more);
+    // Doubling in long arithmetic: a buffer past 1 GB must not turn negative.
+    long doubled = Math.min((long) bytes.length * 2, Integer.MAX_VALUE - 8);
+    bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, needed));
   }
 }

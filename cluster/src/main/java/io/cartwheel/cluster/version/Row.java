@@ -92,7 +92,9 @@ public final class Row {
 
   /** The row that knows this of its elements too; this very object if it did before. */
   public Row knowing(ElementContext news) {
-    return elements.covers(news) ? this : new Row(context, first, more, elements.join(news));
+    return news.isEmpty() || elements.covers(news)
+        ? this
+        : new Row(context, first, more, elements.join(news));
   }
 
   /** How many siblings there are, including dead ones. */
@@ -276,6 +278,11 @@ public final class Row {
       all[i + 1] = sibling(i);
     }
     return of(known, all, all.length).knowing(elements);
+  }
+
+  /** Whether it knows all that the other row does, and more: merged into that, it replaces it. */
+  public boolean isAheadOf(Row other) {
+    return context.covers(other.context) && !other.context.covers(context);
   }
 
   /** Whether no value has been omitted, so that the row may be stored. */

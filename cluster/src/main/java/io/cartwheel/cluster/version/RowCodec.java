@@ -48,6 +48,8 @@ public final class RowCodec {
       List.of(
           Sibling.Form.OMITTED, Sibling.Form.VALUE, Sibling.Form.STRIPPED, Sibling.Form.TOMBSTONE);
 
+  private static final int VALUE_FORM = FORMS.indexOf(Sibling.Form.VALUE);
+
   private RowCodec() {}
 
   /**
@@ -206,7 +208,7 @@ public final class RowCodec {
     Tally tally = sibling.tally();
     out.writeVarint(index);
     out.writeByte(
-        FORMS.indexOf(sibling.form())
+        numberOf(sibling.form())
             | (expires ? EXPIRES : 0)
             | (sibling.readModifyWrite() ? READ_MODIFY_WRITE : 0)
             | (last ? LAST : 0)
@@ -225,6 +227,10 @@ public final class RowCodec {
     if (tally != null) {
       TallyCodec.write(out, tally);
     }
+  }
+
+  private static int numberOf(Sibling.Form form) {
+    return form == Sibling.Form.VALUE ? VALUE_FORM : FORMS.indexOf(form);
   }
 
   private static Sibling readSibling(ByteReader in, VersionVector context, boolean withValues) {
