@@ -31,10 +31,7 @@ public final class ReplicaFreshness implements Freshness {
   public ReplicaFreshness(
       List<Shard> of, PeerReports reports, ShardFreshness.Settings settings, Runnable onFilled) {
     this.ring = of.get(0).ring();
-    this.shards =
-        of.stream()
-            .map(shard -> new ShardFreshness(shard.share(), ring, reports, shard.clock(), settings))
-            .toList();
+    this.shards = of.stream().map(shard -> new ShardFreshness(shard, reports, settings)).toList();
     this.passed = new PassedOwners(of);
     this.isEmptied = settings.isEmptied();
     this.unfilled = new AtomicInteger(of.size());

@@ -7,6 +7,8 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ public final class ShardFreshness {
   private final Ring ring;
   private final PeerReports reports;
   private final Clock clock;
+  private final LongSupplier stepNanos;
   private final long pauseNanos;
 
   /** The replicas by their places in the share. */
@@ -81,11 +84,12 @@ public final class ShardFreshness {
   /**
    * @param reports of the peers, which may hold what this node has missed
    */
-  ShardFreshness(Share share, Ring ring, PeerReports reports, Clock clock, Settings settings) {
-    this.share = share;
-    this.ring = ring;
+  ShardFreshness(Shard shard, PeerReports reports, Settings settings) {
+    this.share = shard.share();
+    this.ring = shard.ring();
     this.reports = reports;
-    this.clock = clock;
+    this.clock = shard.clock();
+    this.stepNanos = shard::nanos;
     this.pauseNanos = settings.pauseNanos();
     this.replicas = new Replica[share.size(settings.partitions)];
     for (int i = 0; i < replicas.length; i++) {
@@ -147,7 +151,8 @@ public final class ShardFreshness {
   }
 
   private boolean wasPaused() {
-    if (!ticked || clock.monotonicNanos() - lastTickNanos <= pauseNanos) {
+    // What this step answers had arrived before it: a later pause hides no earlier write from it.
+    if (!ticked || stepNanos.getAsLong() - lastTickNanos <= pauseNanos) {
       return false;
     }
     ticked = false;

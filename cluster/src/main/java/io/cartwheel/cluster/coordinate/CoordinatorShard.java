@@ -32,6 +32,7 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,6 +81,11 @@ public final class CoordinatorShard implements Part {
   /** As {@link GetOperation#glance}; from any thread. */
   @Nullable Reading glance(GetRequest request) {
     return GetOperation.glance(shard, request);
+  }
+
+  /** As {@link Coordinator#expect}, for keys of this shard; from any thread. */
+  void expect(List<Key> keys) {
+    shard.rows().expectReads(keys);
   }
 
   /** Reads one key of this shard. */

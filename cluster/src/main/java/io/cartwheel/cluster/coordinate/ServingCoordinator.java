@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Reading;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,11 @@ public final class ServingCoordinator implements Coordinator {
     } else {
       behind.get(request, done);
     }
+  }
+
+  @Override
+  public void expect(List<Key> keys) {
+    behind.expect(keys);
   }
 
   @Override

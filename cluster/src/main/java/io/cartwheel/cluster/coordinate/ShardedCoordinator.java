@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -64,6 +65,25 @@ public final class ShardedCoordinator implements Coordinator {
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
     CoordinatorShard shard = shardOf(request.entry());
     onLoopOf(shard, () -> shard.get(request, done));
+  }
+
+  @Override
+  public void expect(List<Key> keys) {
+    if (shards.size() == 1) {
+      shards.get(0).expect(keys);
+      return;
+    }
+    // With many shards, each would have too few of the keys.
+    List<Key> own = new ArrayList<>(keys.size());
+    for (int index = 0; index < shards.size() && shards.size() < keys.size(); index++) {
+      for (int i = 0; i < keys.size(); i++) {
+        if (shardOf(keys.get(i)) == shards.get(index)) {
+          own.add(keys.get(i));
+        }
+      }
+      shards.get(index).expect(own);
+      own.clear();
+    }
   }
 
   @Override

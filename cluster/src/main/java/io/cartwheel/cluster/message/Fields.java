@@ -83,11 +83,16 @@ final class Fields {
 
   static void entries(ByteWriter out, List<? extends EntryId> entries) {
     out.writeVarint(entries.size());
-    entries.forEach(entry -> entry(out, entry));
+    for (int i = 0; i < entries.size(); i++) {
+      entry(out, entries.get(i));
+    }
   }
 
   static List<EntryId> entries(ByteReader in) {
     int count = in.readCount(LEAST_ENTRY_BYTES);
+    if (count == 1) {
+      return List.of(entry(in));
+    }
     List<EntryId> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       entries.add(entry(in));

@@ -105,8 +105,6 @@ public sealed interface Message {
    *     none
    * @param toDisk whether to answer only once the row is on the disk, whatever its keyspace asks
    *     for
-   * @param forwarded the answer to a write that the receiver has forwarded to the sender, and of
-   *     which this is the row: it holds once the receiver has stored the row. Null for none
    */
   record Merge(
       long id,
@@ -117,22 +115,53 @@ public sealed interface Message {
       long readTime,
       boolean passesOver,
       @Nullable NodeName hintFor,
-      boolean toDisk,
-      @Nullable Forwarded forwarded)
-      implements Request {
+      boolean toDisk)
+      implements Request {}
 
-    /** With no answer to anything. */
-    public Merge(
-        long id,
-        int partition,
-        long epoch,
-        EntryId entry,
-        Row row,
-        long readTime,
-        boolean passesOver,
-        @Nullable NodeName hintFor,
-        boolean toDisk) {
-      this(id, partition, epoch, entry, row, readTime, passesOver, hintFor, toDisk, null);
+  /**
+   * Offers an owner the rows that the first owner has just stamped, for writes that have nothing to
+   * do with each other. It means the same as a {@link Merge} of each, but the receiver may leave
+   * any of them alone.
+   *
+   * @param partition of the first row; the others should be of the same shard of the receiver
+   * @param readTime as of a {@link Merge}
+   * @param rows 1 to {@link #MOST_ROWS}
+   */
+  record Overwrite(long id, int partition, long readTime, List<NewRow> rows) implements Request {
+    /** The answer has a bit for each. */
+    public static final int MOST_ROWS = Long.SIZE;
+
+    @Override
+    public long epoch() {
+      return rows.get(0).epoch();
+    }
+  }
+
+  /**
+   * A row of an {@link Overwrite}.
+   *
+   * @param epoch of the entry of its partition at the sender
+   * @param forwarded the answer to a write that the receiver has forwarded to the sender, and of
+   *     which this is the row: it holds once the receiver has stored the row. Null for none
+   */
+  record NewRow(Key key, long epoch, Row row, @Nullable Forwarded forwarded) {}
+
+  /**
+   * What has become of an {@link Overwrite}.
+   *
+   * @param stored a bit for each row that the sender has stored, holding nothing beside it
+   * @param current a bit for each of these in whose partition the sender is current
+   * @param shards how many the sender has, 1 or more
+   */
+  record Overwritten(long id, long stored, long current, int shards) implements Reply {
+    /** Whether the row at this place has been stored. */
+    public boolean hasStored(int row) {
+      return (stored & 1L << row) != 0;
+    }
+
+    /** Whether the sender is current where the row at this place belongs. */
+    public boolean isCurrent(int row) {
+      return (current & 1L << row) != 0;
     }
   }
 

@@ -23,10 +23,12 @@ import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.RowCodec;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The binary forms of what is said about rows: reads, merges, writes and pages. */
@@ -101,10 +103,7 @@ final class RowFormats {
                 RowCodec.write(out, m.row());
                 out.writeLong(m.readTime()).writeBoolean(m.passesOver());
                 nullableName(out, m.hintFor());
-                out.writeBoolean(m.toDisk()).writeBoolean(m.forwarded() != null);
-                if (m.forwarded() != null) {
-                  forwarded(out, m.forwarded());
-                }
+                out.writeBoolean(m.toDisk());
               },
               in ->
                   new Merge(
@@ -116,8 +115,23 @@ final class RowFormats {
                       in.readLong(),
                       in.readBoolean(),
                       nullableName(in),
-                      in.readBoolean(),
-                      in.readBoolean() ? readForwarded(in) : null)),
+                      in.readBoolean())),
+          new Format<>(
+              39, Message.Overwrite.class, RowFormats::overwrite, RowFormats::readOverwrite),
+          new Format<>(
+              40,
+              Message.Overwritten.class,
+              (out, m) ->
+                  out.writeLong(m.id())
+                      .writeLong(m.stored())
+                      .writeLong(m.current())
+                      .writeVarint(m.shards() - 1),
+              in ->
+                  new Message.Overwritten(
+                      in.readLong(),
+                      in.readLong(),
+                      in.readLong(),
+                      1 + in.readVarint((1 << Message.SHARD_BITS) - 1))),
           new Format<>(
               35,
               MergeRows.class,
@@ -220,6 +234,39 @@ final class RowFormats {
               in -> new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in))));
 
   private RowFormats() {}
+
+  private static void overwrite(ByteWriter out, Message.Overwrite all) {
+    List<Message.NewRow> rows = all.rows();
+    out.writeLong(all.id()).writeVarint(all.partition()).writeLong(all.readTime());
+    out.writeVarint(rows.size() - 1);
+    for (int i = 0; i < rows.size(); i++) {
+      Message.NewRow row = rows.get(i);
+      out.writeBytes(row.key().bytes()).writeVarint(row.epoch());
+      RowCodec.write(out, row.row());
+      Forwarded answer = row.forwarded();
+      out.writeBoolean(answer != null);
+      if (answer != null) {
+        forwarded(out, answer);
+      }
+    }
+  }
+
+  private static Message.Overwrite readOverwrite(ByteReader in) {
+    long id = in.readLong();
+    int partition = partition(in);
+    long readTime = in.readLong();
+    int count = 1 + in.readVarint(Message.Overwrite.MOST_ROWS - 1);
+    List<Message.NewRow> rows = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      rows.add(
+          new Message.NewRow(
+              new Key(in.readBytes()),
+              in.readVarint(),
+              RowCodec.read(in),
+              in.readBoolean() ? readForwarded(in) : null));
+    }
+    return new Message.Overwrite(id, partition, readTime, rows);
+  }
 
   private static void write(ByteWriter out, Write write) {
     out.writeByte(placeOf(write.kind(), KINDS));

@@ -26,6 +26,11 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
 
   private int built;
 
+  /** What {@link #onExpected} works with. */
+  private final HashTree[] expectedTrees = new HashTree[RowStore.EXPECTED];
+
+  private final int[] expectedLeaves = new int[RowStore.EXPECTED];
+
   /** Of no use, but without it the compiler would leave out the looking. */
   @SuppressWarnings("UnusedVariable")
   private long seen;
@@ -57,13 +62,17 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
 
   @Override
   public void onExpected(List<? extends EntryId> ids, int from, int to) {
+    int count = 0;
     for (int i = from; i < to; i++) {
       EntryId id = ids.get(i);
       HashTree[] ofPartition = trees[share.placeOf(id.partition(partitions))];
       if (ofPartition != null) {
-        int ofClass = roots.classOf(keyspaces.of(id.key()).n());
-        seen ^= ofPartition[ofClass].leaf(HashTree.leafOf(id.position(), partitions));
+        expectedTrees[count] = ofPartition[roots.classOf(keyspaces.of(id.key()).n())];
+        expectedLeaves[count++] = HashTree.leafOf(id.position(), partitions);
       }
+    }
+    for (int i = 0; i < count; i++) {
+      seen ^= expectedTrees[i].leaf(expectedLeaves[i]);
     }
   }
 

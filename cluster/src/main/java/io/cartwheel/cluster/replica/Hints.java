@@ -95,11 +95,6 @@ public final class Hints implements RowStore.Listener {
     return departure != null && departure.isSealed() && departure.partition() == partition;
   }
 
-  /** The task, or one that waits for the taker if a departure is closing. */
-  Runnable onceTaken(EntryId id, Runnable task) {
-    return departure == null || !departure.isClosing() ? task : () -> whenTaken(List.of(id), task);
-  }
-
   /** Runs the task at once, or when the taker of a closing departure has these rows. */
   public void whenTaken(List<? extends EntryId> ids, Runnable task) {
     if (departure == null || !isDeparting(ids.get(0))) {

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.environment.ByteBudget;
-import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Merge;
@@ -18,7 +17,6 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
-import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +34,7 @@ final class PeerMerges {
   private final Freshness freshness;
   private final long oldestMergeMillis;
 
-  /** Merges that have arrived in this turn, and the entries that they concern. */
-  private final List<Merging> arrived = new ArrayList<>();
-
-  private final List<EntryId> arrivedIds = new ArrayList<>();
+  private final Arrivals arrivals;
 
   /**
    * @param oldestMergeMillis what was read longer ago than this is not merged
@@ -50,8 +45,10 @@ final class PeerMerges {
       RowStore rows,
       Hints hints,
       Freshness freshness,
+      Arrivals arrivals,
       long oldestMergeMillis) {
     this.shard = shard;
+    this.arrivals = arrivals;
     this.ring = shard.ring();
     this.disk = disk;
     this.rows = rows;
@@ -70,13 +67,18 @@ final class PeerMerges {
     if (merging.bytes > ByteBudget.SMALL_BYTES) {
       // What is long has to find room, or go, at once.
       merging.begin();
-      return;
+    } else {
+      arrivals.add(id, merging::begin);
     }
-    if (arrived.isEmpty()) {
-      shard.loop().atTurnEnd(Phase.MERGE, this::mergeAll);
+  }
+
+  /** A peer asks to put rows in place of ours. */
+  void onOverwrite(NodeName from, Message.Overwrite asked) {
+    // What came before may be of the same keys.
+    arrivals.runAll();
+    if (admits(from, asked, asked.readTime(), false, false)) {
+      new Overwriting(shard, rows, hints, freshness, asked).begin(from);
     }
-    arrived.add(merging);
-    arrivedIds.add(id);
   }
 
   /** A peer asks to merge the rows of one write into ours. */
@@ -108,17 +110,6 @@ final class PeerMerges {
     return true;
   }
 
-  /** Merges what has arrived in this turn: together, because each finds the code and rows warm. */
-  private void mergeAll() {
-    int expected = 0;
-    for (int i = 0; i < arrived.size(); i++) {
-      expected = i == expected ? rows.expect(arrivedIds, i) : expected;
-      arrived.get(i).begin();
-    }
-    arrived.clear();
-    arrivedIds.clear();
-  }
-
   /** A merge under way: makes the new row from ours, and answers once that is stored. */
   private final class Merging implements RowStore.Step, Runnable {
     private final NodeName from;
@@ -142,9 +133,7 @@ final class PeerMerges {
     /** What is overwritten need not be read, but what is here already must not be written again. */
     @Override
     public boolean needsValues(StoredRow versions) {
-      VersionVector theirs = asked.row().context();
-      VersionVector ours = versions.row().context();
-      return !theirs.covers(ours) || ours.covers(theirs);
+      return !asked.row().isAheadOf(versions.row());
     }
 
     @Override
@@ -166,7 +155,11 @@ final class PeerMerges {
         onNoSpace(from, asked);
         return;
       }
-      hints.onceTaken(asked.entry(), this::answer).run();
+      if (hints.isDeparting(asked.entry())) {
+        hints.whenTaken(List.of(asked.entry()), this::answer);
+      } else {
+        answer();
+      }
     }
 
     private void answer() {
@@ -181,10 +174,6 @@ final class PeerMerges {
               !ring.isForeign(asked.entry()),
               asked.toDisk() ? hints.lacking(asked.entry()) : List.of(),
               held));
-      if (asked.forwarded() != null) {
-        // The coordinator has stored the row, and now so has this node: that is enough.
-        shard.calls().onReply(from, asked.forwarded());
-      }
     }
   }
 

@@ -57,6 +57,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private final RowStore rows;
   private final Hints hints;
   private final Freshness freshness;
+  private final Arrivals arrivals;
   private final PeerMerges merges;
   private int scans;
   private int syncs;
@@ -77,7 +78,8 @@ public final class ReplicaShard implements Part, OwnRows {
     this.rows = rows;
     this.hints = hints;
     this.freshness = freshness;
-    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, oldestMergeMillis);
+    this.arrivals = new Arrivals(shard.loop(), rows);
+    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, arrivals, oldestMergeMillis);
   }
 
   @Override
@@ -104,14 +106,23 @@ public final class ReplicaShard implements Part, OwnRows {
   }
 
   @Override
-  public @Nullable StoredRow latestVersions(EntryId id) {
-    return rows.latestVersions(id);
+  public void expectReads(List<? extends EntryId> ids) {
+    rows.expectReads(ids);
   }
 
   @Override
-  public void replace(
-      EntryId id, StoredRow before, StoredRow after, Durability durability, Runnable stored) {
-    rows.replace(id, before, after, durability, hints.onceTaken(id, stored));
+  public @Nullable StoredRow latestVersions(EntryId id) {
+    return hints.isDeparting(id) ? null : rows.latestVersions(id);
+  }
+
+  @Override
+  public void replace(EntryId id, StoredRow before, StoredRow after) {
+    rows.stage(id, before, after);
+  }
+
+  @Override
+  public void whenStored(Durability durability, Runnable stored) {
+    rows.then(durability, stored);
   }
 
   @Override
@@ -156,10 +167,12 @@ public final class ReplicaShard implements Part, OwnRows {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof ReadRow asked) {
+    if (message instanceof Message.Overwrite asked) {
+      merges.onOverwrite(from, asked);
+    } else if (message instanceof ReadRow asked) {
       onReadRow(from, asked);
     } else if (message instanceof CheckRow asked) {
-      onCheckRow(from, asked);
+      arrivals.add(asked.entry(), () -> onCheckRow(from, asked));
     } else if (message instanceof Merge asked) {
       onMerge(from, asked);
     } else if (message instanceof MergeRows asked) {

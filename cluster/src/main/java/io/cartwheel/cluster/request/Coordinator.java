@@ -24,6 +24,12 @@ public interface Coordinator {
   void get(GetRequest request, Consumer<Result<Reading>> done);
 
   /**
+   * These keys are about to be read, one after the other. A hint without any effect but on speed:
+   * the processor can fetch their rows from memory all at once.
+   */
+  default void expect(List<Key> keys) {}
+
+  /**
    * Writes one key, or several keys of one slot that are decided together. The result is what
    * {@link Update#decide} replied.
    */

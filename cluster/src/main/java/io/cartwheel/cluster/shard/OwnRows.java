@@ -43,9 +43,13 @@ public interface OwnRows {
    */
   int expect(List<? extends EntryId> ids, int from);
 
+  /** The same for a few rows that are about to be read; from any thread. */
+  default void expectReads(List<? extends EntryId> ids) {}
+
   /**
    * The row as it is now, with what this turn has staged, but perhaps without its values; null if
-   * it is not on the heap, or something waits for it. Nobody else may be told of it yet.
+   * it is not on the heap, something waits for it, or its partition is being given away. Nobody
+   * else may be told of it yet.
    */
   @Nullable StoredRow latestVersions(EntryId id);
 
@@ -53,10 +57,11 @@ public interface OwnRows {
    * Stages a row for this turn's commit.
    *
    * @param before what {@link #latestVersions} has just returned
-   * @param stored as for {@link #update}
    */
-  void replace(
-      EntryId id, StoredRow before, StoredRow after, Durability durability, Runnable stored);
+  void replace(EntryId id, StoredRow before, StoredRow after);
+
+  /** Runs {@code stored} in the phase RELEASE once what has been staged is as durable as asked. */
+  void whenStored(Durability durability, Runnable stored);
 
   /**
    * Whether another node is about to own the partition instead of this one: nothing more is stamped

@@ -101,7 +101,9 @@ final class Link implements Lane.Owner {
   boolean takes(Message message) {
     return isUp()
         || (state == State.DRAINING
-            && (message instanceof Message.Merge || message instanceof Message.MergeRows));
+            && (message instanceof Message.Merge
+                || message instanceof Message.MergeRows
+                || message instanceof Message.Overwrite));
   }
 
   long silentNanos() {

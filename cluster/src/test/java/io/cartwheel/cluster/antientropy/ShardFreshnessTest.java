@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.membership.PeerReports;
@@ -12,6 +13,8 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ class ShardFreshnessTest {
   private static final int REPLICA_TIMEOUT_MILLIS = 150;
 
   private final SimulatedTime time = new SimulatedTime(1);
+  private final FakeEventLoop loop = time.newLoop();
   private final FakeRing ring = new FakeRing(SELF, table(1), keyspaces());
   private final ShardFreshness freshness = shard(false);
 
@@ -46,10 +50,12 @@ class ShardFreshnessTest {
 
   private ShardFreshness shard(boolean isEmptied) {
     return new ShardFreshness(
-        new Share(1, 2),
-        ring,
+        new Shard(
+            new Share(1, 2),
+            loop,
+            new Shard.Node(time, new HybridClock(time), ring, (shard, to, message) -> false),
+            1),
         new PeerReports(),
-        time,
         new ShardFreshness.Settings(4, REPLICA_TIMEOUT_MILLIS, 800, isEmptied));
   }
 
@@ -58,6 +64,12 @@ class ShardFreshnessTest {
     ring.reachable.addAll(List.of(B, C));
     freshness.onRing();
     freshness.onTick();
+  }
+
+  private void beginStepAfter(long millis) {
+    time.advanceMillis(millis);
+    loop.execute(() -> {});
+    time.settle();
   }
 
   private void exchange(NodeName peer) {
@@ -103,11 +115,11 @@ class ShardFreshnessTest {
     exchange(B);
     exchange(C);
     for (int i = 0; i < 100; i++) {
-      time.advanceMillis(ShardFreshness.TICK_MILLIS);
+      beginStepAfter(ShardFreshness.TICK_MILLIS);
       freshness.onTick();
       assertTrue(freshness.isCurrent(SHARED));
     }
-    time.advanceMillis(ShardFreshness.TICK_MILLIS + REPLICA_TIMEOUT_MILLIS + 1);
+    beginStepAfter(ShardFreshness.TICK_MILLIS + REPLICA_TIMEOUT_MILLIS + 1);
     assertFalse(freshness.isCurrent(SHARED));
     freshness.onTick();
     assertFalse(freshness.isCurrent(SHARED), "what it may have missed is to be fetched first");

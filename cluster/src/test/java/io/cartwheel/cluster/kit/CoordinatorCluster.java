@@ -86,12 +86,15 @@ public final class CoordinatorCluster {
 
   /** A message on its way. */
   public record Sent(NodeName from, NodeName to, Message message) {
+    /** An {@link Message.Overwrite} and its answer pass for a merge and its answer, too. */
     public boolean is(Class<?> type) {
-      return type.isInstance(message);
+      return type.isInstance(message)
+          || (type == Message.Merge.class && message instanceof Message.Overwrite)
+          || (type == Message.Merged.class && message instanceof Message.Overwritten);
     }
 
     public boolean is(Class<?> type, String receiver) {
-      return type.isInstance(message) && to.value().equals(receiver);
+      return is(type) && to.value().equals(receiver);
     }
   }
 

@@ -123,10 +123,8 @@ public final class CoordinatorNode extends FakeRing {
           request,
           reply -> {
             send(0, from, reply);
-            if (reply instanceof Message.Merged
-                && request instanceof Message.Merge merge
-                && merge.forwarded() != null) {
-              floor.calls().onReply(from, merge.forwarded());
+            if (reply instanceof Message.Overwritten done) {
+              answerForwarded(from, (Message.Overwrite) request, done);
             }
           });
     } else if (message instanceof Message.Count count) {
@@ -137,6 +135,15 @@ public final class CoordinatorNode extends FakeRing {
     } else if (message instanceof Message.RandomKey ask) {
       rows.randomKey(
           ask.partitions(), key -> send(0, from, new Message.RandomKeyFound(ask.id(), key)));
+    }
+  }
+
+  private void answerForwarded(NodeName from, Message.Overwrite asked, Message.Overwritten done) {
+    for (int i = 0; i < asked.rows().size(); i++) {
+      Message.Forwarded answer = asked.rows().get(i).forwarded();
+      if (answer != null && done.hasStored(i)) {
+        floor.calls().onReply(from, answer);
+      }
     }
   }
 

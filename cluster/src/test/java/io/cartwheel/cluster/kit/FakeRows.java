@@ -92,9 +92,21 @@ public final class FakeRows implements OwnRows {
   }
 
   @Override
-  public void replace(
-      EntryId key, StoredRow before, StoredRow after, Durability durability, Runnable stored) {
-    update(List.of(key), rows -> List.of(after), durability, stored);
+  public void replace(EntryId key, StoredRow before, StoredRow after) {
+    stage(key, after);
+  }
+
+  @Override
+  public void whenStored(Durability durability, Runnable stored) {
+    node.loop.atTurnEnd(
+        Phase.RELEASE,
+        () -> {
+          if (syncMillis == 0) {
+            stored.run();
+          } else {
+            node.loop.schedule(syncMillis, stored);
+          }
+        });
   }
 
   @Override
@@ -133,15 +145,7 @@ public final class FakeRows implements OwnRows {
               stage(keys.get(i), after.get(i));
             }
           }
-          node.loop.atTurnEnd(
-              Phase.RELEASE,
-              () -> {
-                if (syncMillis == 0) {
-                  stored.run();
-                } else {
-                  node.loop.schedule(syncMillis, stored);
-                }
-              });
+          whenStored(durability, stored);
         });
   }
 
@@ -202,6 +206,8 @@ public final class FakeRows implements OwnRows {
       reply.accept(new Message.RowChecked(check.id(), current, same));
     } else if (request instanceof Message.Merge merge) {
       merge(merge, entry, reply);
+    } else if (request instanceof Message.Overwrite all) {
+      overwrite(all, reply);
     } else if (request instanceof Message.MergeRows merge) {
       update(
           merge.rows().stream().map(KeyedRow::entry).toList(),
@@ -215,6 +221,20 @@ public final class FakeRows implements OwnRows {
       Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));
     }
+  }
+
+  private void overwrite(Message.Overwrite all, Consumer<Message> reply) {
+    long taken = 0;
+    for (int i = 0; i < all.rows().size() && coldMillis == 0; i++) {
+      Message.NewRow fresh = all.rows().get(i);
+      if (fresh.row().isAheadOf(get(fresh.key()).row())) {
+        stage(fresh.key(), get(fresh.key()).merge(fresh.row()));
+        taken |= 1L << i;
+      }
+    }
+    Message answer =
+        new Message.Overwritten(all.id(), taken, node.freshness.current ? taken : 0, 1);
+    whenStored(Durability.BUFFERED, () -> reply.accept(answer));
   }
 
   private void merge(Message.Merge merge, PartitionTable.Entry entry, Consumer<Message> reply) {

@@ -15,6 +15,13 @@ public final class Wire {
     return out.toByteArray();
   }
 
+  /** Whether the message brings rows to be merged, one way or another. */
+  public static boolean bringsRows(Message message) {
+    return message instanceof Message.Merge
+        || message instanceof Message.MergeRows
+        || message instanceof Message.Overwrite;
+  }
+
   /** The message that stands in these bytes, and nothing after it. */
   public static Message message(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

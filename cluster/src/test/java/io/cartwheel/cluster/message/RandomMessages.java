@@ -55,7 +55,10 @@ final class RandomMessages {
   }
 
   Message message(Class<?> type) {
-    return (Message) record(type);
+    Message message = (Message) record(type);
+    return message instanceof Message.Overwrite all && all.rows().isEmpty()
+        ? message(type)
+        : message;
   }
 
   private Object record(Class<?> type) {
@@ -103,7 +106,7 @@ final class RandomMessages {
           ? random.nextLong() >>> 1 >>> random.nextInt(60)
           : random.nextLong();
     } else if (type == int.class || type == Integer.class) {
-      return random.nextInt(1 << 14);
+      return name.equals("shards") ? 1 + random.nextInt(1 << 10) : random.nextInt(1 << 14);
     } else if (type == boolean.class) {
       return random.nextBoolean();
     } else if (type == Key.class) {

@@ -111,6 +111,7 @@ class ArrivingElementsTest {
           }
           boolean isRepair =
               message instanceof Message.Merge
+                  || message instanceof Message.Overwrite
                   || message instanceof Message.CompareRoots
                   || message instanceof Message.RootsCompared;
           boolean isHeld = message instanceof Message.MergeRows;

@@ -379,6 +379,8 @@ class FaultsTest {
     private void checkDots(Message message) {
       if (message instanceof Message.Merge merge) {
         checkDots(merge.row());
+      } else if (message instanceof Message.Overwrite all) {
+        all.rows().forEach(row -> checkDots(row.row()));
       } else if (message instanceof Message.RowRead read) {
         checkDots(read.row());
       } else if (message instanceof Message.Merged merged) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Tells what nodes do, in lines that a person can follow. A row is its context and its siblings,
@@ -90,6 +91,19 @@ final class Narrator {
           + words(merge.row())
           + (merge.hintFor() == null ? "" : ", and keep it for " + merge.hintFor())
           + (merge.passesOver() ? ", which has passed owners over" : "");
+    } else if (message instanceof Message.Overwrite all) {
+      return all.rows().stream()
+          .map(
+              row ->
+                  TestUpdates.text(row.key().bytes())
+                      + " "
+                      + words(row.row())
+                      + (row.forwarded() == null ? "" : ", then it is written"))
+          .collect(Collectors.joining("; ", "overwrite ", ""));
+    } else if (message instanceof Message.Overwritten done) {
+      return done.stored() == 0
+          ? "not overwritten"
+          : "overwritten" + (done.current() == done.stored() ? "" : ", perhaps not current");
     } else if (message instanceof Message.Merged merged) {
       return "merged"
           + (merged.held().isEmpty() ? "" : ", beside " + words(merged.held()))

@@ -119,6 +119,8 @@ final class SimulatedCluster implements AutoCloseable {
     /** From the next start on. */
     int weight = 1;
 
+    int loopCount = shards;
+
     private long processes;
 
     /** On its disk, from the next start on. */
@@ -173,7 +175,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     void start() {
       loops = new ArrayList<>();
-      for (int i = 0; i < shards; i++) {
+      for (int i = 0; i < loopCount; i++) {
         loops.add(time.newLoop());
       }
       control = time.newLoop();

@@ -46,6 +46,18 @@ final class Merges implements VirtualNetwork.Observer {
           from, merge.id(), List.of(new KeyedRow(merge.entry(), merge.row())), merge.readTime());
     } else if (message instanceof Message.MergeRows merge) {
       onMerge(from, merge.id(), merge.rows(), merge.readTime());
+    } else if (message instanceof Message.Overwrite all) {
+      List<KeyedRow> rows =
+          all.rows().stream().map(row -> new KeyedRow(row.key(), row.row())).toList();
+      sent.put(all.id(), new Sent(rows, sent.size()));
+      rows.forEach(row -> checkFresh(from, List.of(row), all.readTime()));
+    } else if (message instanceof Message.Overwritten done) {
+      Sent asked = sent.get(done.id());
+      for (int i = 0; asked != null && i < asked.rows.size(); i++) {
+        if (done.hasStored(i)) {
+          check(from, asked, asked.rows.get(i));
+        }
+      }
     } else if (message instanceof Message.Merged || message instanceof Message.RowsMerged) {
       Sent asked = sent.get(((Message.Reply) message).id());
       if (asked != null) {
@@ -56,6 +68,10 @@ final class Merges implements VirtualNetwork.Observer {
 
   private void onMerge(NodeName from, long id, List<KeyedRow> rows, long readTime) {
     sent.put(id, new Sent(rows, sent.size()));
+    checkFresh(from, rows, readTime);
+  }
+
+  private void checkFresh(NodeName from, List<KeyedRow> rows, long readTime) {
     for (Sibling sibling : rows.get(0).row().siblings()) {
       // What repair sends was read after it had been stamped.
       if (sibling.form() == Sibling.Form.VALUE && sibling.time() > readTime) {

@@ -144,6 +144,7 @@ record Plan(
   private static final int MOVES_ONE_IN = 5;
   private static final int COLLECTIONS_ONE_IN = 5;
   private static final int COUNTERS_ONE_IN = 10;
+  private static final int PIPELINES_ONE_IN = 5;
   private static final int MOST_SPARES = 2;
   private static final int REMOVES_ONE_IN = 2;
   private static final int NEVER_SYNCS_ONE_IN = 3;
@@ -398,6 +399,11 @@ record Plan(
   /** Whether clients only count; some counters are elements, so it is a run of collections. */
   boolean counters() {
     return isOfCounters(seed);
+  }
+
+  /** Whether clients send several writes at once now and then. */
+  boolean pipelines() {
+    return Math.floorMod(seed, PIPELINES_ONE_IN) == 2;
   }
 
   private static boolean isOfCounters(long seed) {

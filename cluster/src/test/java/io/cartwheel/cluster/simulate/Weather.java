@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
+import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class Weather implements VirtualNetwork.Weather {
   @Override
   public Passage passage(String from, String to, Message message, long fairDelayNanos) {
     List<Long> delays = new ArrayList<>(2);
-    boolean isUnmerged = isMerge(message) && unmerged.contains(LinkFaults.way(from, to));
+    boolean isUnmerged = Wire.bringsRows(message) && unmerged.contains(LinkFaults.way(from, to));
     if (isUnmerged || hits(Fault.LOST)) {
       return new Passage(delays, false);
     }
@@ -58,7 +59,7 @@ final class Weather implements VirtualNetwork.Weather {
     }
     delays.add(slow(from, to) + delayNanos);
     if (hits(Fault.DOUBLED)) {
-      if (plan.mayReviveTheReaped() && isMerge(message) && random.nextBoolean()) {
+      if (plan.mayReviveTheReaped() && Wire.bringsRows(message) && random.nextBoolean()) {
         delays.add(random.nextLong(1, LATEST_DOUBLE_MILLIS) * MILLI);
         return new Passage(delays, true);
       }
@@ -88,9 +89,5 @@ final class Weather implements VirtualNetwork.Weather {
       return true;
     }
     return false;
-  }
-
-  private static boolean isMerge(Message message) {
-    return message instanceof Message.Merge || message instanceof Message.MergeRows;
   }
 }

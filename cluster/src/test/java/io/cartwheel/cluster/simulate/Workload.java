@@ -13,6 +13,9 @@ final class Workload {
   private static final long MILLI = 1_000_000;
   private static final int CLIENTS = 6;
 
+  /** Where clients send several writes at once, one step in this many does. */
+  private static final int PIPELINE_ONE_IN = 6;
+
   /** One read in this many has a quorum of its own. */
   private static final int OWN_R_ONE_IN = 4;
 
@@ -105,6 +108,8 @@ final class Workload {
       counters.one(at, next);
     } else if (plan.collections()) {
       elements.one(at, () -> time.after(elements.thinkNanos(thinkNanos), () -> step(home)));
+    } else if (plan.pipelines() && random.nextInt(PIPELINE_ONE_IN) == 0) {
+      pipeline(at, next);
     } else if (random.nextInt(40) == 0) {
       whole(at, next);
     } else if (plan.mayReviveTheReaped() && random.nextInt(SHORT_LIFE_ONE_IN) == 0) {
@@ -236,6 +241,23 @@ final class Workload {
       requests.get(at, key, requests.quorumOf(key, OWN_R_ONE_IN), (request, reading) -> next.run());
     } else {
       requests.write(at, kinds[random.nextInt(kinds.length)], List.of(key), null, next);
+    }
+  }
+
+  /** Writes that have nothing to do with each other, at one moment: their rows travel together. */
+  private void pipeline(Machine at, Runnable next) {
+    List<String> keys = new ArrayList<>(List.of("p0", "p1", "p2", "e0", "g0", "w:0", "q:0", "d0"));
+    keys.removeIf(key -> !key.equals("p0") && random.nextInt(3) == 0);
+    int[] left = {keys.size()};
+    for (String key : keys) {
+      Runnable done =
+          () -> {
+            if (--left[0] == 0) {
+              next.run();
+            }
+          };
+      Request.Kind kind = random.nextInt(8) == 0 ? Request.Kind.DEL : Request.Kind.SET;
+      requests.write(at, kind, List.of(key), null, done);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.write;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write;
 import java.util.function.Consumer;
 
@@ -84,10 +85,13 @@ final class RecentAttempts {
     records[placeOf(number) * FIELDS + field] = value;
   }
 
-  /** Where {@link #latest} has the attempts of this one's hash. */
-  private int chainOf(long sequence, long deadline) {
-    long mixed = (sequence + 31 * deadline) * 0x9e3779b97f4a7c15L;
-    return (int) (mixed >>> Integer.SIZE) & (places - 1);
+  /**
+   * Where {@link #latest} has the attempts of a request. Those that a shard sends one after the
+   * other are neighbours there, and so in the processor's cache.
+   */
+  private int chainOf(long process, long sequence) {
+    long sender = (process + (sequence & ((1 << Message.SHARD_BITS) - 1))) * 0x9e3779b97f4a7c15L;
+    return (int) ((sender >>> Integer.SIZE) + (sequence >>> Message.SHARD_BITS)) & (places - 1);
   }
 
   /**
@@ -100,7 +104,7 @@ final class RecentAttempts {
     long process = write.request().process();
     long sequence = write.request().sequence();
     long deadline = write.deadline();
-    long number = latest[chainOf(sequence, deadline)];
+    long number = latest[chainOf(process, sequence)];
     while (number >= first
         && (get(number, SEQUENCE) != sequence
             || get(number, DEADLINE) != deadline
@@ -135,7 +139,7 @@ final class RecentAttempts {
   }
 
   private void chain(long number) {
-    int chain = chainOf(get(number, SEQUENCE), get(number, DEADLINE));
+    int chain = chainOf(get(number, PROCESS), get(number, SEQUENCE));
     set(number, BEFORE, latest[chain]);
     latest[chain] = number;
   }

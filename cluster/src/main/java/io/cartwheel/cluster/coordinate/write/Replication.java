@@ -54,18 +54,14 @@ final class Replication implements Calls.TimedAnswer {
    * Goes on after the rows were sent to all other owners.
    *
    * @param sentNanos when, by the time of requests
-   * @param open the calls by which they were sent, in the owners' order, 0 for one that has not
-   *     left
-   * @param answered a bit for each of them whose owner has stored the rows
+   * @param storedAt a bit for each owner that has stored them, by its place
    */
-  void resume(long sentNanos, long[] open, long answered) {
+  void resume(long sentNanos, long storedAt) {
     begun = true;
     begunNanos = sentNanos;
-    callCount = open.length;
-    calls = Arrays.copyOf(open, callCount + 2);
-    for (int i = 0; i < open.length; i++) {
-      if ((answered & 1L << i) != 0) {
-        quorum.onStored(owners.committed().get(i + 1));
+    for (int i = 0; i < owners.copies(); i++) {
+      if ((storedAt & 1L << i) != 0) {
+        quorum.onStored(owners.committed().get(i));
       }
     }
   }
@@ -246,15 +242,19 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  private void onStored(NodeName at, boolean isCurrent) {
+  /** Another node has stored the rows. */
+  void onStored(NodeName at, boolean isCurrent) {
+    if (ended) {
+      return;
+    }
     shard.reports().onTold(owners.partition(), at, isCurrent);
     if (quorum.onStored(at)) {
       onProgress.run();
     }
   }
 
-  /** The owner did not know yet that it is one. */
-  private void sendAgain(NodeName owner) {
+  /** The owner has not taken the rows, but may do so now. */
+  void sendAgain(NodeName owner) {
     if (!ended && owners.include(owner) && !quorum.hasStored(owner)) {
       sendTo(owner);
     }
@@ -286,6 +286,14 @@ final class Replication implements Calls.TimedAnswer {
   @Override
   public void onDisconnected(long id, NodeName peer) {
     shard.calls().close(id);
+    onUnreachable(peer);
+  }
+
+  /** A node that was sent the rows cannot be reached any more. */
+  void onUnreachable(NodeName peer) {
+    if (ended) {
+      return;
+    }
     if (!owners.include(peer)) {
       onStandInFailed(peer);
     } else if (quorum.standInFor(peer) == null) {

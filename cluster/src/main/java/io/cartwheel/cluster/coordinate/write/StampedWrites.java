@@ -47,14 +47,13 @@ final class StampedWrites extends Operation {
     this.begunMachineNanos = begunMachineNanos;
   }
 
-  /** Goes on with a write that a {@link UsualPut} has stamped, staged and sent. */
+  /** Goes on with a write that {@link UsualPuts} has stamped and staged. */
   static StampedWrites of(
       RequestShard shard,
       Turns turns,
       PendingWrite write,
       PutRow.Stamped stamped,
-      boolean storedHere,
-      boolean lingers) {
+      boolean storedHere) {
     PutRow row = new PutRow(shard, write.entries().get(0), stamped.owners());
     StampedWrites goesOn =
         new StampedWrites(
@@ -68,7 +67,7 @@ final class StampedWrites extends Operation {
     goesOn.onStamped(changed);
     goesOn.begun = true;
     goesOn.storedHere = storedHere;
-    goesOn.lingers = lingers;
+
     if (storedHere) {
       row.replication().onOwnStored();
     }
@@ -90,6 +89,11 @@ final class StampedWrites extends Operation {
   /** The replication of the only row. */
   Replication replication() {
     return rows[0].replication();
+  }
+
+  /** Whether nothing is left to do. */
+  boolean isOver() {
+    return isEnded();
   }
 
   /**

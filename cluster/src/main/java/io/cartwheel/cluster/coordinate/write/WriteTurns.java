@@ -194,20 +194,26 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
   /** Together, because each finds the code and rows warm. */
   private void beginArrived() {
     int expected = 0;
-    UsualPut.Present present = null;
+    UsualPuts usual = new UsualPuts(shard, this);
     for (int i = 0; i < arrived.size(); i++) {
-      if (i == expected || present == null) {
-        expected = shard.rows().expect(arrivedIds, i);
-        present = UsualPut.Present.of(shard);
-      }
+      expected = i == expected ? shard.rows().expect(arrivedIds, i) : expected;
+      usual = usual.isFull() ? sendAndGoOn(usual) : usual;
       PendingWrite next = arrived.get(i);
       Owners owners = next.owners() != null ? next.owners() : ownersOf(next.entries().get(0));
-      if (!queues.isFree(next.entries()) || !UsualPut.begin(shard, this, next, owners, present)) {
+      if (!queues.isFree(next.entries()) || !usual.add(next, owners)) {
+        // An owner that got the later row of a key first would take the earlier one for stale.
+        usual = usual.hasAny(next.entries()) ? sendAndGoOn(usual) : usual;
         beginUnusual(next);
       }
     }
+    usual.send();
     arrived.clear();
     arrivedIds.clear();
+  }
+
+  private UsualPuts sendAndGoOn(UsualPuts usual) {
+    usual.send();
+    return new UsualPuts(shard, this);
   }
 
   private void beginUnusual(PendingWrite write) {

@@ -3,9 +3,10 @@
  * io.cartwheel.cluster.coordinate.write.WriteTurns} takes a client's write if this node is the
  * first owner; else {@code ForwardOperation} finds the node that coordinates it, and there it waits
  * for its turn in {@code WriteTurns}. {@code UsualPut} stamps it and counts who has the row, if
- * nothing is out of the ordinary. Else {@code PutOperation} stamps it, and {@code StampedWrites}
- * and {@code Replication} bring the row to its owners. {@code Attempts}, {@code KeyQueues}, {@code
- * Stamping} and {@code WriteQuorum} decide, and send nothing.
+ * nothing is out of the ordinary; {@code UsualPuts} sends the rows of a turn together. Else {@code
+ * PutOperation} stamps it, and {@code StampedWrites} and {@code Replication} bring the row to its
+ * owners. {@code Attempts}, {@code KeyQueues}, {@code Stamping} and {@code WriteQuorum} decide, and
+ * send nothing.
  *
  * <p>Where the bytes of clients and peers wait, and what limits them. Counts apply to each shard,
  * in {@code CoordinatorSettings.Limits}; rooms are shared by all shards, in {@code

@@ -124,12 +124,14 @@ final class CachedRecord {
   static boolean isOf(EntryId id, long hash, byte[] page, int at) {
     int keyAt = keyAt(at);
     int elementAt = keyAt + id.key().length;
+    byte[] element = id.element();
     return hash(page, at) == hash
         && keyBytes(page, at) == id.key().length
-        && elementBytes(page, at) == id.element().length
+        && elementBytes(page, at) == element.length
         && Arrays.equals(page, keyAt, elementAt, id.key(), 0, id.key().length)
-        && Arrays.equals(
-            page, elementAt, elementAt + id.element().length, id.element(), 0, id.element().length);
+        && (element.length == 0
+            || Arrays.equals(
+                page, elementAt, elementAt + element.length, element, 0, element.length));
   }
 
   private static int intAt(byte[] page, int at) {

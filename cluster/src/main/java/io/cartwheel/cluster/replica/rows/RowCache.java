@@ -80,9 +80,6 @@ final class RowCache {
    */
   private final VersionTable versions;
 
-  /** What {@link #expect} works with. */
-  private final int[] expected = new int[RowStore.EXPECTED];
-
   /** Of no use, but without it the compiler would leave out the looking. */
   @SuppressWarnings("UnusedVariable")
   private int seen;
@@ -113,33 +110,53 @@ final class RowCache {
 
   /**
    * Some rows are about to be asked for one after the other. Most are not in the processor's cache:
-   * this has it fetch them all at the same time.
+   * this has it fetch them all at the same time. From any thread; what it sees may be out of date.
    *
    * @param from the first of {@code ids}
    * @param to after the last; no more than {@link RowStore#EXPECTED} at once
    */
   void expect(List<? extends EntryId> ids, int from, int to) {
-    for (int i = from; i < to; i++) {
-      long hash = mix(ids.get(i).hash());
-      int first = bucketOf(hash);
-      int place = 0;
-      for (int slot = first; slot < first + BUCKET; slot++) {
-        place = slots[slot] >>> Integer.SIZE == hash >>> Integer.SIZE ? (int) slots[slot] : place;
-      }
-      expected[i - from] = place;
+    long[] all = slots;
+    long[] found = new long[to - from];
+    for (int i = 0; i < found.length; i++) {
+      found[i] = mix(ids.get(from + i).hash());
     }
-    for (int i = 0; i < to - from; i++) {
-      if (expected[i] != 0) {
-        byte[] page = pageOf(expected[i]);
-        int at = offsetOf(expected[i]);
-        int last = page.length - 1;
-        seen +=
+    // No branch depends on what these loops load, so the processor need not wait for any of it.
+    long sum = 0;
+    for (long hash : found) {
+      int first = bucketOf(hash, all.length);
+      sum += all[first] + all[first + BUCKET - 1];
+    }
+    for (int i = 0; i < found.length; i++) {
+      found[i] = guess(found[i], all);
+    }
+    for (long place : found) {
+      byte[] page = place == 0 ? null : pageOf((int) place);
+      if (page != null) {
+        int at = offsetOf((int) place);
+        int last = pageBytes - 1;
+        sum +=
             page[at]
                 + page[Math.min(last, at + LINE_BYTES)]
                 + page[Math.min(last, at + 2 * LINE_BYTES)]
                 + page[Math.min(last, at + 3 * LINE_BYTES)];
       }
     }
+    if (sum == GOLDEN) {
+      // Hardly ever, so that threads do not take the line of this field from each other.
+      seen++;
+    }
+  }
+
+  /** Where the row with this hash probably is, 0 for nowhere. */
+  private static int guess(long hash, long[] all) {
+    int first = bucketOf(hash, all.length);
+    for (int slot = first; slot < first + BUCKET; slot++) {
+      if ((all[slot] ^ hash) >>> Integer.SIZE == 0) {
+        return (int) all[slot];
+      }
+    }
+    return 0;
   }
 
   @Nullable StoredRow get(EntryId id) {

@@ -41,7 +41,7 @@ public final class RowStore {
   static final int CROWD = 1 << 15;
 
   /** So many rows can be {@linkplain #expect expected} at once. */
-  static final int EXPECTED = 64;
+  public static final int EXPECTED = 64;
 
   /** Computes what a row becomes; returning the same object means no change. */
   public interface Step extends UnaryOperator<StoredRow> {
@@ -159,6 +159,11 @@ public final class RowStore {
     return to;
   }
 
+  /** The same for a few rows that are about to be read; from any thread. */
+  public void expectReads(List<? extends EntryId> ids) {
+    table.expect(ids, 0, Math.min(ids.size(), EXPECTED));
+  }
+
   /** Tells the listener of every change from now on. */
   public void listen(Listener listener) {
     listeners.add(listener);
@@ -240,13 +245,6 @@ public final class RowStore {
     commit.then(durability, stored);
   }
 
-  /** As {@link io.cartwheel.cluster.shard.OwnRows#replace}. */
-  public void replace(
-      EntryId id, StoredRow before, StoredRow after, Durability durability, Runnable stored) {
-    stage(id, before, after);
-    commit.then(durability, stored);
-  }
-
   /**
    * Like {@link #read}.
    *
@@ -316,14 +314,14 @@ public final class RowStore {
     if (!takeRoom(bytes)) {
       return false;
     }
-    boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
+    Durability durability = durabilityOf(id);
     Consumer<StoredRow> body =
         row -> {
           stage(id, row, step.apply(row));
-          if (toDisk && !isSynced) {
+          if (toDisk && durability != Durability.SYNCED) {
             commit.thenOnDisk(stored);
           } else {
-            commit.then(isSynced ? Durability.SYNCED : Durability.BUFFERED, stored);
+            commit.then(durability, stored);
           }
           commit.holdRoom(bytes);
         };
@@ -354,8 +352,7 @@ public final class RowStore {
     if (!takeRoom(bytes)) {
       return false;
     }
-    boolean isAnySynced =
-        ids.stream().anyMatch(id -> keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS);
+    boolean isAnySynced = ids.stream().anyMatch(id -> durabilityOf(id) == Durability.SYNCED);
     Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
     Consumer<List<StoredRow>> body =
         rows -> {
@@ -367,6 +364,24 @@ public final class RowStore {
       limits.merges.giveBack(bytes);
     }
     return accepted;
+  }
+
+  /**
+   * Takes room, until this turn's commit, for rows of a peer that are about to be {@linkplain
+   * #stage staged}; refuses as {@link #tryUpdate(EntryId, long, Step, boolean, Runnable)} does.
+   */
+  public boolean tryHold(long bytes) {
+    boolean hasRoom = takeRoom(bytes);
+    if (hasRoom) {
+      commit.holdRoom(bytes);
+    }
+    return hasRoom;
+  }
+
+  /** How durable a peer's row of this key has to be before the peer is answered. */
+  public Durability durabilityOf(EntryId id) {
+    boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
+    return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 
   private boolean takeRoom(long bytes) {
@@ -479,8 +494,8 @@ public final class RowStore {
     table.stage(id, limited);
     commit.onStaged(id, keyspaces.of(id.key()).fsync() != Keyspace.Fsync.NO);
     cold.onStaged(id, limited);
-    for (Listener listener : listeners) {
-      listener.onStaged(id, earlier, limited);
+    for (int i = 0; i < listeners.size(); i++) {
+      listeners.get(i).onStaged(id, earlier, limited);
     }
   }
 

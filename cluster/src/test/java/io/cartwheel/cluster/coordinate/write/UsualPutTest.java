@@ -1,16 +1,26 @@
 package io.cartwheel.cluster.coordinate.write;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
+import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
+import io.cartwheel.cluster.kit.CoordinatorCluster.Sent;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
+import io.cartwheel.cluster.message.Message.Overwrite;
+import io.cartwheel.cluster.message.Message.Overwritten;
+import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +80,110 @@ class UsualPutTest {
     assertEquals(null, answer.failure());
     assertEquals(2, cluster.held(1, "k").size());
     assertTrue(!cluster.node(1).freshness.current, "it has missed a write");
+  }
+
+  @Test
+  void writesOfOneTurn_travelInOneMessageToEachOwner_andGetOneAnswer() {
+    awaitAll(burst(1, 20));
+
+    assertEquals(2, cluster.sentCount(s -> s.message() instanceof Overwrite));
+    assertEquals(2, cluster.sentCount(s -> s.message() instanceof Overwritten));
+    assertEquals(4, cluster.sent.size());
+    assertAllHoldBurst(20);
+  }
+
+  @Test
+  void moreWritesThanAnAnswerHasBits_takeSeveralMessages() {
+    awaitAll(burst(1, 2 * Overwrite.MOST_ROWS + 1));
+
+    assertEquals(6, cluster.sentCount(s -> s.message() instanceof Overwrite));
+    assertAllHoldBurst(2 * Overwrite.MOST_ROWS + 1);
+  }
+
+  @Test
+  void forwardedWrites_getTheirAnswersWithTheirRows() {
+    awaitAll(burst(2, 20));
+
+    assertEquals(0, cluster.sentCount(s -> s.is(Forwarded.class)));
+    assertAllHoldBurst(20);
+  }
+
+  @Test
+  void rowThatAnOwnerLeavesAlone_isTheOnlyOneToBeSentAgain_andAtOnce() {
+    cluster.awaitReply(cluster.set(1, "other", "unseen"));
+    cluster.settle();
+    cluster.node(3).rows.plant(TestUpdates.key("k7"), cluster.row(1, "other").row());
+    cluster.lost = s -> s.to().value().equals("n2");
+    long begunNanos = cluster.time.monotonicNanos();
+
+    awaitAll(burst(1, 20));
+
+    assertTrue(cluster.time.monotonicNanos() - begunNanos < cluster.settings.replicaTimeoutNanos());
+    assertEquals(1, cluster.sentCount(s -> s.message() instanceof Merge));
+    assertEquals(2, cluster.held(3, "k7").size());
+  }
+
+  @Test
+  void forwarderThatLeavesTheRowAlone_isAnsweredOnlyWhenTwoHaveIt() {
+    cluster.node(2).rows.coldMillis = 20;
+    cluster.lost = s -> s.to().value().equals("n3");
+
+    assertEquals("OK", cluster.awaitReply(cluster.set(2, "k", "v")));
+
+    assertEquals(List.of("v"), cluster.held(2, "k"));
+  }
+
+  @Test
+  void answerThatComesAfterTheRowsWereSentAgain_stillCounts() {
+    cluster.extraMillis = message -> message instanceof Overwritten ? 200 : 0;
+    cluster.lost = s -> s.message() instanceof Merge;
+
+    awaitAll(burst(1, 5));
+
+    cluster.lost = s -> false;
+    assertAllHoldBurst(5);
+  }
+
+  @Test
+  void noRoomToSendTheRows_isTriedAgainForEach() {
+    cluster.unsendable = s -> s.message() instanceof Overwrite;
+
+    awaitAll(burst(1, 5));
+    awaitAll(burst(2, 6));
+
+    assertAllHoldBurst(6);
+  }
+
+  @Test
+  void laterWriteOfAKeyThatIsNoUsualOne_doesNotOvertakeTheEarlier() {
+    List<Later<Result<byte[]>>> writes =
+        List.of(cluster.set(1, "k", "v"), cluster.write(1, "k", Kind.PLAIN, "DEL"));
+
+    awaitAll(writes);
+
+    List<Message> toThird =
+        cluster.sent.stream().filter(s -> s.is(Merge.class, "n3")).map(Sent::message).toList();
+    assertInstanceOf(Overwrite.class, toThird.get(0));
+    assertInstanceOf(Merge.class, toThird.get(1));
+  }
+
+  private List<Later<Result<byte[]>>> burst(int entry, int writes) {
+    return IntStream.range(0, writes).mapToObj(i -> cluster.set(entry, "k" + i, "v" + i)).toList();
+  }
+
+  private void awaitAll(List<Later<Result<byte[]>>> writes) {
+    writes.forEach(write -> assertNull(cluster.await(write).failure()));
+    cluster.time.advanceMillis(5);
+  }
+
+  private void assertAllHoldBurst(int writes) {
+    cluster.settle();
+    for (int i = 0; i < writes; i++) {
+      for (int node = 1; node <= 3; node++) {
+        assertEquals(List.of("v" + i), cluster.held(node, "k" + i), "n" + node);
+      }
+    }
+    assertEquals(Map.of(), cluster.inFlight());
   }
 
   private void assertAllHold(String value) {

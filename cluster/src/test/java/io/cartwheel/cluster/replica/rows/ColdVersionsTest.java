@@ -33,12 +33,8 @@ class ColdVersionsTest {
   }
 
   private void overwrite(StoredRow before, String value) {
-    rows.replace(
-        KEY,
-        before,
-        shard.overwritten(before, value),
-        Durability.BUFFERED,
-        () -> log.add("stored"));
+    rows.stage(KEY, before, shard.overwritten(before, value));
+    rows.then(Durability.BUFFERED, () -> log.add("stored"));
   }
 
   @Test
