@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param arity as in Redis: exact, or minus the least number of words
  * @param flags Redis's words: write, readonly, fast, loading, stale, noscript, no_auth, admin...
  * @param isWrite whether write is among them
+ * @param valueWords a call of at least so many words may be answered with the values of its keys
  * @param firstKey index of the first key, 0 for none
  * @param lastKey index of the last, negative counted from the end
  * @param keyStep from key to key
@@ -40,6 +41,7 @@ public record CommandSpec(
     int arity,
     Set<String> flags,
     boolean isWrite,
+    int valueWords,
     int firstKey,
     int lastKey,
     int keyStep,
@@ -127,8 +129,7 @@ public record CommandSpec(
 
   /** Whether a call of this many words may be answered with the values of its keys. */
   public boolean answersValues(int argc) {
-    Set<String> keyFlags = keyFlags();
-    return keyFlags.contains("access") && (argc > 3 || !keyFlags.contains(VARIABLE_FLAGS));
+    return argc >= valueWords;
   }
 
   /** What a call of this command wants done; if its words are wrong, the answer that says so. */
@@ -327,6 +328,7 @@ public record CommandSpec(
           arity,
           flags,
           flags.contains("write"),
+          valueWords(),
           firstKey,
           lastKey,
           keyStep,
@@ -338,6 +340,15 @@ public record CommandSpec(
           new Docs(summary, since, group, complexity, arguments),
           handler,
           subcommands);
+    }
+
+    /** A SET reads its key only if it has options. */
+    private int valueWords() {
+      Set<String> keyFlags = keySpecs.isEmpty() ? Set.of() : keySpecs.get(0).flags();
+      if (!keyFlags.contains("access")) {
+        return Integer.MAX_VALUE;
+      }
+      return keyFlags.contains(VARIABLE_FLAGS) ? 4 : 0;
     }
 
     /** In order, as COMMAND shows them, but looked up by hash: that happens for every command. */

@@ -6,11 +6,16 @@ import java.util.Arrays;
 /** A growing array that replies are written to. For one thread. */
 public final class ReplySink {
   private static final int FIRST_BYTES = 256;
+  private static final int MOST_USUAL_BYTES = 64 << 10;
+  private static final byte[] NOTHING = {};
   private static final byte[] MIN_LONG =
       Long.toString(Long.MIN_VALUE).getBytes(StandardCharsets.US_ASCII);
 
   private byte[] bytes = new byte[FIRST_BYTES];
   private int size;
+
+  /** How much it held when it last gave its array back: the next replies are probably as long. */
+  private int usualBytes;
 
   public int size() {
     return size;
@@ -27,9 +32,11 @@ public final class ReplySink {
 
   /** Empties it, and gives back the memory beyond {@code keepBytes}. */
   public void clear(int keepBytes) {
+    int used = size;
     size = 0;
     if (bytes.length > Math.max(keepBytes, FIRST_BYTES)) {
-      bytes = new byte[FIRST_BYTES];
+      usualBytes = Math.min(used, MOST_USUAL_BYTES);
+      bytes = NOTHING;
     }
   }
 
@@ -86,7 +93,8 @@ public final class ReplySink {
 
   private void room(int more) {
     if (bytes.length - size < more) {
-      long wanted = Math.max((long) size + more, 2L * bytes.length);
+      long wanted =
+          Math.max((long) size + more, Math.max(2L * bytes.length, usualBytes + FIRST_BYTES));
       if ((long) size + more > Integer.MAX_VALUE - 8) {
         throw new IllegalStateException("a reply of more than 2 GB");
       }

@@ -43,11 +43,8 @@ final class LoopShare {
   /** What is taken or given back on this loop is reported to the others once it is this much. */
   private static final int UNTOLD_BYTES = 64 * 1024;
 
-  /**
-   * How long replies may wait for others that can leave with them: other loops and nodes usually
-   * answer sooner.
-   */
-  private static final int HOLD_MILLIS = 2;
+  /** How often to look at replies that wait for others. */
+  private static final int HOLD_MILLIS = 1;
 
   /** How often to look at sessions that wait for something they will not be told of. */
   private static final int TICK_MILLIS = 100;

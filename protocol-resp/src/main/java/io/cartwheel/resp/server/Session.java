@@ -27,6 +27,9 @@ final class Session implements Connection, LoopShare.Member {
   /** A client that has taken nothing of its last replies for this long is not waited for. */
   private static final int CLOSE_SECONDS = 10;
 
+  /** About as many rows as a processor can fetch from memory at once. */
+  private static final int READS_TOGETHER = 16;
+
   private final Channel channel;
   private final LoopShare share;
   private final NodeServices services;
@@ -312,7 +315,7 @@ final class Session implements Connection, LoopShare.Member {
       PendingCall next = commands.peek();
       if (next == null) {
         replies.send();
-        if (!commands.nextItem(gate) && !parseNext()) {
+        if (!commands.nextItem(gate) && !parseSome()) {
           return false;
         }
       } else if (!commands.mayBegin(next, gate)) {
@@ -331,6 +334,17 @@ final class Session implements Connection, LoopShare.Member {
         commands.begin(next);
       }
     }
+  }
+
+  /** Parses the next command, or a run of reads; returns as {@link #parseNext}. */
+  private boolean parseSome() {
+    boolean any = parseNext();
+    int parsed = 1;
+    while (any && commands.reads() == parsed && parsed < READS_TOGETHER && parseNext()) {
+      parsed++;
+    }
+    commands.onParsed();
+    return any;
   }
 
   /** Returns whether there was something to parse, and it was wanted. */

@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -60,6 +61,7 @@ final class SessionCommands {
   private final Queue<PendingCall> tracked =
       new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
 
+  private final List<Key> reads = new ArrayList<>(0);
   private final PausedCall paused;
 
   private boolean dropped;
@@ -201,6 +203,19 @@ final class SessionCommands {
     return false;
   }
 
+  /** How many commands that read one key have been parsed since {@link #onParsed}. */
+  int reads() {
+    return reads.size();
+  }
+
+  /** No more are parsed for now: the rows of those reads are fetched from memory together. */
+  void onParsed() {
+    if (reads.size() > 1) {
+      services.coordinator().expect(reads);
+    }
+    reads.clear();
+  }
+
   /** A command has been parsed. */
   void onWords(byte[][] argv) {
     CommandSpec spec = services.commands().resolve(argv);
@@ -244,6 +259,9 @@ final class SessionCommands {
       execute(call);
     } else {
       order.arrive(call);
+    }
+    if (call.isRead() && call.keys().size() == 1) {
+      reads.add(call.keys().get(0));
     }
   }
 

@@ -34,6 +34,12 @@ final class SessionOutput {
   /** So much does not wait for more: it is worth a packet of its own. */
   private static final int ENOUGH_BYTES = 8 * 1024;
 
+  /**
+   * How long replies may wait for others that can leave with them: other loops and nodes usually
+   * answer sooner.
+   */
+  private static final long HOLD_NANOS = 2_000_000;
+
   /** How much memory an idle connection keeps. */
   private static final int KEPT_BYTES = 1024;
 
@@ -62,6 +68,11 @@ final class SessionOutput {
 
   /** Whether what is here leaves in a moment, though no more may have come by then. */
   private boolean isHeld;
+
+  private long heldSinceNanos;
+
+  /** Whether {@link #flushHeld} will be called. */
+  private boolean isWatched;
 
   /**
    * @param onSent called on the loop whenever bytes have left
@@ -180,22 +191,36 @@ final class SessionOutput {
   }
 
   private void flushHeld() {
-    isHeld = false;
-    moreToCome = false;
-    if (waitingBytes() > queueBytes) {
+    isWatched = false;
+    if (isHeld) {
       flush();
     }
   }
 
+  /** Whether what is here waits a little longer for more; if so, it is looked at again. */
+  private boolean holds() {
+    if (!moreToCome || closeComes || waitingBytes() >= ENOUGH_BYTES) {
+      return false;
+    }
+    long nowNanos = share.time.nanos();
+    heldSinceNanos = isHeld ? heldSinceNanos : nowNanos;
+    if (nowNanos - heldSinceNanos >= HOLD_NANOS) {
+      return false;
+    }
+    if (!isWatched) {
+      isWatched = true;
+      share.sendSoon(flushHeld);
+    }
+    return true;
+  }
+
   private void flush() {
     flushComes = false;
-    if (moreToCome && !closeComes && waitingBytes() < ENOUGH_BYTES) {
-      if (!isHeld) {
-        isHeld = true;
-        share.sendSoon(flushHeld);
-      }
+    isHeld = holds();
+    if (isHeld) {
       return;
     }
+
     if (pieces.isEmpty() && queueBytes < QUEUE_BYTES && sink.size() <= CHUNK_BYTES) {
       if (sink.size() > 0) {
         ByteBuf chunk = channel.alloc().ioBuffer(sink.size());

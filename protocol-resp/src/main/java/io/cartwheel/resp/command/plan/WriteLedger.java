@@ -71,6 +71,15 @@ public final class WriteLedger {
   /** The N of each keyspace that was written to; replaced, never changed. */
   private volatile BitSet copies = new BitSet();
 
+  /** The N of the keyspace that was last noted. */
+  private volatile int latestCopies;
+
+  /** No section has a higher count, and none is known to be synced: there is nothing to note. */
+  private volatile int mostAnywhere = NO_WRITES;
+
+  /** How many entries have become sections since all of these were last looked at. */
+  private int folded;
+
   public WriteLedger(Coordinator coordinator) {
     this.coordinator = coordinator;
   }
@@ -81,6 +90,9 @@ public final class WriteLedger {
     for (int i = 0; i < keys.size() && owners != Result.NOT_WRITTEN; i++) {
       Key key = keys.get(i);
       int n = coordinator.keyspaceOf(key).n();
+      if (owners >= mostAnywhere && n == latestCopies) {
+        continue;
+      }
       int section = (int) (key.position() >>> SECTION_SHIFT);
       // Without the lock: while writes are under way counts only fall, so an old one does no harm.
       byte[] counts = sections;
@@ -98,6 +110,7 @@ public final class WriteLedger {
       more.set(n);
       copies = more;
     }
+    latestCopies = n;
     latest.add(entry);
     latestBytes += entry.sizeBytes();
     shrinkTo(roomBytes);
@@ -115,6 +128,29 @@ public final class WriteLedger {
       int at = 2 * oldest.section;
       sections[at] = (byte) Math.min(sections[at], oldest.stored);
       sections[at + 1] = (byte) Math.min(sections[at + 1], oldest.synced);
+      if (++folded == SECTIONS / 2) {
+        folded = 0;
+        spread(oldest.stored);
+      }
+    }
+  }
+
+  /**
+   * Once half of all sections are down to a count, so are the others: a wait then takes twice as
+   * long at most, and a write need not look at its section any more.
+   */
+  private void spread(int owners) {
+    byte[] counts = sections;
+    int down = 0;
+    for (int at = 0; at < counts.length; at += 2) {
+      down += counts[at] <= owners && counts[at + 1] == 0 ? 1 : 0;
+    }
+    if (down >= SECTIONS / 2) {
+      for (int at = 0; at < counts.length; at += 2) {
+        counts[at] = (byte) Math.min(counts[at], owners);
+        counts[at + 1] = 0;
+      }
+      mostAnywhere = Math.min(mostAnywhere, owners);
     }
   }
 
@@ -179,6 +215,7 @@ public final class WriteLedger {
     entry.stored = Math.max(entry.stored, owners);
     entry.synced = Math.max(entry.synced, onDisk ? owners : 0);
     if (entry.key == null) {
+      mostAnywhere = NO_WRITES;
       sections[2 * entry.section] = (byte) entry.stored;
       sections[2 * entry.section + 1] = (byte) entry.synced;
     }
