@@ -32,11 +32,15 @@ apt_install() {
   rm -f "$log"
 }
 
-java_major() { # path of a java
-  "$1" -version 2>&1 | sed -n '1,3s/.*version "\([0-9]*\).*/\1/p' | head -n 1
+major_in() { # what a java says of its version
+  if [[ $1 =~ version\ \"([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; fi
 }
 
-# Sets java: that of JAVA_HOME, else of the PATH; 17 or later.
+java_major() { # path of a java
+  major_in "$("$1" -version 2>&1)"
+}
+
+# Sets java: that of JAVA_HOME, else of the PATH; 17 or later. And java_version, which takes a JVM's start to find out.
 find_java() {
   java=""
   if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
@@ -46,7 +50,8 @@ find_java() {
   fi
   [ -n "$java" ] || return 1
   local major
-  major="$(java_major "$java")"
+  java_version="$("$java" -version 2>&1)"
+  major="$(major_in "$java_version")"
   [ "${major:-0}" -ge 17 ] || return 1
 }
 
@@ -111,7 +116,7 @@ build_server() {
 # can be written. An archive is good for one build of the JVM; an empty one tells that this JVM cannot make it.
 use_class_archive() {
   local archive status
-  archive="$lib/classes-$("$java" -version 2>&1 | cksum | cut -d ' ' -f 1).jsa"
+  archive="$lib/classes-$(cksum <<<"$java_version" | cut -d ' ' -f 1).jsa"
   if [ -w "$lib" ] && { [ ! -f "$archive" ] || [ "$lib/.built" -nt "$archive" ]; }; then
     "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
       io.cartwheel.server.TrialRun >/dev/null 2>&1
@@ -161,6 +166,8 @@ set_java_flags() {
   # the processor's time.
   java_flags=(-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false
     -Dio.netty.leakDetection.level=disabled)
+  # With a heap of up to 512 MB, Netty would get each buffer of more than 16 KB from the system anew.
+  java_flags+=(-Dio.netty.allocator.lowMemory=false)
   # Rows lie all over the heap, and a request runs through much code: with large pages the processor finds both more
   # quickly. Code gets them only where its whole room is there from the start; a node fills a quarter of this.
   [ "$(uname)" != Linux ] ||
@@ -171,7 +178,7 @@ set_java_flags() {
   # What is interpreted takes ten times as long; so code is compiled, in a hurry, after half as many calls as usual.
   java_flags+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
     -XX:Tier3CompileThreshold=1000)
-  if [ "$(java_major "$java")" -ge 24 ]; then
+  if [ "$(major_in "$java_version")" -ge 24 ]; then
     java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
   fi
 }
