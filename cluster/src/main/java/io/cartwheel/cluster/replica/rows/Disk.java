@@ -43,6 +43,7 @@ public final class Disk {
   private final Clock clock;
   private final StorageMetrics metrics;
   private final Consumer<StorageException> onBroken;
+  private final SharedSync shared;
   private final AtomicBoolean broken = new AtomicBoolean();
 
   /** Numbers the commits; those up to {@link #syncedUpTo} are on the disk. */
@@ -80,6 +81,7 @@ public final class Disk {
     this.metrics = metrics;
     this.onBroken = onBroken;
     this.lastProgressNanos = clock.monotonicNanos();
+    this.shared = new SharedSync(io, this::sync);
   }
 
   boolean isBroken() {
@@ -363,6 +365,17 @@ public final class Disk {
   /** Whether a row is waiting that must be on the disk within a second. */
   boolean isSyncDue() {
     return lastToSync.get() > syncedUpTo.get();
+  }
+
+  /** As {@link SharedSync#await}. */
+  void afterSync(EventLoop loop, Runnable then) {
+    shared.await(
+        loop,
+        () -> {
+          if (!isBroken()) {
+            then.run();
+          }
+        });
   }
 
   /**

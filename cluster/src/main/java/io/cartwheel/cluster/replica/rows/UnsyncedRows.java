@@ -105,7 +105,7 @@ final class UnsyncedRows {
   private void sync() {
     if (!syncing && !commits.isEmpty()) {
       syncing = true;
-      disk.onIo(disk::sync, loop, done -> onSynced());
+      disk.afterSync(loop, this::onSynced);
     }
   }
 
