@@ -120,8 +120,8 @@ public sealed interface Message {
 
   /**
    * Offers an owner the rows that the first owner has just stamped, for writes that have nothing to
-   * do with each other. It means the same as a {@link Merge} of each, but the receiver may leave
-   * any of them alone.
+   * do with each other. It means the same as a {@link Merge} of each, but the receiver answers only
+   * for those that it can store at once, and holds nothing beside.
    *
    * @param partition of the first row; the others should be of the same shard of the receiver
    * @param readTime as of a {@link Merge}

@@ -14,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One {@link Message.Overwrite}, from its arrival to its answer. A row is taken only if there is
+ * One {@link Message.Overwrite}, from its arrival to its answer. A row is taken at once if there is
  * nothing to tell about it and nothing to wait for: this node owns it, has its versions at hand,
  * and holds nothing that the row does not cover. The sender offers each other row again as a {@link
- * Message.Merge}, which gets the whole answer. On the shard's loop only.
+ * Message.Merge}, which gets the whole answer. It may die first, and must not be left with a write
+ * that nobody else has: so this node asks itself for that merge too. On the shard's loop only.
  */
 final class Overwriting {
   private final Shard shard;
@@ -39,32 +40,54 @@ final class Overwriting {
   }
 
   /** Stages what can be taken, and answers once that is stored. */
-  void begin(NodeName from) {
+  void begin(NodeName from, Ownership ownership) {
     List<Message.NewRow> offered = asked.rows();
-    List<Key> keys = new ArrayList<>(offered.size());
+    List<Key> own = new ArrayList<>(offered.size());
     long bytes = 0;
-    Ownership ownership = shard.ring().ownership();
-    boolean mayTake = ownership != null && !shard.ring().isDiskLow(shard.self());
-    for (int i = 0; i < offered.size() && ownership != null; i++) {
+    for (int i = 0; i < offered.size(); i++) {
       Key key = offered.get(i).key();
-      keys.add(key);
       bytes += Message.KeyedRow.sizeOf(key, offered.get(i).row());
-      // The sender does not know yet how many shards there are here.
-      mayTake &= shard.share().has(ownership.partitionOf(key));
+      if (shard.share().has(ownership.partitionOf(key))) {
+        own.add(key);
+      }
     }
-    if (ownership == null || !mayTake || !rows.tryHold(bytes)) {
-      shard.send(from, new Message.Overwritten(asked.id(), 0, 0, shard.share().shards()));
+    if (!rows.tryHold(bytes)) {
+      shard.send(from, new Message.Overloaded(asked.id()));
       return;
     }
-    rows.expect(keys, 0);
+    rows.expect(own, 0);
+    // Otherwise the sender does not know yet how many shards there are here.
+    boolean mayTake = own.size() == offered.size() && !shard.ring().isDiskLow(shard.self());
     Durability durability = Durability.BUFFERED;
     for (int i = 0; i < offered.size(); i++) {
-      if (stage(offered.get(i), ownership)) {
+      Message.NewRow fresh = offered.get(i);
+      if (mayTake && stage(fresh, ownership)) {
         staged |= 1L << i;
-        durability = durability == Durability.SYNCED ? durability : rows.durabilityOf(keys.get(i));
+        durability = durability == Durability.SYNCED ? durability : rows.durabilityOf(fresh.key());
+      } else {
+        mergeLater(fresh, ownership.partitionOf(fresh.key()));
       }
     }
     rows.then(durability, () -> answer(from, ownership));
+  }
+
+  private void mergeLater(Message.NewRow fresh, int partition) {
+    long readTime = asked.readTime();
+    shard
+        .calls()
+        .tell(
+            shard.self(),
+            id ->
+                new Message.Merge(
+                    id,
+                    partition,
+                    fresh.epoch(),
+                    fresh.key(),
+                    fresh.row(),
+                    readTime,
+                    false,
+                    null,
+                    false));
   }
 
   private boolean stage(Message.NewRow fresh, Ownership ownership) {

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -76,8 +77,11 @@ final class PeerMerges {
   void onOverwrite(NodeName from, Message.Overwrite asked) {
     // What came before may be of the same keys.
     arrivals.runAll();
-    if (admits(from, asked, asked.readTime(), false, false)) {
-      new Overwriting(shard, rows, hints, freshness, asked).begin(from);
+    Ownership ownership = ring.ownership();
+    if (ownership == null) {
+      shard.send(from, new Message.NotServing(asked.id(), asked.partition()));
+    } else if (admits(from, asked, asked.readTime(), false, false)) {
+      new Overwriting(shard, rows, hints, freshness, asked).begin(from, ownership);
     }
   }
 

@@ -77,8 +77,8 @@ class NettyNodeTest {
             (i, done) ->
                 coordinator.get(new GetRequest(keys[i % keys.length], 0), result -> done.run()));
     System.out.println("allocated: " + ofSet + " bytes for a SET, " + ofGet + " for a GET");
-    assertTrue(ofSet < 12_000, ofSet + " bytes for a SET");
-    assertTrue(ofGet < 4_000, ofGet + " bytes for a GET");
+    assertTrue(ofSet < 7_500, ofSet + " bytes for a SET");
+    assertTrue(ofGet < 2_500, ofGet + " bytes for a GET");
   }
 
   private interface Request {

@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which rows of an {@link Overwrite} an owner takes, and which it leaves alone. */
+/** Which rows of an {@link Overwrite} an owner takes, and which it wants to be sent again. */
 class OverwritingTest {
   private static final NodeName SELF = new NodeName("self");
   private static final NodeName PEER = new NodeName("peer");
@@ -36,9 +36,17 @@ class OverwritingTest {
   private final FakeFreshness freshness = new FakeFreshness();
   private final List<Message> replies = new ArrayList<>();
   private final ReplicaShard replica =
-      ReplicaPieces.replica(
-          shard, ring, (index, to, reply) -> replies.add(reply), freshness, OLDEST_MERGE_MILLIS);
+      ReplicaPieces.replica(shard, ring, this::send, freshness, OLDEST_MERGE_MILLIS);
   private final Map<String, StoredRow> old = new HashMap<>();
+
+  private boolean send(int index, NodeName to, Message message) {
+    if (to.equals(PEER)) {
+      replies.add(message);
+    } else {
+      shard.loop.execute(() -> replica.onMessage(SELF, message));
+    }
+    return true;
+  }
 
   @BeforeEach
   void storeOldRows() {
@@ -66,7 +74,7 @@ class OverwritingTest {
   }
 
   @Test
-  void concurrentRow_otherEpoch_andRowWithoutItsValue_areLeftAlone() {
+  void concurrentRow_otherEpoch_andRowWithoutItsValue_areNotAnsweredFor() {
     NewRow concurrent = new NewRow(key("a"), EPOCH, shard.foreign("beside"), null);
     NewRow moved = new NewRow(key("b"), EPOCH - 1, newer("b").row(), null);
     NewRow bare = new NewRow(key("d"), EPOCH, newer("d").row().versionsOnly(), null);
@@ -74,19 +82,28 @@ class OverwritingTest {
     ask(overwrite(concurrent, moved, newer("c"), bare));
 
     assertEquals(List.of(new Overwritten(7, 0b0100, 0, 1)), replies);
-    for (String name : List.of("a", "b", "d")) {
+    assertEquals(2, shard.onDisk(key("a")).row().count());
+    for (String name : List.of("b", "d")) {
       assertEquals("old", text(shard.onDisk(key(name))), name);
     }
   }
 
   @Test
-  void nodeThatIsNoOwner_takesNothing() {
+  void nodeThatIsNoOwner_answersForNothing() {
     ring.table = table(PEER);
 
     ask(overwrite(newer("a")));
 
     assertEquals(List.of(new Overwritten(7, 0, 0, 1)), replies);
-    assertEquals("old", text(shard.onDisk(key("a"))));
+  }
+
+  /** Its sender may die before it can send the row again, and would come back with a sibling. */
+  @Test
+  void rowThatIsNotAtHand_isStoredAllTheSame() {
+    ask(overwrite(new NewRow(key("cold"), EPOCH, shard.foreign("new"), null)));
+
+    assertEquals(List.of(new Overwritten(7, 0, 0, 1)), replies);
+    assertEquals("new", text(shard.onDisk(key("cold"))));
   }
 
   @Test

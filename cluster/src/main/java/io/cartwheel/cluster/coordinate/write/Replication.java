@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -218,7 +219,7 @@ final class Replication implements Calls.TimedAnswer {
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
     if (reply instanceof Message.Merged merged) {
-      if (!merged.held().isEmpty()) {
+      if (!merged.held().isEmpty() && !isStampedHere(merged.held())) {
         learn(merged.held());
       }
       onStored(from, merged.current());
@@ -253,11 +254,24 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  /** The owner has not taken the rows, but may do so now. */
-  void sendAgain(NodeName owner) {
-    if (!ended && owners.include(owner) && !quorum.hasStored(owner)) {
-      sendTo(owner);
-    }
+  /**
+   * The owner has not taken the rows, but may do so now.
+   *
+   * @return false if they are wanted there, and could not be sent
+   */
+  boolean sendAgain(NodeName owner) {
+    return ended || !owners.include(owner) || quorum.hasStored(owner) || sendTo(owner);
+  }
+
+  /** Whether all that the peer held is a later write of this node, which has overtaken this one. */
+  private boolean isStampedHere(Row held) {
+    StoredRow own = shard.rows().latestVersions(part.rows().get(0).entry());
+    StoredRow.Mint mint = own == null ? null : own.mint();
+    return own != null
+        && mint != null
+        && held.count() == 1
+        && held.sibling(0).actor() == mint.actor()
+        && own.row().context().covers(held.context());
   }
 
   /** The peer held live siblings that the only row did not cover: this node had missed them. */

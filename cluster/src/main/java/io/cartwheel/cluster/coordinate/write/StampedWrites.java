@@ -91,6 +91,13 @@ final class StampedWrites extends Operation {
     return rows[0].replication();
   }
 
+  /** Sends the only row to an owner that has not answered for it; if there is no room, soon. */
+  void sendAgain(NodeName owner) {
+    if (!replication().sendAgain(owner)) {
+      awaitMore(shard.time().nanos(), false);
+    }
+  }
+
   /** Whether nothing is left to do. */
   boolean isOver() {
     return isEnded();

@@ -329,8 +329,11 @@ final class UsualPuts extends Operation {
         UsualPut put = puts.get(i);
         if (done != null && done.hasStored(i)) {
           onStored(put, done.isCurrent(i));
+        } else if (reply instanceof Message.Overloaded) {
+          // More messages would not help it: the row is sent again at the timeout.
+          successorOf(put, true);
         } else {
-          successorOf(put, true).replication().sendAgain(from);
+          successorOf(put, true).sendAgain(from);
         }
       }
       endOrLinger();

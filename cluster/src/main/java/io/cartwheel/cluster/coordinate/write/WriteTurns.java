@@ -206,9 +206,9 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
         beginUnusual(next);
       }
     }
-    usual.send();
     arrived.clear();
     arrivedIds.clear();
+    usual.send();
   }
 
   private UsualPuts sendAndGoOn(UsualPuts usual) {

@@ -167,6 +167,18 @@ class UsualPutTest {
     assertInstanceOf(Merge.class, toThird.get(1));
   }
 
+  @Test
+  void rowThatWasOvertakenByALaterOneOfThisNode_isNoMissedWrite() {
+    cluster.loseFirst(s -> s.is(Overwrite.class, "n3"));
+    cluster.awaitReply(cluster.set(1, "k", "first"));
+    cluster.awaitReply(cluster.set(1, "k", "second"));
+    cluster.settle();
+
+    assertEquals(1, cluster.sentCount(s -> s.message() instanceof Merged it && !it.isCommon()));
+    assertTrue(cluster.node(1).freshness.current);
+    assertAllHold("second");
+  }
+
   private List<Later<Result<byte[]>>> burst(int entry, int writes) {
     return IntStream.range(0, writes).mapToObj(i -> cluster.set(entry, "k" + i, "v" + i)).toList();
   }
