@@ -12,19 +12,25 @@ public final class ReadBuffers {
   /** Enough for a few dozen commands with small values. */
   static final int BYTES = 8 * 1024;
 
-  /** More are not kept. */
-  private static final int MOST_KEPT = 64;
+  /** More are not made: with thousands of clients, each would keep one while it waits its turn. */
+  private static final int MOST = 64;
 
   private final ArrayDeque<byte[]> free = new ArrayDeque<>();
+  private int lent;
 
-  /** An array of {@link #BYTES}. */
-  byte[] take() {
+  /** An array for this many bytes: one of {@link #BYTES} if that is enough, and one is left. */
+  byte[] take(int bytes) {
+    if (bytes > BYTES || (bytes < BYTES && lent >= MOST)) {
+      return new byte[bytes];
+    }
+    lent++;
     byte @Nullable [] kept = free.poll();
     return kept == null ? new byte[BYTES] : kept;
   }
 
+  /** Any array that {@link #take} has returned. */
   void giveBack(byte[] buffer) {
-    if (free.size() < MOST_KEPT) {
+    if (buffer.length == BYTES && --lent < MOST) {
       free.push(buffer);
     }
   }

@@ -421,10 +421,7 @@ public final class RespDecoder {
     if (kept + more <= buffer.length) {
       System.arraycopy(buffer, from, buffer, 0, kept);
     } else {
-      byte[] larger =
-          kept + more <= ReadBuffers.BYTES
-              ? buffers.take()
-              : new byte[Math.max(kept + more, 2 * kept)];
+      byte[] larger = buffers.take(Math.max(kept + more, 2 * kept));
       System.arraycopy(buffer, from, larger, 0, kept);
       letGoOfBuffer();
       buffer = larger;
@@ -434,9 +431,7 @@ public final class RespDecoder {
   }
 
   private void letGoOfBuffer() {
-    if (buffer.length == ReadBuffers.BYTES) {
-      buffers.giveBack(buffer);
-    }
+    buffers.giveBack(buffer);
     buffer = NOTHING;
   }
 

@@ -24,9 +24,14 @@ final class PausedCall {
     this.client = client;
   }
 
-  /** Keeps the command if it has to wait; returns whether it does. */
-  boolean keep(PendingCall next) {
-    if (!isHeld(next) && !wouldOvertake(next)) {
+  /**
+   * Keeps the command if it has to wait; returns whether it does.
+   *
+   * @param followsReads whether reads were parsed just before it, and have had no chance to begin
+   */
+  boolean keep(PendingCall next, boolean followsReads) {
+    boolean isEarly = followsReads && next.spec().order() == Order.READING;
+    if (!isEarly && !isHeld(next) && !wouldOvertake(next)) {
       return false;
     }
     call = next;

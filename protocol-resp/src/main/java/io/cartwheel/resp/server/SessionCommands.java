@@ -237,7 +237,7 @@ final class SessionCommands {
       refuse(call, Refusals.abort(client.transaction(), spec, refusal));
       return;
     }
-    if (!paused.keep(call)) {
+    if (!paused.keep(call, !reads.isEmpty())) {
       arrive(call);
     }
   }

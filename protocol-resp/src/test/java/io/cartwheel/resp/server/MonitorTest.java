@@ -50,6 +50,16 @@ class MonitorTest {
   }
 
   @Test
+  void readsOfAPipeline_areShownBeforeTheTransactionThatFollows() throws IOException {
+    watcher.send("MONITOR\r\n").expect("+OK\r\n");
+    client.send("GET a\r\nGET b\r\nMULTI\r\nDISCARD\r\n");
+
+    assertEquals("\"GET\" \"a\"", line(client));
+    assertEquals("\"GET\" \"b\"", line(client));
+    assertEquals("\"MULTI\"", line(client));
+  }
+
+  @Test
   void passwords_areHidden() throws IOException {
     server.config.password = "sesame";
     client.send("AUTH sesame\r\n").expect("+OK\r\n");

@@ -98,6 +98,22 @@ class WaitTest {
   }
 
   @Test
+  void afterWritesAllOverTheRing_andAWait_laterOnesAreNotedAgain() {
+    WriteLedger ledger = new WriteLedger(server.coordinator);
+    Result<String> atTwo = new Result<>("", null, 2);
+    for (int i = 0; i < 5_000; i++) {
+      ledger.note(List.of(new Key(ByteBuffer.allocate(4).putInt(i).array())), atTwo);
+    }
+    assertEquals(2, ledger.fewestOwners(false));
+    ledger.below(3, false).forEach(entry -> ledger.raise(entry, 3, false));
+    assertEquals(3, ledger.fewestOwners(false));
+
+    ledger.note(List.of(Key.EMPTY), atTwo);
+
+    assertEquals(2, ledger.fewestOwners(false));
+  }
+
+  @Test
   void inATransaction_nothingWaits() throws Exception {
     client.send("MULTI\r\nSET k v\r\nWAIT 2 0\r\nWAITAOF 1 1 0\r\nEXEC\r\n");
     client.expect("+OK\r\n" + "+QUEUED\r\n".repeat(3) + "*3\r\n+OK\r\n:1\r\n*2\r\n:0\r\n:0\r\n");
