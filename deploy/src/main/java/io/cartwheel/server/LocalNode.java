@@ -82,8 +82,8 @@ final class LocalNode {
                 + directory.resolve("data")
                 + "\"\n  resp.port = "
                 + port
-                + "\n  # The nodes share the cores of this machine.\n  node.loops = "
-                + Math.max(1, Runtime.getRuntime().availableProcessors() / seeds.size())
+                + "\n  # The nodes share the cores of this machine, and leave one to clients.\n  node.loops = "
+                + Math.max(1, (Runtime.getRuntime().availableProcessors() - 1) / seeds.size())
                 + "\n}\n");
       }
       process =

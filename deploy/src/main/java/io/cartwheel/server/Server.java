@@ -10,16 +10,13 @@ import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.ServerLimits;
-import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
-import io.cartwheel.storage.Table;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -27,7 +24,6 @@ import org.slf4j.LoggerFactory;
 
 /** One process of production: a node and its Redis face. */
 final class Server implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(Server.class);
 
   /** As many hex digits as Redis's run_id needs. */
   private static final int RUN_ID_BYTES = 20;
@@ -47,13 +43,6 @@ final class Server implements AutoCloseable {
     this.resp = resp;
   }
 
-  private static StorageEngine openEngine(Settings settings, Path data, List<Table> tables) {
-    String plugins = settings.text("node.plugins-dir");
-    return settings
-        .engines()
-        .open(plugins.isEmpty() ? null : Path.of(plugins), data, tables, settings.keyspaces());
-  }
-
   /**
    * Starts a node. It serves once its ring is formed; until then it answers that it does not.
    *
@@ -63,13 +52,15 @@ final class Server implements AutoCloseable {
   static Server start(Settings settings, String file) {
     long startMillis = System.currentTimeMillis();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
+    OpeningEngine engine = new OpeningEngine(settings, data);
+    OptimizingCompiler.yieldToRequests();
     HdrMetricRegistry metrics = new HdrMetricRegistry();
     NettyNode node;
     try {
       node =
           NettyNode.open(
               settings.toNodeSettings(Runtime.getRuntime().maxMemory() / 8 * WAITING_EIGHTHS),
-              tables -> openEngine(settings, data, tables),
+              tables -> engine.get(),
               Commands.updates(),
               new NettyNode.Host(
                   settings.loops(),
@@ -81,16 +72,18 @@ final class Server implements AutoCloseable {
     } catch (StorageException | StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {
+      engine.abandon();
       throw new UserError(
           UserError.OTHER, e.getMessage() + "; choose another with cartwheel.node.io");
     }
-    log.info(
-        "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
-        Version.current(),
-        settings.nodeName(),
-        settings.text("cluster.name"),
-        data,
-        settings.loops());
+    log()
+        .info(
+            "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
+            Version.current(),
+            settings.nodeName(),
+            settings.text("cluster.name"),
+            data,
+            settings.loops());
     try {
       node.start();
       ServerFacts facts =
@@ -110,13 +103,14 @@ final class Server implements AutoCloseable {
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
       node.checkpoints().serve(process);
       RespServer resp = listen(settings, node, facts, process, metrics);
-      log.info(
-          "clients: {}, clients of Redis Cluster: {}, peers: {}",
-          settings.respAnnounce(),
-          settings.clusterAnnounce(),
-          settings.peerAnnounce());
+      log()
+          .info(
+              "clients: {}, clients of Redis Cluster: {}, peers: {}",
+              settings.respAnnounce(),
+              settings.clusterAnnounce(),
+              settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
-      node.whenReady(() -> log.info("serving"));
+      node.whenReady(() -> log().info("serving"));
       return new Server(node, resp);
     } catch (IOException | IllegalStateException e) {
       node.close();
@@ -175,11 +169,16 @@ final class Server implements AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      log.info("stopping");
+      log().info("stopping");
       resp.close();
       node.close();
-      log.info("stopped");
+      log().info("stopped");
     }
+  }
+
+  /** No constant: to set up logging takes long, and the engine should be opening by then. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(Server.class);
   }
 
   private static SplittableRandom random() {
@@ -198,7 +197,7 @@ final class Server implements AutoCloseable {
    * Ends the process at once: an invariant or the disk has failed, and going on could lose data.
    */
   private static void halt(Throwable cause) {
-    log.error("stopping at once: {}", cause.getMessage(), cause);
+    log().error("stopping at once: {}", cause.getMessage(), cause);
     Runtime.getRuntime().halt(UserError.OTHER);
   }
 }

@@ -42,7 +42,7 @@ final class ServerCommand {
         sources.addOverride(word.substring(2));
       }
     }
-    OptimizingCompiler.yieldToRequests();
+
     Server server = Server.start(new Settings(sources.texts()), file);
     Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
     return 0;

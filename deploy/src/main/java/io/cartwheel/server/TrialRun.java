@@ -49,7 +49,7 @@ final class TrialRun {
       ports.add(freePort());
       peerPorts.add(freePort());
     }
-    OptimizingCompiler.yieldToRequests();
+
     List<Server> servers = new ArrayList<>();
     try {
       for (int i = 0; i < NODES; i++) {

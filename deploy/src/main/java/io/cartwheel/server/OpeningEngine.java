@@ -1,0 +1,40 @@
+package io.cartwheel.server;
+
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.storage.StorageEngine;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * A node's storage engine, opened on a thread of its own. That takes a third of a start, most of it
+ * to unpack RocksDB's library; logging and commands are set up meanwhile.
+ */
+final class OpeningEngine {
+  private final CompletableFuture<StorageEngine> engine;
+
+  /** Begins to open it. */
+  OpeningEngine(Settings settings, Path data) {
+    String plugins = settings.text("node.plugins-dir");
+    Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
+    this.engine =
+        CompletableFuture.supplyAsync(
+            () ->
+                settings.engines().open(pluginsDirectory, data, Node.TABLES, settings.keyspaces()),
+            task -> new Thread(task, "open-engine").start());
+  }
+
+  /** Waits for it; throws what the opening has thrown. */
+  StorageEngine get() {
+    try {
+      return engine.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** It is not wanted after all: waits for it, and closes it if it has been opened. */
+  void abandon() {
+    engine.thenAccept(StorageEngine::close).exceptionally(failure -> null).join();
+  }
+}
