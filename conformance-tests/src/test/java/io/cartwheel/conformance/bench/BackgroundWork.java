@@ -105,7 +105,8 @@ final class BackgroundWork {
       Workload missed = options.workload();
       Capacity.fill(others, missed.fill("missed:"), missed.keys());
       // This costs a node less than INFO, which clients would feel.
-      Watch watch = new Watch(() -> sum(all, "RING SYNC", "rows-(?:taken|given)="), 1);
+      long[] looks = {0};
+      Watch watch = new Watch(() -> looks[0] += isAnyComparing(all) ? 1 : 0, 1);
       String name = usual.name() + ", during a Merkle exchange";
       measure(name, others, perSecond, watch, () -> signal("CONT", absent));
       tell(
@@ -148,6 +149,15 @@ final class BackgroundWork {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static boolean isAnyComparing(List<Integer> ports) throws IOException {
+    for (int port : ports) {
+      if (Console.ask(port, "RING SYNC").contains("state=running")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Of all numbers that follow a pattern in what the nodes answer. */

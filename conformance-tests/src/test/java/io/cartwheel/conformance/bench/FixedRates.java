@@ -46,6 +46,12 @@ final class FixedRates {
    */
   List<Long> warmUp(List<Integer> ports) throws IOException {
     progress.accept("warm-up");
+    if (options.thorough()) {
+      // Saturated servers leave their compilers little time: so first a rate that leaves them more.
+      long cold = options.rates(Capacity.warmUp(ports, workload, options.warmUpMillis())).get(0);
+      Rate slow = new Rate(cold, options.warmUpMillis() + options.openLoopMillis());
+      OpenLoop.run(ports, workload, slow, OpenLoop.toAny(ports.size()), Event.NONE);
+    }
     List<Long> rates = options.rates(Capacity.warmUp(ports, workload, options.warmUpMillis()));
     Rate first = new Rate(rates.get(0), options.millis());
     OpenLoop.run(ports, workload, first, OpenLoop.toAny(ports.size()), Event.NONE);
