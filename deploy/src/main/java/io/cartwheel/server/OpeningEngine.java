@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 
 /**
  * A node's storage engine, opened on a thread of its own. That takes a third of a start, most of it
- * to unpack RocksDB's library; logging and commands are set up meanwhile.
+ * to unpack RocksDB's library; the commands are set up meanwhile.
  */
 final class OpeningEngine {
   private final CompletableFuture<StorageEngine> engine;

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Passes a message on, and holds back its repeats for ten seconds; the next one after that says how
- * many were held back. Wraps another appender, as configured in {@code logback.xml}.
+ * many were held back. Wraps another appender, as configured in {@link StandardLog}.
  */
 public final class RepeatFilter extends UnsynchronizedAppenderBase<ILoggingEvent>
     implements AppenderAttachable<ILoggingEvent> {

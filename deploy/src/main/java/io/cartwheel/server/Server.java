@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /** One process of production: a node and its Redis face. */
 final class Server implements AutoCloseable {
 
+  private static final Logger log = LoggerFactory.getLogger(Server.class);
+
   /** As many hex digits as Redis's run_id needs. */
   private static final int RUN_ID_BYTES = 20;
 
@@ -76,8 +78,7 @@ final class Server implements AutoCloseable {
       throw new UserError(
           UserError.OTHER, e.getMessage() + "; choose another with cartwheel.node.io");
     }
-    log()
-        .info(
+    log.info(
             "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
             Version.current(),
             settings.nodeName(),
@@ -103,14 +104,13 @@ final class Server implements AutoCloseable {
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
       node.checkpoints().serve(process);
       RespServer resp = listen(settings, node, facts, process, metrics);
-      log()
-          .info(
+      log.info(
               "clients: {}, clients of Redis Cluster: {}, peers: {}",
               settings.respAnnounce(),
               settings.clusterAnnounce(),
               settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
-      node.whenReady(() -> log().info("serving"));
+      node.whenReady(() -> log.info("serving"));
       return new Server(node, resp);
     } catch (IOException | IllegalStateException e) {
       node.close();
@@ -169,16 +169,11 @@ final class Server implements AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      log().info("stopping");
+      log.info("stopping");
       resp.close();
       node.close();
-      log().info("stopped");
+      log.info("stopped");
     }
-  }
-
-  /** No constant: to set up logging takes long, and the engine should be opening by then. */
-  private static Logger log() {
-    return LoggerFactory.getLogger(Server.class);
   }
 
   private static SplittableRandom random() {
@@ -197,7 +192,7 @@ final class Server implements AutoCloseable {
    * Ends the process at once: an invariant or the disk has failed, and going on could lose data.
    */
   private static void halt(Throwable cause) {
-    log().error("stopping at once: {}", cause.getMessage(), cause);
+    log.error("stopping at once: {}", cause.getMessage(), cause);
     Runtime.getRuntime().halt(UserError.OTHER);
   }
 }
