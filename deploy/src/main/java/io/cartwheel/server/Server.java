@@ -79,12 +79,12 @@ final class Server implements AutoCloseable {
           UserError.OTHER, e.getMessage() + "; choose another with cartwheel.node.io");
     }
     log.info(
-            "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
-            Version.current(),
-            settings.nodeName(),
-            settings.text("cluster.name"),
-            data,
-            settings.loops());
+        "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
+        Version.current(),
+        settings.nodeName(),
+        settings.text("cluster.name"),
+        data,
+        settings.loops());
     try {
       node.start();
       ServerFacts facts =
@@ -105,10 +105,10 @@ final class Server implements AutoCloseable {
       node.checkpoints().serve(process);
       RespServer resp = listen(settings, node, facts, process, metrics);
       log.info(
-              "clients: {}, clients of Redis Cluster: {}, peers: {}",
-              settings.respAnnounce(),
-              settings.clusterAnnounce(),
-              settings.peerAnnounce());
+          "clients: {}, clients of Redis Cluster: {}, peers: {}",
+          settings.respAnnounce(),
+          settings.clusterAnnounce(),
+          settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       node.whenReady(() -> log.info("serving"));
       return new Server(node, resp);

@@ -56,6 +56,12 @@ final class OpenDatabase implements AutoCloseable {
   /** The cache has two to the power of this many parts, each with a lock of its own. */
   private static final int CACHE_SHARD_BITS = 3;
 
+  /**
+   * So much of the cache is kept for indexes, filters and blocks that were read twice. With none,
+   * which is the default in Java, each block that is read once pushes them out.
+   */
+  private static final double INDEX_SHARE = 0.75;
+
   private static final long INFO_LOG_LIMIT_BYTES = 1 << 20;
   private static final int INFO_LOG_FILES = 3;
 
@@ -228,7 +234,10 @@ final class OpenDatabase implements AutoCloseable {
     // a large file would be read from the disk for every row.
     BlockBasedTableConfig format =
         new BlockBasedTableConfig()
-            .setBlockCache(keep(new LRUCache(settings.blockCacheSizeBytes(), CACHE_SHARD_BITS)))
+            .setBlockCache(
+                keep(
+                    new LRUCache(
+                        settings.blockCacheSizeBytes(), CACHE_SHARD_BITS, false, INDEX_SHARE)))
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setPartitionFilters(true)
             .setPinTopLevelIndexAndFilter(true)
