@@ -122,7 +122,9 @@ final class LaneOutput {
   /** The earliest suitable phase that is still to come in this turn. */
   private Phase phaseOfFlush() {
     Phase running = loop.running();
-    return running == null || running == Phase.FLUSH ? Phase.SEND : Phase.FLUSH;
+    boolean isSendToCome =
+        running == null || running.compareTo(Phase.SEND) < 0 || running == Phase.FLUSH;
+    return isSendToCome ? Phase.SEND : Phase.FLUSH;
   }
 
   private void flush() {

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What becomes of messages between nodes that are connected. */
@@ -107,6 +108,26 @@ class NettyTransportTest {
           first.row().siblings().get(0).value(),
           ((Merge) arrived.message()).row().siblings().get(0).value());
     }
+  }
+
+  /** Or a node that is killed in between comes back with a write that nobody else has seen. */
+  @ParameterizedTest
+  @EnumSource(names = {"MERGE", "TAKE", "STAMP"})
+  void messageOfAnEarlyPhase_leavesBeforeTheCommit(Phase phase) throws Exception {
+    SocketNode a = nodes.start("a");
+    SocketNode b = nodes.start("b");
+    SocketNode.dial(a, b);
+    SocketNode.awaitLinked(a, b);
+    CompletableFuture<Long> atCommit = new CompletableFuture<>();
+    NettyEventLoop loop = a.loops.loop(0);
+    Counter sent = a.metrics.counter("transport.bytes.sent");
+    loop.execute(
+        () -> {
+          long before = sent.getCount();
+          loop.atTurnEnd(phase, () -> a.links.send(0, b.name, merge(1, 100)));
+          loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
+        });
+    assertTrue(atCommit.get(5, TimeUnit.SECONDS) > 100, "it has not left");
   }
 
   @Test
