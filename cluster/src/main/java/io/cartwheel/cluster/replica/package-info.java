@@ -2,7 +2,8 @@
  * This node as a replica. Two parts of each shard answer from the rows: {@link
  * io.cartwheel.cluster.replica.ReplicaShard} reads, merges and lists those of its shard for
  * coordinators; {@code LiveKeys} counts the keys of the whole node, or draws one. {@code Hints},
- * {@code HashTrees} and {@code LiveCounts} are kept beside the rows, and follow every change.
+ * {@code HashTrees} and {@code LiveCounts} are kept beside the rows, and follow every change. Usual
+ * writes arrive many at a time: {@code Overwriting}.
  *
  * <p>Where peers' bytes wait, and what limits them, besides what {@code rows} holds:
  *

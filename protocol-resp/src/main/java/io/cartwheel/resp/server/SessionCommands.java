@@ -61,7 +61,9 @@ final class SessionCommands {
   private final Queue<PendingCall> tracked =
       new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
 
+  /** The keys of the plain reads that have just been parsed. */
   private final List<Key> reads = new ArrayList<>(0);
+
   private final PausedCall paused;
 
   private boolean dropped;

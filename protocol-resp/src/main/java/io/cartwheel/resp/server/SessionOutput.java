@@ -220,7 +220,6 @@ final class SessionOutput {
     if (isHeld) {
       return;
     }
-
     if (pieces.isEmpty() && queueBytes < QUEUE_BYTES && sink.size() <= CHUNK_BYTES) {
       if (sink.size() > 0) {
         ByteBuf chunk = channel.alloc().ioBuffer(sink.size());
