@@ -84,19 +84,18 @@ class TransactionsTest {
   void watchedKeysChangeTogether_andOnceForEachExec_alsoWhileANodeIsKilled() throws Exception {
     try (TestCluster cluster = TestCluster.start(3, SETTINGS)) {
       FaultyCluster.awaitReachable(cluster, 3);
-      List<Counter> clients = new ArrayList<>();
-      for (int i = 0; i < CLIENTS; i++) {
-        clients.add(new Counter(cluster.node(i % 2).port()));
-      }
+      List<Counter> clients = startCounting(cluster);
       awaitMore(100);
       cluster.node(2).kill();
       awaitMore(100);
+      // Nobody counts while it returns. README: "the nodes do not all notice in the same instant
+      // that a key's first owner has gone or is back: in between the key has two coordinators".
+      stopCounting(clients);
       cluster.node(2).start().awaitServing();
+      FaultyCluster.awaitReachable(cluster, 3);
+      clients = startCounting(cluster);
       awaitMore(100);
-      isOver.set(true);
-      for (Counter client : clients) {
-        client.join();
-      }
+      stopCounting(clients);
       System.out.printf(
           "%d transactions, %d overtaken, %d unsure%n",
           counted.get(), overtaken.get(), unsure.get());
@@ -113,9 +112,26 @@ class TransactionsTest {
     }
   }
 
+  private List<Counter> startCounting(TestCluster cluster) {
+    isOver.set(false);
+    List<Counter> clients = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      clients.add(new Counter(cluster.node(i % 2).port()));
+    }
+    return clients;
+  }
+
+  private void stopCounting(List<Counter> clients) throws InterruptedException {
+    isOver.set(true);
+    for (Counter client : clients) {
+      client.join();
+    }
+  }
+
   private void awaitMore(int transactions) {
-    int before = counted.get();
-    Await.until("transactions go on", 30_000, () -> counted.get() >= before + transactions);
+    int goal = counted.get() + transactions;
+    Await.until("transactions go on", 30_000, () -> counted.get() >= goal || !complaints.isEmpty());
+    assertEquals(List.of(), List.copyOf(complaints));
   }
 
   @Test
