@@ -88,12 +88,9 @@ class TransactionsTest {
       awaitMore(100);
       cluster.node(2).kill();
       awaitMore(100);
-      // Nobody counts while it returns. README: "the nodes do not all notice in the same instant
-      // that a key's first owner has gone or is back: in between the key has two coordinators".
-      stopCounting(clients);
+
       cluster.node(2).start().awaitServing();
       FaultyCluster.awaitReachable(cluster, 3);
-      clients = startCounting(cluster);
       awaitMore(100);
       stopCounting(clients);
       System.out.printf(
@@ -113,7 +110,7 @@ class TransactionsTest {
   }
 
   private List<Counter> startCounting(TestCluster cluster) {
-    isOver.set(false);
+
     List<Counter> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(new Counter(cluster.node(i % 2).port()));

@@ -68,6 +68,16 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isAboutToBeReachable(NodeName peer) {
+    return membership.isHeardAgain(peer);
+  }
+
+  @Override
+  public long metNanos() {
+    return membership.view().metNanos();
+  }
+
+  @Override
   public SortedSet<NodeName> reachable() {
     return membership.view().reachable().inOrder();
   }

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -83,6 +84,10 @@ public final class Membership {
   private final Reachability reachability;
   private final RingGossip gossip;
   private final DialledAddresses addresses;
+
+  /** Peers whose {@link #onHeard} is on its way to the loop. */
+  private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
+
   private volatile MembershipView view;
   private volatile MoveProgress progress = MoveProgress.NONE;
 
@@ -223,8 +228,18 @@ public final class Membership {
   /** Something has arrived from a peer; from any thread. */
   public void onHeard(NodeName peer) {
     if (!view.reachable().contains(peer)) {
-      loop.execute(() -> announce(reachability.onHeard(peer, clock.monotonicNanos())));
+      heardAgain.add(peer);
+      loop.execute(
+          () -> {
+            announce(reachability.onHeard(peer, clock.monotonicNanos()));
+            heardAgain.remove(peer);
+          });
     }
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#isAboutToBeReachable}; from any thread. */
+  boolean isHeardAgain(NodeName peer) {
+    return heardAgain.contains(peer);
   }
 
   /** A peer tells or asks something. */
@@ -364,7 +379,14 @@ public final class Membership {
             : RingDigest.of(seats, table, view == null ? RingDigest.NONE : view.digest()),
         formation.notReadyReason(),
         reachable,
+        reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(),
         all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)));
+  }
+
+  private long metNanos() {
+    return view == null || view.metNanos() == Long.MIN_VALUE
+        ? clock.monotonicNanos()
+        : view.metNanos();
   }
 
   /**

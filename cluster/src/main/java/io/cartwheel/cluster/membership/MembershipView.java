@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest of seats and table
  * @param notReadyReason why there is none, in one line, or null
  * @param reachable the peers that can be reached; this node is not among them
+ * @param metNanos as {@link io.cartwheel.cluster.shard.Ring#metNanos}
  * @param isWhole whether every member can be reached
  */
 public record MembershipView(
@@ -27,4 +28,5 @@ public record MembershipView(
     RingDigest digest,
     @Nullable String notReadyReason,
     NodeNames reachable,
+    long metNanos,
     boolean isWhole) {}

@@ -38,6 +38,15 @@ public interface Ring {
   /** Whether a node can be reached now, as far as this one knows; this node always can. */
   boolean isReachable(NodeName node);
 
+  /** Whether an unreachable peer has been heard from, and {@link #isReachable} is yet to say so. */
+  boolean isAboutToBeReachable(NodeName peer);
+
+  /**
+   * Since when some peer or other can be reached, by this process's monotonic clock; {@link
+   * Long#MIN_VALUE} while none can.
+   */
+  long metNanos();
+
   /** The peers that can be reached now, in order of their names. */
   SortedSet<NodeName> reachable();
 

@@ -87,6 +87,16 @@ public class FakeRing implements Ring {
   }
 
   @Override
+  public boolean isAboutToBeReachable(NodeName peer) {
+    return false;
+  }
+
+  @Override
+  public long metNanos() {
+    return Long.MIN_VALUE;
+  }
+
+  @Override
   public final boolean isDiskLow(NodeName node) {
     return isDiskLow && node.equals(self);
   }

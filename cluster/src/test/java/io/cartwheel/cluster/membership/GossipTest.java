@@ -148,7 +148,15 @@ class GossipTest {
     private MembershipView view(RingDigest before) {
       RingDigest digest = RingDigest.of(formation.seats(), formation.table(), before);
       return new MembershipView(
-          List.of(), List.of(), List.of(), formation.table(), digest, null, NodeNames.NONE, true);
+          List.of(),
+          List.of(),
+          List.of(),
+          formation.table(),
+          digest,
+          null,
+          NodeNames.NONE,
+          Long.MIN_VALUE,
+          true);
     }
 
     @Override

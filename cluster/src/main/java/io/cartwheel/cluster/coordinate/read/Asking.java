@@ -153,6 +153,16 @@ public final class Asking {
     return count(State.ANSWERED, false);
   }
 
+  /** Whether all owners have answered. */
+  boolean haveOwnersAnswered() {
+    for (int i = 0; i < owners; i++) {
+      if (states[i] != State.ANSWERED) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   boolean hasAnswered(NodeName node) {
     return states[indexOf(node)] == State.ANSWERED;
   }

@@ -69,6 +69,11 @@ public final class CatchUp extends Operation implements Calls.TimedAnswer {
         : asking.answered();
   }
 
+  /** Whether all owners have answered. */
+  public boolean hasHeardAll() {
+    return asking.haveOwnersAnswered();
+  }
+
   /** Whether any replica knew something else. */
   public boolean hasPulled() {
     return hasPulled;

@@ -111,6 +111,11 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
     return asking.answered();
   }
 
+  /** Whether all owners have answered. */
+  public boolean hasHeardAll() {
+    return asking.haveOwnersAnswered();
+  }
+
   /**
    * What has been learned. If it ended too early, answers that lack a wanted value are left out.
    */

@@ -39,6 +39,7 @@ final class DraftOperation extends Operation {
   private int rounds;
   private int catching;
   private boolean hasPulled;
+  private boolean hasHeardAll;
   private @Nullable Ended unread;
 
   /** The latest write that others told of in the first round: a removal is stored with a head. */
@@ -79,6 +80,7 @@ final class DraftOperation extends Operation {
   private void catchUp() {
     rounds++;
     hasPulled = false;
+    hasHeardAll = true;
     if (rounds == EAGER_ROUNDS) {
       takeOldestArrival();
     }
@@ -96,14 +98,12 @@ final class DraftOperation extends Operation {
     for (int k = 0; k < rows.length; k++) {
       PutRow row = rows[k];
       OwnElements.Held key = keys.get(k);
-      if (!readsSnapshots && (!knowsAll || row.r() > 1)) {
+      int needed = row.replicasToAsk(knowsAll, true);
+      if (readsSnapshots || (knowsAll && needed == 1)) {
+        hasHeardAll &= readsSnapshots || row.owners().copies() == 1;
+      } else {
         catching++;
-        new CatchUp(
-                shard,
-                key,
-                knowsAll ? row.r() : row.replicasToAsk(),
-                untilNanos,
-                caught -> onCaughtUp(key, row, caught))
+        new CatchUp(shard, key, needed, untilNanos, caught -> onCaughtUp(key, row, caught))
             .start(!isOnTrial());
       }
     }
@@ -141,6 +141,7 @@ final class DraftOperation extends Operation {
 
   private void onCaughtUp(OwnElements.Held key, PutRow row, CatchUp caught) {
     hasPulled |= caught.hasPulled();
+    hasHeardAll &= caught.hasHeardAll();
     if (rounds == 1 && row.r() > 1) {
       toldTime = Math.max(toldTime, caught.latestTime());
     }
@@ -161,6 +162,11 @@ final class DraftOperation extends Operation {
   private void step() {
     PutRow[] now = PutRow.of(shard, group.keys());
     if (isEnded() || refuses(now)) {
+      return;
+    }
+    if (left.stream()
+        .anyMatch(write -> Handback.holdsUp(shard, write, now[0].owners(), hasHeardAll))) {
+      finish(Ended.refused(Outcome.BUSY));
       return;
     }
     if (unread != null

@@ -50,6 +50,9 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
   /** Where the last attempt went, or null. */
   private @Nullable NodeName last;
 
+  /** The node that was asked before that one, in this pass; or null. */
+  private @Nullable NodeName beforeLast;
+
   /** The call that made the first attempt. */
   private long firstCall;
 
@@ -118,6 +121,7 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
       if (next == null || (tried > 0 && hasRefusedHere && next.equals(shard.self()))) {
         break;
       }
+      beforeLast = last;
       last = next;
       refusedInPass = false;
       sent = attempt(next, 0) && !refusedInPass;
@@ -232,6 +236,7 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
           request.entries(),
           request.update(),
           deadlineNanos,
+          !isPassingOver(),
           ended -> onEnded(number, ended));
       return true;
     }
@@ -262,6 +267,15 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
     shard.metrics().forwards.inc();
     setTimer(nanos, Math.min(attemptDeadlineNanos, deadlineNanos) - nanos);
     return true;
+  }
+
+  /** Whether this node is to coordinate although an earlier one can be reached. */
+  private boolean isPassingOver() {
+    return attempts.isRetry()
+        || request.update().place() != Update.ANY_PLACE
+        || (beforeLast != null
+            && owners.precedes(beforeLast, shard.self())
+            && shard.ring().isReachable(beforeLast));
   }
 
   /** The update for another node; this one takes it as it is. */

@@ -120,6 +120,7 @@ public final class ForwardedWrites {
             && pending.update().place() == Update.ANY_PLACE;
     NodeName earlier = mayPassOn ? owners.reachableBefore(shard.coordinators(owners)) : null;
     if (earlier == null) {
+      pending.isAtFirstInReach = mayPassOn;
       writes.enqueue(pending);
     } else if (replies.size() > 0) {
       // Its reply might find no way back, and nobody could ask for it again.

@@ -64,6 +64,9 @@ final class PendingWrite {
   /** Whether it is a query that goes to the first owner unless replicas agree with this one. */
   boolean isOnTrial;
 
+  /** Whether it has come here because no earlier node could be reached, see {@link Handback}. */
+  boolean isAtFirstInReach;
+
   /** Of the partition's entry when it began to wait for its turn; 0 before. */
   long epoch;
 

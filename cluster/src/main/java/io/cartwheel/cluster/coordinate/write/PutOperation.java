@@ -56,6 +56,9 @@ final class PutOperation extends Operation {
   /** Whether this node has turned out to lack a write. */
   private boolean hasMissed;
 
+  /** Whether all owners have answered for all rows, the last time. */
+  private boolean hasHeardAll;
+
   private long learnedBytes;
 
   /** Whether the store has been asked to run {@link #step}, and whether that has run. */
@@ -100,16 +103,19 @@ final class PutOperation extends Operation {
     rounds++;
     learnedBytes = 0;
     hasNews = false;
+    hasHeardAll = true;
     boolean knowsAll = rows[0].isFirstOwner(shard.self()) && shard.freshness().isCurrent(partition);
     boolean reads = writes.anyNeedsRead();
     gathering = rows.length;
     for (int k = 0; k < rows.length && !isEnded() && next == null; k++) {
       PutRow row = rows[k];
-      if (knowsAll && (!reads || row.r() == 1)) {
+      int needed = row.replicasToAsk(knowsAll, reads);
+      if (knowsAll && needed == 1) {
+        hasHeardAll &= row.owners().copies() == 1;
         onLearned(row, Row.EMPTY, 1);
       } else {
         hasAsked = true;
-        gather(row, knowsAll ? row.r() : row.replicasToAsk());
+        gather(row, needed);
       }
     }
   }
@@ -133,6 +139,7 @@ final class PutOperation extends Operation {
           } else {
             hasNews |=
                 rows.length > 1 && (rounds == 1 ? gather.hasNews() : !row.wasTold(gather.merged()));
+            hasHeardAll &= gather.hasHeardAll();
             hasMissed |= hasNews && gather.hasMissed();
             onLearned(row, gather.merged(), gather.answered());
           }
@@ -221,7 +228,7 @@ final class PutOperation extends Operation {
     long nowNanos = shard.time().exactMachineNanos();
     for (PendingWrite write : writes.all()) {
       write.onDisks(PutRow.noSpace(rows, write));
-      if (isSealed) {
+      if (isSealed || Handback.holdsUp(shard, write, rows[0].owners(), hasHeardAll)) {
         endSoon(write, Ended.refused(Outcome.BUSY));
       } else {
         judge(write, stamping, stamping.execute(write, nowNanos));
@@ -237,8 +244,9 @@ final class PutOperation extends Operation {
     next().onStamped(changed);
     hasStepped = true;
     if (isStepAsked) {
-      // The rows were cold; what follows must find the new ones staged.
-      shard.loop().atTurnEnd(Phase.SEND, this::afterStep);
+      // The rows were cold; what follows must find the new ones staged, and leave before the
+      // commit.
+      shard.loop().atTurnEnd(Phase.STAMP, this::afterStep);
     }
     return stamping.rows();
   }

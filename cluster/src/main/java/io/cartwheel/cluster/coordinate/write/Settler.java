@@ -121,6 +121,7 @@ public final class Settler {
         List.of(key),
         update,
         shard.time().nanos() + shard.settings().requestTimeoutNanos(),
+        false,
         ended -> {
           underWay--;
           shard.loop().execute(this::settleNext);

@@ -114,12 +114,17 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
     return shard.ring().owners(table.partitionOf(entry), copies);
   }
 
-  /** Coordinates a write from a client of this node. */
+  /**
+   * Coordinates a write from a client of this node.
+   *
+   * @param isFirstInReach as {@link PendingWrite#isAtFirstInReach}
+   */
   void coordinate(
       Write write,
       List<? extends EntryId> entries,
       Update update,
       long deadlineNanos,
+      boolean isFirstInReach,
       Consumer<Ended> answer) {
     long machineNanos = shard.time().machineNanos();
     PendingWrite pending =
@@ -129,6 +134,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
             update,
             machineNanos + deadlineNanos - shard.time().nanosAt(machineNanos),
             deadlineNanos - shard.settings().earlyNanos());
+    pending.isAtFirstInReach = isFirstInReach;
     pending.answerThrough(answer);
     if (admit(pending)) {
       enqueue(pending);

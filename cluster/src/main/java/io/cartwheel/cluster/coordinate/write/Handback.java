@@ -1,0 +1,50 @@
+package io.cartwheel.cluster.coordinate.write;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import java.util.function.Predicate;
+
+/**
+ * Keeps an owner that returns, and the node that has stood in for it, from both computing a write
+ * from the same version. Nodes notice a return one after the other, so two rules are needed:
+ *
+ * <ol>
+ *   <li>The stand-in stamps nothing once it has heard from the owner.
+ *   <li>The owner reads from all other owners, and so from its stand-in, before it stamps.
+ * </ol>
+ *
+ * <p>Then the stand-in has stamped a write before it answers the owner, or does not stamp it at
+ * all. The owner cannot tell a stand-in that is late from one that is down, so it insists only for
+ * half a request's time: after that the two are on the sides of a cut.
+ */
+final class Handback {
+  private Handback() {}
+
+  /** Whether this node has been alone until a moment ago, or has just started. */
+  static boolean isReturning(RequestShard shard) {
+    long metNanos = shard.ring().metNanos();
+    return metNanos != Long.MIN_VALUE
+        && shard.time().exactMachineNanos() - metNanos < shard.settings().requestTimeoutNanos() / 2;
+  }
+
+  /**
+   * Whether a write must not be stamped now. It is refused as busy, and so comes again by the way
+   * of a new one.
+   *
+   * @param hasHeardAll whether all owners have said what they know of its keys
+   */
+  static boolean holdsUp(
+      RequestShard shard, PendingWrite write, Owners owners, boolean hasHeardAll) {
+    return (write.isAtFirstInReach && isEarlierOneBack(shard, owners))
+        || (write.needsRead() && !write.isQuery() && !hasHeardAll && isReturning(shard));
+  }
+
+  private static boolean isEarlierOneBack(RequestShard shard, Owners owners) {
+    Predicate<NodeName> mayCoordinate = shard.coordinators(owners);
+    // In this order: a peer ceases to be the former only when it has become the latter.
+    return owners.reachableBefore(
+            node -> shard.ring().isAboutToBeReachable(node) || mayCoordinate.test(node))
+        != null;
+  }
+}
