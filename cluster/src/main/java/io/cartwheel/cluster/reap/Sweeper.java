@@ -11,6 +11,7 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Walks all rows of one shard again and again: strips rows, drops them, or hands them to the {@link
  * Reaper}. Slices are short and the pauses between them long, the longer the more time a slice has
  * taken: so this costs little whatever the rows are, and gives way when the machine is busy. A pass
- * over few rows is short; one over very many takes hours. On the shard's loop only.
+ * over few rows is short; one over very many takes hours. A partition in which all rows were found
+ * {@linkplain RowWalk#isLasting lasting} is left out until another kind is stored there. On the
+ * shard's loop only.
  */
-final class Sweeper {
+final class Sweeper implements RowStore.Listener {
   /**
    * The most that a slice reads; the pause after it is in proportion to how much of this it has
    * read.
@@ -65,6 +68,9 @@ final class Sweeper {
    */
   private final TreeMap<Integer, Long> reapedNanos = new TreeMap<>();
 
+  /** The partitions that have had only lasting rows since their last walks began. */
+  private final BitSet lasting = new BitSet();
+
   private boolean reapsPartition;
   private long passBegunNanos;
   private long sliceBegunNanos;
@@ -88,8 +94,16 @@ final class Sweeper {
 
   /** Starts the walks; called once. */
   void start() {
+    rows.listen(this);
     passBegunNanos = shard.clock().monotonicNanos();
     shard.loop().schedule(passMillis(), this::beginPass);
+  }
+
+  @Override
+  public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+    if (!RowWalk.isLasting(id, after.row()) && !lasting.isEmpty()) {
+      lasting.clear(shard.ring().requireTable().partitionOf(id));
+    }
   }
 
   private long passMillis() {
@@ -106,6 +120,9 @@ final class Sweeper {
 
   private void step() {
     PartitionTable table = shard.ring().table();
+    while (from == null && lasting.get(partition)) {
+      partition += shard.share().shards();
+    }
     if (table == null) {
       shard.loop().schedule(passMillis(), this::beginPass);
     } else if (partition >= table.partitions()) {
@@ -115,6 +132,7 @@ final class Sweeper {
     } else {
       long nowMillis = shard.hybrid().expiry().nowMillis();
       if (from == null) {
+        lasting.set(partition);
         Long before = reapedNanos.get(partition);
         long floorNanos = deadRows.floorMillis() * 1_000_000;
         reapsPartition = before == null || shard.clock().monotonicNanos() - before >= floorNanos;
@@ -155,6 +173,9 @@ final class Sweeper {
     if (reapsPartition && !toReap.isEmpty()) {
       reapedNanos.put(partition, shard.clock().monotonicNanos());
       toReap.forEach((copies, reapable) -> reaper.reap(partition, copies, reapable));
+    }
+    if (!slice.isAllLasting() || !slice.collections().isEmpty()) {
+      lasting.clear(partition);
     }
     int sliceOf = partition;
     from = slice.next();

@@ -69,6 +69,23 @@ class ReapClusterTest {
   }
 
   @Test
+  void rowsThatLast_areNotWalkedAgainUntilOneIsDeleted() {
+    for (int i = 0; i < 100; i++) {
+      cluster.set(0, "k" + i, "v");
+    }
+    cluster.time.advanceMillis(SOON_MILLIS);
+    int walks = cluster.machine(0).disk.walks.get();
+
+    cluster.set(0, "k7", "again");
+    cluster.time.advanceMillis(SOON_MILLIS);
+    assertEquals(walks, cluster.machine(0).disk.walks.get());
+
+    delete(0, "k7");
+    cluster.time.advanceMillis(GRACE_MILLIS + SOON_MILLIS);
+    assertEquals(0, holders("k7"));
+  }
+
+  @Test
   void aTombstoneStaysWhileANodeIsDown_andWhatThatHoldsDoesNotComeBack() {
     cluster.set(0, "k", "old");
     cluster.time.advanceMillis(1_000);

@@ -7,6 +7,7 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** An engine that takes no writes, from who does not want to wait, while the test says so. */
@@ -19,6 +20,9 @@ final class StallingEngine implements StorageEngine {
 
   /** Told of each batch that is stored. */
   Consumer<List<WriteBatch.Operation>> onStored = operations -> {};
+
+  /** How many walks have begun. */
+  final AtomicInteger walks = new AtomicInteger();
 
   StallingEngine(StorageEngine engine) {
     this.engine = engine;
@@ -46,6 +50,7 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public StorageIterator iterate(Table table, byte[] from, byte[] to) {
+    walks.incrementAndGet();
     return engine.iterate(table, from, to);
   }
 

@@ -24,8 +24,14 @@ final class SegmentedLog implements AutoCloseable {
   /** No file is made before it is needed unless this many would find room on the disk. */
   private static final int AMPLE_SEGMENTS = 8;
 
-  /** A new file is filled in such pieces. */
+  /** A new file is synced in such pieces. */
   private static final int PIECE_BYTES = 1 << 20;
+
+  /**
+   * And it is filled in these. Linux keeps a file's bytes in units as long as the writes that first
+   * brought them, and each later write looks at all blocks of its unit.
+   */
+  private static final int UNIT_BYTES = 32 << 10;
 
   private final LogFiles files;
   private final List<Table> tables;
@@ -150,12 +156,16 @@ final class SegmentedLog implements AutoCloseable {
       return;
     }
     LogFile file = newFile();
-    int pieceBytes = (int) Math.min(segmentBytes, PIECE_BYTES);
-    for (long at = 0; at < segmentBytes; at += pieceBytes) {
-      file.write(ByteBuffer.allocate(pieceBytes), at);
+    ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(segmentBytes, UNIT_BYTES));
+    for (long at = 0; at < segmentBytes; ) {
+      file.write(zeros.clear(), at);
+      at += zeros.capacity();
       // Piece by piece, so that no other sync has to wait for all of it.
-      file.force();
+      if (at % PIECE_BYTES == 0 || at >= segmentBytes) {
+        file.force();
+      }
     }
+
     synchronized (this) {
       free.add(file);
     }

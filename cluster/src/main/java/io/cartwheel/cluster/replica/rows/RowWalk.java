@@ -33,6 +33,15 @@ public final class RowWalk {
     this.loop = loop;
   }
 
+  /** Whether a row is a key's own, and has only strings that do not expire. */
+  public static boolean isLasting(EntryId id, Row row) {
+    return id instanceof Key
+        && row.elements().isEmpty()
+        && row.count() > 0
+        && !row.mayExpire()
+        && row.liveCount(0) == row.count();
+  }
+
   /** A row that was picked. */
   public record Found(EntryId id, StoredRow row) {}
 
@@ -49,12 +58,18 @@ public final class RowWalk {
    *
    * @param collections the keys that have or had elements and begin in it, with their own rows; in
    *     the first slice also {@link Orphans}
+   * @param isAllLasting whether each row that was looked at {@link #isLasting}
    * @param next where the next slice of the partition begins, null if there is none
    * @param rows how many were looked at
    * @param bytes of these rows
    */
   public record Slice(
-      List<Found> found, Map<Key, Row> collections, @Nullable Place next, int rows, long bytes) {}
+      List<Found> found,
+      Map<Key, Row> collections,
+      boolean isAllLasting,
+      @Nullable Place next,
+      int rows,
+      long bytes) {}
 
   /**
    * @param partitions how many the ring has
@@ -90,6 +105,7 @@ public final class RowWalk {
     Map<Key, Row> collections = new LinkedHashMap<>();
     int rows = 0;
     long bytes = 0;
+    boolean isAllLasting = true;
     while (range.next()) {
       byte[] key = range.key();
       byte[] value = range.value();
@@ -97,6 +113,7 @@ public final class RowWalk {
       rows++;
       bytes += key.length + value.length;
       EntryId id = Disk.entryAt(key);
+      isAllLasting &= isLasting(id, row.row());
       if (wanted.test(row)) {
         found.add(new Found(id, row));
       }
@@ -105,9 +122,9 @@ public final class RowWalk {
       }
       if (rows >= limits.rows() || bytes >= limits.bytes()) {
         Place afterThis = new Place(Arrays.copyOf(key, key.length + 1));
-        return new Slice(List.copyOf(found), collections, afterThis, rows, bytes);
+        return new Slice(List.copyOf(found), collections, isAllLasting, afterThis, rows, bytes);
       }
     }
-    return new Slice(List.copyOf(found), collections, null, rows, bytes);
+    return new Slice(List.copyOf(found), collections, isAllLasting, null, rows, bytes);
   }
 }
