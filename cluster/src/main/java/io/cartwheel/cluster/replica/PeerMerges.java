@@ -196,7 +196,13 @@ final class PeerMerges {
     }
 
     void begin() {
-      long bytes = asked.rows().stream().mapToLong(KeyedRow::sizeBytes).sum();
+      long bytes = 0;
+      for (KeyedRow row : asked.rows()) {
+        bytes += row.sizeBytes();
+      }
+      for (int next = 0; next < ids.size(); ) {
+        next = rows.expect(ids, next);
+      }
       if (!rows.tryUpdateAll(ids, bytes, this::merge, this::onCommitted)) {
         shard.send(from, new Overloaded(asked.id()));
       }

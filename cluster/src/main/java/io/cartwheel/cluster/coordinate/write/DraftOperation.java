@@ -164,11 +164,13 @@ final class DraftOperation extends Operation {
     if (isEnded() || refuses(now)) {
       return;
     }
-    if (left.stream()
-        .anyMatch(write -> Handback.holdsUp(shard, write, now[0].owners(), hasHeardAll))) {
-      finish(Ended.refused(Outcome.BUSY));
-      return;
+    for (PendingWrite write : left) {
+      if (Handback.holdsUp(shard, write, now[0].owners(), hasHeardAll)) {
+        finish(Ended.refused(Outcome.BUSY));
+        return;
+      }
     }
+
     if (unread != null
         || sum(OwnElements.Held::departures) != departures
         || (isOnTrial() && sum(OwnElements.Held::arrivals) != arrivals)) {

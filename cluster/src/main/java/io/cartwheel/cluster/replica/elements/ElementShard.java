@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Head;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.SecondaryIndex;
 import io.cartwheel.cluster.ring.EntryId;
@@ -59,7 +60,13 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
   private final Map<Key, HeldKey> open = new LinkedHashMap<>(16, 0.75f, true);
 
   private final ArrayDeque<HeldKey> young = new ArrayDeque<>();
-  private final RootCache roots;
+
+  /**
+   * What is stored as number 0 of some indexes, empty if nothing is; for a small collection that is
+   * all. An open key is many objects, and here it is none.
+   */
+  private final RecordCache roots;
+
   private Set<HeldKey> changed = new LinkedHashSet<>();
   private final Set<HeldKey> unswept = new LinkedHashSet<>();
   private final Set<HeldKey> sweeping = new LinkedHashSet<>();
@@ -76,7 +83,7 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
     this.ports = ports;
     this.partitions = partitions;
     this.cacheBytes = cacheBytes;
-    this.roots = new RootCache(cacheBytes / 2);
+    this.roots = new RecordCache(cacheBytes / 2);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -59,7 +60,7 @@ final class HeldKey implements OwnElements.Held {
   /** Until then the pass over all rows begins no sweep for a few of them. */
   long restsUntilNanos = Long.MIN_VALUE;
 
-  HeldKey(ElementPorts ports, Key key, RootCache roots, Common common) {
+  HeldKey(ElementPorts ports, Key key, RecordCache roots, Common common) {
     this.common = common;
     this.open =
         new OpenKey(

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.replica.rows.Orphans;
+import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -29,6 +30,8 @@ final class OpenKey {
   /** About what the objects for an open key cost. */
   private static final int OVERHEAD_BYTES = 1_200;
 
+  private static final byte[] NO_ROOT = {};
+
   /** Who is told what becomes of it. */
   interface Owner {
     /** The next commit must write it, or can go on now. */
@@ -46,7 +49,7 @@ final class OpenKey {
   final PageFile pages;
   final FetchedRows fetched;
   private final Owner owner;
-  private final RootCache roots;
+  private final RecordCache roots;
 
   /** Null until it has been read. */
   private @Nullable ElementIndex index;
@@ -73,14 +76,14 @@ final class OpenKey {
   /** Whether one of those who hold it has had to wait. */
   private boolean isRetried;
 
-  OpenKey(ElementPorts ports, Key key, RootCache roots, Owner owner) {
+  OpenKey(ElementPorts ports, Key key, RecordCache roots, Owner owner) {
     this.roots = roots;
     this.ports = ports;
     this.key = key;
     this.owner = owner;
     this.pages = new PageFile(ports, key, this::onFetched);
     this.fetched = new FetchedRows(ports, this::onFetched);
-    byte[] cached = roots.get(key);
+    ByteReader cached = roots.get(key, ByteReader::new);
     if (cached != null) {
       onRead(cached);
     }
@@ -118,10 +121,9 @@ final class OpenKey {
       pages.fetch(
           0,
           stored -> {
-            onRead(stored);
-            if (stored != null) {
-              roots.put(key, stored);
-            }
+            byte[] root = stored == null ? NO_ROOT : stored;
+            onRead(new ByteReader(root));
+            roots.put(key, 0, root, 0, root.length);
           });
     }
     ElementIndex known = index;
@@ -267,12 +269,12 @@ final class OpenKey {
         + (index == null ? 0 : index.tree().rootBytes());
   }
 
-  private void onRead(byte @Nullable [] stored) {
-    if (stored == null) {
+  private void onRead(ByteReader in) {
+    if (in.remaining() == 0) {
       index = new ElementIndex(new CountedTree(pages));
       return;
     }
-    ByteReader in = new ByteReader(stored);
+
     boolean hadHead = in.readBoolean();
     hasHead = isHeadKnown ? hasHead : hadHead;
     index = ElementIndex.read(in, pages);
@@ -291,15 +293,15 @@ final class OpenKey {
       Orphans.mark(batch, key, !isMarked);
     }
 
-    byte[] root = null;
+    byte[] root = NO_ROOT;
     if (hasHead || !known.isVacant() || known.abandonedPages() > 0) {
       ByteWriter out =
           new ByteWriter(known.tree().rootBytes() + Byte.MAX_VALUE).writeBoolean(hasHead);
       known.write(out);
       root = out.toByteArray();
     }
-    pages.write(batch, 0, root);
-    roots.put(key, root);
+    pages.write(batch, 0, root.length == 0 ? null : root);
+    roots.put(key, 0, root, 0, root.length);
   }
 
   void onCommitted() {

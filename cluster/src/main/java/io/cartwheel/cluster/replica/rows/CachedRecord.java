@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A row among the bytes of a page of {@link RowCache}, by where it begins there. {@link #sizeBytes}
- * tells where the next one does.
+ * A row among the bytes of a page of {@link RecordCache}, by where it begins there. {@link
+ * #sizeBytes} tells where the next one does.
  *
  * <pre>
  * record   hash of the id (8 bytes), turn of the row (8), bytes of the record (4), of the key (4),
