@@ -228,7 +228,7 @@ public final class ShardFreshness {
     Replica replica = replicas[place];
     boolean isOwn = table != null && isOwn(place);
     replica.current = isOwn && hasExchangedEnough(place);
-    replica.epoch = table == null ? 0 : table.entry(share.partitionAt(place)).epoch();
+    replica.epoch = table == null ? 0 : table.epochOf(share.partitionAt(place));
     replica.empty &= !replica.current;
     count(replica, isOwn && !replica.current);
   }
@@ -239,7 +239,7 @@ public final class ShardFreshness {
     // If the table is later than the one this shard knows, exchanges have yet to begin.
     return table != null
         && ownership != null
-        && ownership.of(partition).epoch() == table.entry(partition).epoch()
+        && ownership.of(partition).epoch() == table.epochOf(partition)
         && FreshnessRule.isCurrent(
             ownership,
             partition,

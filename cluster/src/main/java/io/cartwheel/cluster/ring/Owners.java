@@ -30,6 +30,8 @@ public final class Owners {
   private final List<NodeName> standIns;
   private final boolean settled;
   private final boolean selfKeeps;
+  private final int copies;
+  private final int ownPlace;
 
   /**
    * @param self the node that asks
@@ -56,6 +58,8 @@ public final class Owners {
     this.settled = entry.target().equals(entry.committed());
     this.keepers = settled ? committed : shared.apply(union(committed, target));
     this.selfKeeps = keepers.contains(self);
+    this.copies = committed.size();
+    this.ownPlace = committed.indexOf(self);
     List<NodeName> all = this.preferenceList;
     this.fallbacks = shared.apply(all.subList(committed.size(), all.size()));
     this.selfFirst = shared.apply(committed.contains(self) ? toFront(self, all) : all);
@@ -118,7 +122,7 @@ public final class Owners {
 
   /** How many copies of a row there should be: one at each committed owner. */
   public int copies() {
-    return committed.size();
+    return copies;
   }
 
   /** The first owner, who coordinates while it can be reached. */
@@ -181,7 +185,7 @@ public final class Owners {
 
   /** The asking node's place among the committed owners, from 0; -1 if it is not one of them. */
   public int ownPlace() {
-    return committed.indexOf(self);
+    return ownPlace;
   }
 
   /**

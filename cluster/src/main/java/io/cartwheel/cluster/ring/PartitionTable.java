@@ -133,6 +133,9 @@ public final class PartitionTable {
   private final List<Entry> entries;
   private final List<NodeName> holders;
 
+  /** Those of the entries, side by side: every request looks at one. */
+  private final long[] epochs;
+
   /**
    * @param entries one for each partition; their number is a power of two up to 16384
    */
@@ -143,10 +146,11 @@ public final class PartitionTable {
     }
     this.entries = List.copyOf(entries);
     this.holders = this.entries.stream().map(Entry::holder).toList();
+    this.epochs = this.entries.stream().mapToLong(Entry::epoch).toArray();
   }
 
   public int partitions() {
-    return entries.size();
+    return epochs.length;
   }
 
   /**
@@ -160,6 +164,11 @@ public final class PartitionTable {
 
   public Entry entry(int partition) {
     return entries.get(partition);
+  }
+
+  /** That of a partition's entry. */
+  public long epochOf(int partition) {
+    return epochs[partition];
   }
 
   public int partitionOf(EntryId entry) {

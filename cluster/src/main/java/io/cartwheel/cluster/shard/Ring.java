@@ -106,7 +106,7 @@ public interface Ring {
 
   /** The epoch of a partition's entry; needs a table. */
   default long epochOf(int partition) {
-    return requireTable().entry(partition).epoch();
+    return requireTable().epochOf(partition);
   }
 
   /** The owners of an entry; needs a table. */
@@ -135,12 +135,13 @@ public interface Ring {
   default @Nullable Message refusal(NodeName from, Message.Request asked) {
     PartitionTable table = table();
     if (table != null && asked.partition() >= 0 && asked.partition() < table.partitions()) {
-      PartitionTable.Entry ours = table.entry(asked.partition());
-      if (ours.epoch() == asked.epoch()) {
+      long ours = table.epochOf(asked.partition());
+      if (ours == asked.epoch()) {
         return null;
       }
-      if (ours.epoch() > asked.epoch()) {
-        return new Message.StaleEpoch(asked.id(), asked.partition(), ours);
+      if (ours > asked.epoch()) {
+        return new Message.StaleEpoch(
+            asked.id(), asked.partition(), table.entry(asked.partition()));
       }
     }
     if (!from.equals(self())) {

@@ -58,16 +58,19 @@ public final class GetOperation {
     Keyspace keyspace = shard.ring().keyspaces().of(entry.key());
     Owners owners = shard.ring().owners(table.partitionOf(entry), keyspace.n());
     boolean isEnough =
-        owners.ownPlace() >= 0
-            && keyspace.quorums(owners.copies()).r(request.r()) == 1
-            && shard.freshness().isSurelyCurrent(owners.partition());
-    StoredRow stored = isEnough ? look(shard, entry) : null;
+        keyspace.quorums(owners.copies()).r(request.r()) == 1 && owners.ownPlace() >= 0;
+    StoredRow stored = isEnough ? lookIfCurrent(shard, entry, owners.partition()) : null;
+
     return stored == null ? null : show(shard, keyspace, stored.row());
   }
 
   /** The loop itself sees more, and notes which rows are read. */
-  private static @Nullable StoredRow look(RequestShard shard, EntryId entry) {
-    return shard.loop().inLoop() ? shard.rows().atHand(entry) : shard.rows().glance(entry);
+  private static @Nullable StoredRow lookIfCurrent(
+      RequestShard shard, EntryId entry, int partition) {
+    if (shard.loop().inLoop()) {
+      return shard.freshness().isCurrent(partition) ? shard.rows().atHand(entry) : null;
+    }
+    return shard.freshness().isSurelyCurrent(partition) ? shard.rows().glance(entry) : null;
   }
 
   public void start() {

@@ -75,7 +75,7 @@ public final class ForwardedWrites {
       reply(from, forward.id(), Ended.refused(Outcome.NOT_SERVING));
       return;
     }
-    if (table != null && forward.epoch() < table.entry(forward.partition()).epoch()) {
+    if (table != null && forward.epoch() < table.epochOf(forward.partition())) {
       PartitionTable.Entry entry = table.entry(forward.partition());
       reply(from, new Message.StaleEpoch(forward.id(), forward.partition(), entry));
       return;
@@ -88,7 +88,7 @@ public final class ForwardedWrites {
         ended -> replies.send(from, ended.toMessage(forward.id(), shard.hybrid()), room));
     if (table == null) {
       pending.end(Ended.refused(Outcome.NOT_SERVING));
-    } else if (forward.epoch() > table.entry(forward.partition()).epoch()) {
+    } else if (forward.epoch() > table.epochOf(forward.partition())) {
       shard.ring().ask(from, forward.partition());
       // In a moment this node knows what it is. Another one must not stamp in its stead.
       pending.end(Ended.refused(Outcome.BUSY));
