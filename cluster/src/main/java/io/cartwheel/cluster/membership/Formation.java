@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Seat;
 import java.util.Collection;
 import java.util.List;
@@ -255,7 +255,7 @@ final class Formation {
   /** Plans where the partitions go, for the members that are to stay. */
   void plan() {
     if (table != null) {
-      take(table.merge(Claim.plan(lasting(), copies, table)));
+      take(table.merge(Planner.plan(lasting(), copies, table)));
     }
   }
 
@@ -264,7 +264,7 @@ final class Formation {
    * made apart, and have been merged partition by partition.
    */
   boolean isPlanBroken() {
-    return table != null && !Claim.isPlanFor(lasting(), copies, table);
+    return table != null && !Planner.isPlanFor(lasting(), copies, table);
   }
 
   private Told take(PartitionTable merged) {
@@ -285,7 +285,7 @@ final class Formation {
     List<Seat> founders = seats();
     ring = seatsByName(founders);
     origin = PartitionTable.origin(ring.keySet());
-    table = Claim.firstTable(members(), copies, partitions);
+    table = Planner.firstTable(members(), copies, partitions);
     return true;
   }
 

@@ -4,11 +4,11 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MoveProgress;
-import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +54,6 @@ record NodeAdmin(NodeName self, Membership membership, EventLoop control, Clock 
             .toList();
     return table == null || lasting.isEmpty()
         ? null
-        : new Ownership(self, Claim.plan(lasting, copies, table), lasting);
+        : new Ownership(self, Planner.plan(lasting, copies, table), lasting);
   }
 }

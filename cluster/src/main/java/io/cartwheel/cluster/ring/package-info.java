@@ -1,6 +1,7 @@
 /**
  * Where a key lives: positions, partitions, the claim that places nodes on the ring, preference
- * lists, and the partition table, which records the result. Pure values and functions.
+ * lists, and the partition table, which records the result ({@code Planner}). Pure values and
+ * functions.
  *
  * <p>What the table means for a key, only {@link io.cartwheel.cluster.ring.Owners} says: who keeps
  * it, who stands in, and whose word counts while a partition moves. How many of them a read or a

@@ -8,11 +8,11 @@ import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class GossipTest {
     for (int i = 0; i < NODES; i++) {
       members.add(member(i));
     }
-    PartitionTable table = Claim.firstTable(members, COPIES, PARTITIONS);
+    PartitionTable table = Planner.firstTable(members, COPIES, PARTITIONS);
     List<Seat> seats = new ArrayList<>();
     members.forEach(member -> seats.add(Seat.of(member, Seat.Status.MEMBER)));
     Seat newcomer = Seat.of(member(NODES), Seat.Status.WAITING);

@@ -121,17 +121,17 @@ class ClaimTest {
   @Test
   void orderOfMembers_doesNotMatter() {
     List<Member> members = new ArrayList<>(Members.inRacks(9, 4));
-    PartitionTable table = Claim.firstTable(members, N, 256);
+    PartitionTable table = Planner.firstTable(members, N, 256);
     for (int i = 0; i < 5; i++) {
       Collections.shuffle(members, new Random(i));
-      assertEquals(table, Claim.firstTable(members, N, 256));
+      assertEquals(table, Planner.firstTable(members, N, 256));
     }
   }
 
   @Test
   void firstTable_hasEpochOneAndTheOwnersOfTheWalk() {
     List<Member> members = Members.inRacks(5, 3);
-    PartitionTable table = Claim.firstTable(members, N, 64);
+    PartitionTable table = Planner.firstTable(members, N, 64);
     List<NodeName> holders = Claim.holders(members, N, 64, List.of());
     for (int p = 0; p < 64; p++) {
       PartitionTable.Entry entry = table.entry(p);
@@ -145,7 +145,7 @@ class ClaimTest {
 
   @Test
   void threeNodes_ownEveryPartitionAndHeadAThirdOfThem() {
-    PartitionTable table = Claim.firstTable(Members.alike(3), N, 256);
+    PartitionTable table = Planner.firstTable(Members.alike(3), N, 256);
     TreeMap<NodeName, Integer> heads = new TreeMap<>();
     for (PartitionTable.Entry entry : table.entries()) {
       assertEquals(3, new TreeSet<>(entry.committed()).size());
@@ -156,7 +156,7 @@ class ClaimTest {
 
   @Test
   void fewerNodesThanCopies_ownAllThereIs() {
-    PartitionTable table = Claim.firstTable(Members.alike(2), N, 16);
+    PartitionTable table = Planner.firstTable(Members.alike(2), N, 16);
     table.entries().forEach(entry -> assertEquals(2, entry.committed().size()));
   }
 
@@ -164,7 +164,7 @@ class ClaimTest {
   void moreNodesThanPartitions_eachPartitionHasItsOwnHolderAndDistinctOwners() {
     for (int partitions : new int[] {1, 2, 4, 64}) {
       List<Member> members = Members.inRacks(200, 7);
-      PartitionTable table = Claim.firstTable(members, N, partitions);
+      PartitionTable table = Planner.firstTable(members, N, partitions);
       TreeSet<NodeName> holders = new TreeSet<>();
       for (PartitionTable.Entry entry : table.entries()) {
         holders.add(entry.holder());
@@ -177,7 +177,8 @@ class ClaimTest {
   @Test
   void largeClusters_arePlacedInTime() {
     // A tenth of a second here; the rest is for busy machines.
-    assertTimeout(Duration.ofSeconds(10), () -> Claim.firstTable(Members.inRacks(200, 5), N, 1024));
+    assertTimeout(
+        Duration.ofSeconds(10), () -> Planner.firstTable(Members.inRacks(200, 5), N, 1024));
     List<NodeName> one = Claim.holders(Members.alike(1), N, 1024, List.of());
     assertTimeout(
         Duration.ofSeconds(10), () -> Claim.holders(Members.inRacks(200, 3), N, 1024, one));

@@ -79,7 +79,7 @@ class PreferenceListTest {
     for (int nodes = 1; nodes <= 200; nodes++) {
       int racks = 1 + nodes % 6;
       List<Member> members = Members.inRacks(nodes, racks);
-      PartitionTable table = Claim.firstTable(members, 3, 64);
+      PartitionTable table = Planner.firstTable(members, 3, 64);
       for (int p = 0; p < 64; p += 7) {
         List<NodeName> list = PreferenceList.of(table, members, p);
         assertEquals(nodes, new TreeSet<>(list).size());
@@ -97,7 +97,7 @@ class PreferenceListTest {
   @Test
   void of_takesTheOwnersFromTheTableAndNotFromTheWalk() {
     List<Member> members = Members.alike(4);
-    PartitionTable first = Claim.firstTable(members, 2, 4);
+    PartitionTable first = Planner.firstTable(members, 2, 4);
     NodeName third = new NodeName("n003");
     NodeName zeroth = new NodeName("n000");
     List<NodeName> written = List.of(third, zeroth);

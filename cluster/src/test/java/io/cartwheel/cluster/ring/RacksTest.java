@@ -15,14 +15,14 @@ class RacksTest {
     for (int seed = 1; seed <= 20; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Member> members = new ArrayList<>(List.of(member(0, 0), member(1, 1), member(2, 2)));
-      PartitionTable table = Claim.firstTable(members, 3, 64);
+      PartitionTable table = Planner.firstTable(members, 3, 64);
       for (int step = 3; step < 30; step++) {
         if (members.size() > 3 && random.nextInt(5) < 2) {
           members.remove(random.nextInt(members.size()));
         } else {
           members.add(member(step, random.nextInt(4)));
         }
-        table = Claim.plan(members, 3, table);
+        table = Planner.plan(members, 3, table);
         Map<NodeName, String> racks =
             members.stream().collect(Collectors.toMap(Member::name, Member::rack));
         long possible = Math.min(3, racks.values().stream().distinct().count());

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -172,7 +173,7 @@ final class ClaimTable {
     for (int i = 0; i < NODES; i++) {
       members.add(new Member(new NodeName("n" + (100 + i)), i, "a", "b", "c", "", 1));
     }
-    return Claim.firstTable(members, COPIES, partitions);
+    return Planner.firstTable(members, COPIES, partitions);
   }
 
   private static List<Integer> owners(PartitionTable table, int partition) {

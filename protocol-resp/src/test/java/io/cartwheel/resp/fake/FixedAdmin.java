@@ -1,10 +1,10 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class FixedAdmin implements RingAdmin {
             .filter(seat -> seat.planned() == Seat.Status.MEMBER)
             .map(seat -> seat.commit().member())
             .toList();
-    return new Ownership(lasting.get(0).name(), Claim.plan(lasting, 3, table.get()), lasting);
+    return new Ownership(lasting.get(0).name(), Planner.plan(lasting, 3, table.get()), lasting);
   }
 
   @Override
