@@ -214,8 +214,8 @@ final class NodeConfig implements ServerConfig {
       String value = entry.getValue();
       if (CHANGEABLE.contains(name)) {
         Setting setting = setting(name);
-        value = ownSpelling(setting, value);
-        String wrong = wrong(setting, value);
+        value = ConfigValues.ownSpelling(setting, value);
+        String wrong = ConfigValues.wrong(setting, value);
         if (wrong != null) {
           return new Refusal(entry.getKey(), wrong);
         }
@@ -263,75 +263,6 @@ final class NodeConfig implements ServerConfig {
 
   private static List<String> withEncodingLimits(String... names) {
     return Stream.concat(Stream.of(names), EncodingLimits.NAMES.stream()).toList();
-  }
-
-  /** To Redis, 1k is 1000 and 1kb is 1024; in a file of settings both are 1024. */
-  private static String ownSpelling(Setting setting, String value) {
-    String lower = value.toLowerCase(Locale.ROOT);
-    return switch (setting.kind()) {
-      case CHOICE -> lower;
-      case SIZE, MEMORY ->
-          lower.matches("[0-9]+[kmg]")
-              ? lower.replace("k", "000").replace("m", "000000").replace("g", "000000000")
-              : value;
-      default -> value;
-    };
-  }
-
-  /** What Redis says about a wrong value; null if it is right. */
-  private static @Nullable String wrong(Setting setting, String value) {
-    return switch (setting.kind()) {
-      case NUMBER -> wrongNumber(setting, value);
-      case CHOICE ->
-          setting.choices().contains(value)
-              ? null
-              : "argument must be '" + String.join("' or '", setting.choices()) + "'";
-      case SIZE -> wrongSize(setting, value);
-      case MEMORY, DURATION ->
-          isParsed(setting, value) ? null : "argument must be " + setting.allowed();
-      case TEXT -> wrongText(setting, value);
-      default -> null;
-    };
-  }
-
-  private static @Nullable String wrongSize(Setting setting, String value) {
-    Long bytes = Setting.sizeBytes(value);
-    return bytes == null ? "argument must be a memory value" : wrongRange(setting, bytes);
-  }
-
-  private static boolean isParsed(Setting setting, String value) {
-    try {
-      setting.parse(value);
-      return true;
-    } catch (UserError e) {
-      return false;
-    }
-  }
-
-  private static @Nullable String wrongText(Setting setting, String value) {
-    try {
-      Object unused =
-          setting.name().equals("notify-keyspace-events")
-              ? new EventFilter(value)
-              : OutputLimits.DEFAULT.with(value);
-      return null;
-    } catch (IllegalArgumentException e) {
-      return e.getMessage();
-    }
-  }
-
-  private static @Nullable String wrongNumber(Setting setting, String value) {
-    // No sign but minus, no leading zero: Redis's form of an integer.
-    if (!value.matches("0|-?[1-9][0-9]{0,17}")) {
-      return "argument couldn't be parsed into an integer";
-    }
-    return wrongRange(setting, Long.parseLong(value));
-  }
-
-  private static @Nullable String wrongRange(Setting setting, long number) {
-    return number >= setting.min() && number <= setting.max()
-        ? null
-        : "argument must be between " + setting.min() + " and " + setting.max() + " inclusive";
   }
 
   @Override
