@@ -34,15 +34,15 @@ class UpgradeTest {
           // It has the number by value.
           "transport/handshake/Handshake.java",
           Map.of(),
-          "message/Message.java",
+          "message/Control.java",
           Map.of(
               "  /** Asks for the partition table. */",
               "  record Greeting(long number) implements Control {}\n"),
           "message/NodeFormats.java",
           Map.of(
               "new Format<>(16, AskTable.class,",
-              "new Format<>(99, Message.Greeting.class, (out, m) -> out.writeLong(m.number()),"
-                  + " in -> new Message.Greeting(in.readLong())),"
+              "new Format<>(99, Control.Greeting.class, (out, m) -> out.writeLong(m.number()),"
+                  + " in -> new Control.Greeting(in.readLong())),"
                   + " new Format<>(16, AskTable.class,",
               ".writeLong(m.load().requestsPerSecond());",
               ".writeLong(m.load().requestsPerSecond()).writeLong(42);",
@@ -52,7 +52,7 @@ class UpgradeTest {
           "membership/Membership.java",
           Map.of(
               "    for (NodeName peer : peers) {",
-              "    for (NodeName peer : peers) {\n send(peer, new Message.Greeting(7));"));
+              "    for (NodeName peer : peers) {\n send(peer, new Control.Greeting(7));"));
 
   @TempDir Path classes;
 

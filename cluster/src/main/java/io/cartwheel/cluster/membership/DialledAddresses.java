@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.ring.Share;
@@ -69,13 +69,13 @@ final class DialledAddresses {
     if (!missing.isEmpty()) {
       NodeName peer =
           List.copyOf(connected).get((int) (ticks / TICKS_PER_QUESTION % connected.size()));
-      links.send(Share.CONTROL, peer, new Message.AskAddresses(missing));
+      links.send(Share.CONTROL, peer, new Control.AskAddresses(missing));
     }
   }
 
-  static Message.TellAddresses answer(
-      Message.AskAddresses asked, List<Seat> seats, SortedSet<NodeName> connected) {
-    return new Message.TellAddresses(
+  static Control.TellAddresses answer(
+      Control.AskAddresses asked, List<Seat> seats, SortedSet<NodeName> connected) {
+    return new Control.TellAddresses(
         seats.stream()
             .filter(
                 seat -> connected.contains(seat.name()) && asked.members().contains(seat.name()))
@@ -83,7 +83,7 @@ final class DialledAddresses {
   }
 
   /** Nothing is believed: whoever answers there says who it is. */
-  void onTold(Message.TellAddresses told, Network.Links links) {
+  void onTold(Control.TellAddresses told, Network.Links links) {
     told.seats().forEach(seat -> dial(seat.member().peerAddress(), links));
   }
 

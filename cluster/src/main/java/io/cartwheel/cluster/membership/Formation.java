@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -134,7 +134,7 @@ final class Formation {
   }
 
   /** A peer has told what it knows of the ring. */
-  Told onTold(NodeName from, Message.TellTable told) {
+  Told onTold(NodeName from, Control.TellTable told) {
     PartitionTable theirTable = told.table();
     if (theirTable == null) {
       saidNoTable.add(from);
@@ -168,7 +168,7 @@ final class Formation {
   }
 
   /** A peer has told part of what it knows. Without a table this node can do nothing with it. */
-  Told onTold(Message.TellRing told) {
+  Told onTold(Control.TellRing told) {
     if (table == null) {
       return Told.NOTHING;
     }

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.ring.NodeName;
 /**
  * The partitions of which this node holds rows to hand on to others; its heartbeats report them.
  * Called on membership's loop and on those of the shards; bitmaps as in {@link
- * io.cartwheel.cluster.message.Message.Heartbeat}.
+ * io.cartwheel.cluster.message.Control.Heartbeat}.
  */
 public interface HeldForOthers {
   /** The partitions with hints for this peer. */

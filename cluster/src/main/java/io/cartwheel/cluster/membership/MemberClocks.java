@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.message.Message.ClockReading;
+import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ExpiryClock;
 import java.util.Set;

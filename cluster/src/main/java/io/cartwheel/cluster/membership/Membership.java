@@ -3,9 +3,9 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.AskTable;
-import io.cartwheel.cluster.message.Message.Heartbeat;
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Control.AskTable;
+import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
@@ -243,15 +243,15 @@ public final class Membership {
   }
 
   /** A peer tells or asks something. */
-  public void onMessage(NodeName from, Message.Control message) {
+  public void onMessage(NodeName from, Control message) {
     if (message instanceof Heartbeat heartbeat) {
       if (heartbeats.onHeartbeat(heartbeat)) {
         listener.onHadUsDown(heartbeat.from());
       }
       gossip.onDigest(from, heartbeat.ring());
-    } else if (message instanceof Message.AskAddresses asked) {
+    } else if (message instanceof Control.AskAddresses asked) {
       send(from, DialledAddresses.answer(asked, formation.seats(), reachability.connected()));
-    } else if (message instanceof Message.TellAddresses told) {
+    } else if (message instanceof Control.TellAddresses told) {
       addresses.onTold(told, links);
     } else {
       gossip.onMessage(from, message);
@@ -401,7 +401,7 @@ public final class Membership {
     return reachable;
   }
 
-  private void send(NodeName peer, Message.Control message) {
+  private void send(NodeName peer, Control message) {
     if (links != null) {
       links.send(Share.CONTROL, peer, message);
     }
@@ -430,7 +430,7 @@ public final class Membership {
     }
 
     @Override
-    public void send(NodeName peer, Message.Control message) {
+    public void send(NodeName peer, Control message) {
       Membership.this.send(peer, message);
     }
   }

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.message.Message.Heartbeat;
+import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;

@@ -3,12 +3,12 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.AskEntry;
-import io.cartwheel.cluster.message.Message.AskTable;
-import io.cartwheel.cluster.message.Message.CompareRing;
-import io.cartwheel.cluster.message.Message.TellRing;
-import io.cartwheel.cluster.message.Message.TellTable;
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Control.AskEntry;
+import io.cartwheel.cluster.message.Control.AskTable;
+import io.cartwheel.cluster.message.Control.CompareRing;
+import io.cartwheel.cluster.message.Control.TellRing;
+import io.cartwheel.cluster.message.Control.TellTable;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
@@ -66,7 +66,7 @@ final class RingGossip {
     /** The peers that are connected. */
     SortedSet<NodeName> connected();
 
-    void send(NodeName peer, Message.Control message);
+    void send(NodeName peer, Control message);
   }
 
   private final NodeName self;
@@ -169,7 +169,7 @@ final class RingGossip {
   }
 
   /** In a large ring others hear of it a moment later, when they compare what they know. */
-  private void tell(Message.Control news) {
+  private void tell(Control news) {
     List<NodeName> peers = List.copyOf(host.connected());
     for (int i = 0; i < Math.min(peers.size(), MOST_TOLD); i++) {
       host.send(peers.get(told++ % peers.size()), news);
@@ -182,14 +182,14 @@ final class RingGossip {
   }
 
   /** What a peer is told or asked when it has connected, or knows something else for longer. */
-  Message.Control greeting() {
+  Control greeting() {
     return formation.table() == null
         ? table()
         : new CompareRing(formation.origin(), host.view().digest().blocks());
   }
 
   /** A peer tells of the ring, or asks. */
-  void onMessage(NodeName from, Message.Control message) {
+  void onMessage(NodeName from, Control message) {
     if (message instanceof TellTable told) {
       act(from, formation.onTold(from, told));
     } else if (message instanceof AskTable) {

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.message.Message.TellRing;
+import io.cartwheel.cluster.message.Control.TellRing;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;

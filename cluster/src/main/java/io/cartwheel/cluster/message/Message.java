@@ -2,25 +2,31 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Place;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What nodes say to each other. Every message may be lost, duplicated, delayed or reordered.
  * Requests carry an id that the sender chose, and replies carry the same one; the id's low {@link
- * #SHARD_BITS} bits name the sender's shard, which is where the reply goes.
+ * #SHARD_BITS} bits name the sender's shard, which is where the reply goes. Here is what shards
+ * say; what the nodes say of themselves and of the ring is {@link Control}.
  */
-public sealed interface Message {
+public sealed interface Message
+    permits Message.Request,
+        Message.Reply,
+        Control,
+        Message.Count,
+        Message.RandomKey,
+        Message.Checkpoint,
+        Message.Notify,
+        Message.CompareRoots {
   int SHARD_BITS = 10;
 
   /** A message that one partition's shard handles. */
@@ -32,9 +38,6 @@ public sealed interface Message {
     /** The epoch of the partition's entry at the sender. */
     long epoch();
   }
-
-  /** A message that concerns the node as a whole; membership handles it, on the control loop. */
-  sealed interface Control extends Message {}
 
   /** A message handled by the shard that sent the request with this id. */
   sealed interface Reply extends Message {
@@ -457,82 +460,6 @@ public sealed interface Message {
 
   /** The sender will tell. */
   record Tracked(long id) implements Reply {}
-
-  /** Asks for the partition table. */
-  record AskTable() implements Control {}
-
-  /** Asks where these members are, to which the sender has no connection. */
-  record AskAddresses(List<NodeName> members) implements Control {}
-
-  /** Those of them to which the sender is connected, as they have introduced themselves there. */
-  record TellAddresses(List<Seat> seats) implements Control {}
-
-  /** Asks for the entry of one partition. */
-  record AskEntry(int partition) implements Control {}
-
-  /**
-   * Part of what the sender knows of the ring.
-   *
-   * @param origin as {@link PartitionTable#origin}
-   * @param seats of some nodes
-   * @param entries of some partitions
-   */
-  record TellRing(long origin, List<Seat> seats, SortedMap<Integer, PartitionTable.Entry> entries)
-      implements Control {}
-
-  /**
-   * Asks for what the receiver knows otherwise of the ring.
-   *
-   * @param origin as {@link PartitionTable#origin}
-   * @param blocks hashes of what the sender knows, see {@code RingDigest}
-   */
-  record CompareRing(long origin, List<Long> blocks) implements Control {}
-
-  /**
-   * What the sender knows of the ring.
-   *
-   * @param origin as {@link PartitionTable#origin}; 0 without a table
-   * @param seats of all nodes that it knows
-   * @param table null if it has none
-   */
-  record TellTable(long origin, List<Seat> seats, @Nullable PartitionTable table)
-      implements Control {}
-
-  /**
-   * The sender is alive. Its clock travels with every frame. Sets of partitions are bitmaps: the
-   * lowest bit of the first byte stands for partition 0, and zero bytes at the end are left out.
-   *
-   * @param losses how often this process of the sender has found the receiver unreachable
-   * @param hintsForYou the partitions of which it holds hints for the receiver
-   * @param handingOn the partitions of which it holds a hint for anybody, or rows that others own
-   * @param diskLow whether it accepts no more values because its disk is low on space
-   * @param stopping whether it is about to end, so that others should coordinate writes
-   * @param ring a digest of what it knows of the ring; 0 without a table
-   * @param clock its time of day
-   * @param load what it has to carry
-   */
-  record Heartbeat(
-      NodeName from,
-      long losses,
-      byte[] hintsForYou,
-      byte[] handingOn,
-      boolean diskLow,
-      boolean stopping,
-      long ring,
-      ClockReading clock,
-      Load load)
-      implements Control {}
-
-  /**
-   * What the sender's clocks said when a heartbeat left, and which heartbeat of the receiver it
-   * answers, so that the receiver knows how long both were on their way.
-   *
-   * @param wallMillis since 1970
-   * @param sentNanos of the sender's monotonic clock, to be sent back
-   * @param answersNanos {@code sentNanos} of the receiver's last heartbeat, 0 for none
-   * @param heldNanos how long ago that heartbeat came
-   */
-  record ClockReading(long wallMillis, long sentNanos, long answersNanos, long heldNanos) {}
 
   /**
    * Asks in which of these partitions the receiver's hash tree has a different root.

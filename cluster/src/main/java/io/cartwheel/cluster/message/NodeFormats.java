@@ -4,22 +4,22 @@ import static io.cartwheel.cluster.message.Fields.longs;
 import static io.cartwheel.cluster.message.Fields.partition;
 import static io.cartwheel.cluster.message.Fields.partitions;
 
-import io.cartwheel.cluster.message.Message.AskEntry;
-import io.cartwheel.cluster.message.Message.AskTable;
+import io.cartwheel.cluster.message.Control.AskEntry;
+import io.cartwheel.cluster.message.Control.AskTable;
+import io.cartwheel.cluster.message.Control.ClockReading;
+import io.cartwheel.cluster.message.Control.CompareRing;
+import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.Control.TellRing;
+import io.cartwheel.cluster.message.Control.TellTable;
 import io.cartwheel.cluster.message.Message.Checkpoint;
 import io.cartwheel.cluster.message.Message.CheckpointTold;
-import io.cartwheel.cluster.message.Message.ClockReading;
-import io.cartwheel.cluster.message.Message.CompareRing;
 import io.cartwheel.cluster.message.Message.Count;
 import io.cartwheel.cluster.message.Message.Counted;
-import io.cartwheel.cluster.message.Message.Heartbeat;
 import io.cartwheel.cluster.message.Message.NotServing;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
-import io.cartwheel.cluster.message.Message.TellRing;
-import io.cartwheel.cluster.message.Message.TellTable;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
@@ -151,14 +151,14 @@ final class NodeFormats {
               in -> new CompareRing(in.readLong(), longs(in))),
           new Format<>(
               62,
-              Message.AskAddresses.class,
+              Control.AskAddresses.class,
               (out, m) -> Fields.names(out, m.members()),
-              in -> new Message.AskAddresses(Fields.names(in))),
+              in -> new Control.AskAddresses(Fields.names(in))),
           new Format<>(
               63,
-              Message.TellAddresses.class,
+              Control.TellAddresses.class,
               (out, m) -> RingCodec.writeSeats(out, m.seats()),
-              in -> new Message.TellAddresses(RingCodec.readSeats(in))),
+              in -> new Control.TellAddresses(RingCodec.readSeats(in))),
           new Format<>(
               60,
               Checkpoint.class,

@@ -23,7 +23,7 @@ public record Refusal(Message.Reply answer, boolean isForSender) {
    */
   public static @Nullable Refusal of(ByteReader head) {
     Class<? extends Message> type = MessageCodec.readType(head);
-    if (Message.Control.class.isAssignableFrom(type)) {
+    if (Control.class.isAssignableFrom(type)) {
       return null;
     }
     // Every message that has an id begins with it.

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -43,7 +44,7 @@ final class PeerEvents implements Transport.Listener {
   public void onMessage(int shard, NodeName from, Message message) {
     membership.onHeard(from);
     // The shard tells more quickly than the message, which would be asked for all that it is.
-    if (shard == Share.CONTROL && message instanceof Message.Control control) {
+    if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.onMessage(from, control));
     } else {
       shards.onMessage(shard, from, message);

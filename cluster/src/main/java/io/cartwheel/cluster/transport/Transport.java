@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -21,8 +22,8 @@ public interface Transport {
 
   /**
    * The shard of the receiver that a message is for: a request's partition modulo the number of
-   * shards, the shard in a reply's id, {@link Share#CONTROL} for a {@link Message.Control}, shard 0
-   * for the rest.
+   * shards, the shard in a reply's id, {@link Share#CONTROL} for a {@link Control}, shard 0 for the
+   * rest.
    */
   static int shardOf(Message message, int shards) {
     if (message instanceof Message.Request request) {
@@ -31,7 +32,7 @@ public interface Transport {
     if (message instanceof Message.Reply reply) {
       return reply.shard();
     }
-    return message instanceof Message.Control ? Share.CONTROL : 0;
+    return message instanceof Control ? Share.CONTROL : 0;
   }
 
   /** What the transport reports. */

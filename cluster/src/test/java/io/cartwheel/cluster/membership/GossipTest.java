@@ -7,7 +7,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Wire;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
@@ -179,7 +179,7 @@ class GossipTest {
     }
 
     @Override
-    public void send(NodeName peer, Message.Control message) {
+    public void send(NodeName peer, Control message) {
       Node to = nodes.get(peer);
       if (to == this) {
         return;
@@ -187,7 +187,7 @@ class GossipTest {
       byte[] bytes = Wire.bytes(message);
       sentBytes += bytes.length;
       if (random.nextInt(LOST_ONE_IN) > 0) {
-        tasks.add(() -> to.gossip.onMessage(self.name(), (Message.Control) Wire.message(bytes)));
+        tasks.add(() -> to.gossip.onMessage(self.name(), (Control) Wire.message(bytes)));
       }
     }
   }

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.message.Message.ClockReading;
+import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.Set;

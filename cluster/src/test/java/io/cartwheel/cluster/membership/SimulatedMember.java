@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -155,7 +156,7 @@ final class SimulatedMember {
       @Override
       public void onMessage(int shard, NodeName from, Message message) {
         membership.onHeard(from);
-        membership.onMessage(from, (Message.Control) message);
+        membership.onMessage(from, (Control) message);
       }
 
       @Override

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.message.Message.ClockReading;
-import io.cartwheel.cluster.message.Message.Heartbeat;
+import io.cartwheel.cluster.message.Control.ClockReading;
+import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Load;
@@ -57,7 +57,7 @@ class MessageCodecTest {
   @Test
   void hierarchy_isFoundWhole() {
     assertTrue(types().size() >= 18, types().toString());
-    assertTrue(types().contains(Message.Merge.class) && types().contains(Message.AskTable.class));
+    assertTrue(types().contains(Message.Merge.class) && types().contains(Control.AskTable.class));
   }
 
   @Test
@@ -170,7 +170,7 @@ class MessageCodecTest {
     for (int i = 0; i < 256; i++) {
       entries.add(new PartitionTable.Entry(1, name, List.of(name), List.of(name)));
     }
-    byte[] bytes = encode(new Message.TellTable(1, List.of(), new PartitionTable(entries)));
+    byte[] bytes = encode(new Control.TellTable(1, List.of(), new PartitionTable(entries)));
     assertTrue(bytes.length < 256 * 9 + 100, bytes.length + " bytes");
   }
 }

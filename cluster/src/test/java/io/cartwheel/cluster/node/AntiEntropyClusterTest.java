@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CompareRows;
 import io.cartwheel.cluster.message.Message.Merge;
@@ -186,7 +187,7 @@ class AntiEntropyClusterTest {
     }
 
     private void onMessage(Message message) {
-      if (message instanceof Message.Heartbeat) {
+      if (message instanceof Control.Heartbeat) {
         return;
       }
       bytes += Wire.bytes(message).length;

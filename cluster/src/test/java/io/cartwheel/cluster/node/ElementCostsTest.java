@@ -9,7 +9,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.RowProbe;
@@ -52,7 +52,7 @@ class ElementCostsTest {
     cluster = new SimulatedCluster(directory, 1, size, 1);
     cluster.decoder = bytes -> updates.get(ByteBuffer.wrap(bytes).getInt());
     cluster.onMessage =
-        message -> sentBytes += message instanceof Message.Control ? 0 : Wire.bytes(message).length;
+        message -> sentBytes += message instanceof Control ? 0 : Wire.bytes(message).length;
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     nodes = cluster.preferenceList(KEY);

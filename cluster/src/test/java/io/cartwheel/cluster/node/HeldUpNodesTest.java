@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -156,7 +156,7 @@ class HeldUpNodesTest {
   @Test
   void pausedProcess_isFoundOutInTimeAndComesBackWithinASecond() {
     start(3);
-    List<Message.Heartbeat> complaints = new ArrayList<>();
+    List<Control.Heartbeat> complaints = new ArrayList<>();
     cluster.machine(1).pause();
     long paused = cluster.time.monotonicNanos();
     cluster.await(() -> !sees(0, 1) && !sees(2, 1), "detection");
@@ -169,7 +169,7 @@ class HeldUpNodesTest {
 
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.Heartbeat beat
+          if (message instanceof Control.Heartbeat beat
               && beat.from().equals(cluster.machine(1).name())
               && beat.losses() > 0) {
             complaints.add(beat);

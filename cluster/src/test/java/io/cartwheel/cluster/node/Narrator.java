@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.ring.NodeName;
@@ -43,7 +44,7 @@ final class Narrator {
 
   void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
     boolean isExchange = message.getClass().getSimpleName().contains("Compare");
-    if (!(message instanceof Message.Control) && (tellsExchanges || !isExchange)) {
+    if (!(message instanceof Control) && (tellsExchanges || !isExchange)) {
       add(from + " > " + to + "  " + words(message) + (arrives ? "" : "  (lost)"));
     }
   }

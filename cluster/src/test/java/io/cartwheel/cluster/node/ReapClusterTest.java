@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator;
@@ -141,7 +142,7 @@ class ReapClusterTest {
     sent.clear();
     cluster.time.advanceMillis(1_000 + TOLERANCE_MILLIS + FLOOR_MILLIS);
     assertEquals(0, holders("k"));
-    assertTrue(sent.stream().allMatch(Message.Heartbeat.class::isInstance), sent::toString);
+    assertTrue(sent.stream().allMatch(Control.Heartbeat.class::isInstance), sent::toString);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -86,8 +87,7 @@ class SeveralKeysTest {
     AtomicInteger sent = new AtomicInteger();
     cluster.network.setWeather(
         (from, to, message, delayNanos) -> {
-          boolean lost =
-              !(message instanceof Message.Control) && isLost.test(sent.getAndIncrement());
+          boolean lost = !(message instanceof Control) && isLost.test(sent.getAndIncrement());
           return new VirtualNetwork.Passage(lost ? List.of() : List.of(delayNanos), false);
         });
   }
@@ -199,7 +199,7 @@ class SeveralKeysTest {
     cluster.network.setWeather(
         (from, to, message, delayNanos) ->
             new VirtualNetwork.Passage(
-                message instanceof Message.Heartbeat beat && beat.diskLow()
+                message instanceof Control.Heartbeat beat && beat.diskLow()
                     ? List.of()
                     : List.of(delayNanos),
                 false));

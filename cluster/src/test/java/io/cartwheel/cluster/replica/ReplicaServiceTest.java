@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeEngine;
-import io.cartwheel.cluster.message.Message.AskTable;
+import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.version.Sibling;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.simulate;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingView;
@@ -497,14 +498,14 @@ final class Run implements Disks {
     byte[] bytes = Wire.bytes(message);
     time.note(Arrays.hashCode(bytes));
     Message read = Wire.message(bytes);
-    if (log != SILENT && !(read instanceof Message.Heartbeat)) {
+    if (log != SILENT && !(read instanceof Control.Heartbeat)) {
       log.accept("    " + read);
     }
     return read;
   }
 
   private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
-    if (arrives && !(message instanceof Message.Heartbeat)) {
+    if (arrives && !(message instanceof Control.Heartbeat)) {
       elements.history.onSent(number(from), number(to));
     }
   }

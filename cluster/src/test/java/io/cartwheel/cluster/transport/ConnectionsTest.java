@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
@@ -36,7 +36,7 @@ class ConnectionsTest {
     for (int i = 1; i <= 3; i++) {
       int sent = i;
       assertTrue(a.send(Share.CONTROL, b.name, SocketNode.heartbeat(a.name, i)));
-      assertTrue(b.send(Share.CONTROL, a.name, new Message.AskTable()));
+      assertTrue(b.send(Share.CONTROL, a.name, new Control.AskTable()));
       SocketNode.await(
           "told meanwhile", () -> a.arrived.size() == sent && b.arrived.size() == sent);
       for (SocketNode node : List.of(a, b)) {

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Count;
 import io.cartwheel.cluster.message.Message.Counted;
-import io.cartwheel.cluster.message.Message.Heartbeat;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.ring.Key;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.MessageCodec;
@@ -407,7 +408,7 @@ class OutboxTest {
     assertEquals(79, answer.id());
     assertEquals(
         Message.Forwarded.Outcome.NO_QUORUM, answer.outcome(), "it may have been executed");
-    assertNull(refusal(new Message.AskTable()));
+    assertNull(refusal(new Control.AskTable()));
   }
 
   private static Refusal refusal(Message message) {

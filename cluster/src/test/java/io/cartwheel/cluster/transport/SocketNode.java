@@ -2,9 +2,9 @@ package io.cartwheel.cluster.transport;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.message.Control.ClockReading;
+import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.ClockReading;
-import io.cartwheel.cluster.message.Message.Heartbeat;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Counted;
 import io.cartwheel.cluster.message.Message.Forwarded;
@@ -168,7 +169,7 @@ class TransportRoomTest {
   }
 
   private static long beats(SocketNode node) {
-    return count(node, Message.Heartbeat.class);
+    return count(node, Control.Heartbeat.class);
   }
 
   @Test

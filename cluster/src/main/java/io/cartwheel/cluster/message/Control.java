@@ -1,0 +1,92 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.ring.Load;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Seat;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that concerns the node as a whole: that it is alive, where its peers are, and what it
+ * knows of the ring. Membership handles it, on the control loop. It carries no id: an answer is a
+ * message like any other.
+ */
+public sealed interface Control extends Message {
+  /** Asks for the partition table. */
+  record AskTable() implements Control {}
+
+  /** Asks where these members are, to which the sender has no connection. */
+  record AskAddresses(List<NodeName> members) implements Control {}
+
+  /** Those of them to which the sender is connected, as they have introduced themselves there. */
+  record TellAddresses(List<Seat> seats) implements Control {}
+
+  /** Asks for the entry of one partition. */
+  record AskEntry(int partition) implements Control {}
+
+  /**
+   * Part of what the sender knows of the ring.
+   *
+   * @param origin as {@link PartitionTable#origin}
+   * @param seats of some nodes
+   * @param entries of some partitions
+   */
+  record TellRing(long origin, List<Seat> seats, SortedMap<Integer, PartitionTable.Entry> entries)
+      implements Control {}
+
+  /**
+   * Asks for what the receiver knows otherwise of the ring.
+   *
+   * @param origin as {@link PartitionTable#origin}
+   * @param blocks hashes of what the sender knows, see {@code RingDigest}
+   */
+  record CompareRing(long origin, List<Long> blocks) implements Control {}
+
+  /**
+   * What the sender knows of the ring.
+   *
+   * @param origin as {@link PartitionTable#origin}; 0 without a table
+   * @param seats of all nodes that it knows
+   * @param table null if it has none
+   */
+  record TellTable(long origin, List<Seat> seats, @Nullable PartitionTable table)
+      implements Control {}
+
+  /**
+   * The sender is alive. Its clock travels with every frame. Sets of partitions are bitmaps: the
+   * lowest bit of the first byte stands for partition 0, and zero bytes at the end are left out.
+   *
+   * @param losses how often this process of the sender has found the receiver unreachable
+   * @param hintsForYou the partitions of which it holds hints for the receiver
+   * @param handingOn the partitions of which it holds a hint for anybody, or rows that others own
+   * @param diskLow whether it accepts no more values because its disk is low on space
+   * @param stopping whether it is about to end, so that others should coordinate writes
+   * @param ring a digest of what it knows of the ring; 0 without a table
+   * @param clock its time of day
+   * @param load what it has to carry
+   */
+  record Heartbeat(
+      NodeName from,
+      long losses,
+      byte[] hintsForYou,
+      byte[] handingOn,
+      boolean diskLow,
+      boolean stopping,
+      long ring,
+      ClockReading clock,
+      Load load)
+      implements Control {}
+
+  /**
+   * What the sender's clocks said when a heartbeat left, and which heartbeat of the receiver it
+   * answers, so that the receiver knows how long both were on their way.
+   *
+   * @param wallMillis since 1970
+   * @param sentNanos of the sender's monotonic clock, to be sent back
+   * @param answersNanos {@code sentNanos} of the receiver's last heartbeat, 0 for none
+   * @param heldNanos how long ago that heartbeat came
+   */
+  record ClockReading(long wallMillis, long sentNanos, long answersNanos, long heldNanos) {}
+}
