@@ -8,7 +8,6 @@ import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.ring.Share;
@@ -21,7 +20,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +82,7 @@ public final class Membership {
   private final Reachability reachability;
   private final RingGossip gossip;
   private final DialledAddresses addresses;
+  private final Views views;
 
   /** Peers whose {@link #onHeard} is on its way to the loop. */
   private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
@@ -148,7 +147,8 @@ public final class Membership {
       addresses.addAll(recollection.addressesBeside(settings.seeds(), self.name()));
       warnOfOtherSeeds(recollection);
     }
-    this.view = newView();
+    this.views = new Views(self.name(), formation, reachability, clock);
+    this.view = views.after(null);
   }
 
   private void warnOfOtherSeeds(Recollection recollection) {
@@ -332,7 +332,7 @@ public final class Membership {
   }
 
   private void closeRing() {
-    clocks.onRing(namesOf(formation.members()));
+    clocks.onRing(Views.namesOf(formation.members()));
   }
 
   private void publishRing() {
@@ -356,49 +356,7 @@ public final class Membership {
   }
 
   private void publish() {
-    view = newView();
-  }
-
-  private MembershipView newView() {
-    List<Member> all = List.copyOf(formation.members());
-    List<Member> lasting = List.copyOf(formation.lasting());
-    NodeNames reachable = new NodeNames(reachableOf(all));
-    NodeName self = members.self().name();
-    List<Seat> seats = formation.seats();
-    PartitionTable table = formation.table();
-    boolean isSameRing = view != null && view.table() == table && view.seats().equals(seats);
-    return new MembershipView(
-        seats,
-        // The same object while no member has changed, so that whoever computed something from it
-        // can tell.
-        view != null && view.members().equals(all) ? view.members() : all,
-        view != null && view.lasting().equals(lasting) ? view.lasting() : lasting,
-        table,
-        isSameRing
-            ? view.digest()
-            : RingDigest.of(seats, table, view == null ? RingDigest.NONE : view.digest()),
-        formation.notReadyReason(),
-        reachable,
-        reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(),
-        all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)));
-  }
-
-  private long metNanos() {
-    return view == null || view.metNanos() == Long.MIN_VALUE
-        ? clock.monotonicNanos()
-        : view.metNanos();
-  }
-
-  /**
-   * Who is no member may bear the name of one that was: the owner of a partition, which is not
-   * there any more.
-   */
-  private SortedSet<NodeName> reachableOf(List<Member> all) {
-    SortedSet<NodeName> reachable = new TreeSet<>(reachability.reachable());
-    if (formation.table() != null) {
-      reachable.retainAll(namesOf(all));
-    }
-    return reachable;
+    view = views.after(view);
   }
 
   private void send(NodeName peer, Control message) {
@@ -456,24 +414,11 @@ public final class Membership {
     gossip.change(() -> formation.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     addresses.onTick(view.seats(), connected, links);
-    if (isFirst()) {
+    if (view.isFirst(members.self().name())) {
       gossip.mendPlan();
     }
     logReason();
     loop.schedule(settings.heartbeatIntervalMillis(), this::tick);
-  }
-
-  /** Whether no other node that is to stay and can be reached comes before this one. */
-  private boolean isFirst() {
-    for (Member member : view.lasting()) {
-      if (member.name().equals(members.self().name())) {
-        return true;
-      }
-      if (view.reachable().contains(member.name())) {
-        return false;
-      }
-    }
-    return false;
   }
 
   private void sendHeartbeats(SortedSet<NodeName> peers) {
@@ -528,10 +473,6 @@ public final class Membership {
       loggedReason = reason;
     }
     reasonAtLastTick = reason;
-  }
-
-  private static Set<NodeName> namesOf(List<Member> members) {
-    return members.stream().map(Member::name).collect(Collectors.toSet());
   }
 
   private static String names(List<Member> members) {

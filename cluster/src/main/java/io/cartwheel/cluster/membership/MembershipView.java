@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
@@ -29,4 +30,18 @@ public record MembershipView(
     @Nullable String notReadyReason,
     NodeNames reachable,
     long metNanos,
-    boolean isWhole) {}
+    boolean isWhole) {
+
+  /** Whether no other node that is to stay and can be reached comes before this one. */
+  boolean isFirst(NodeName self) {
+    for (Member member : lasting) {
+      if (member.name().equals(self)) {
+        return true;
+      }
+      if (reachable.contains(member.name())) {
+        return false;
+      }
+    }
+    return false;
+  }
+}

@@ -6,7 +6,8 @@
  * data directories), {@code Formation} (seeds, first table, tables of peers), {@code Reachability}
  * (connections, heartbeats, own pauses) and {@code ClockVerdict}. {@code Membership} passes events
  * to them. {@code RingGossip} stores what they decide, and the nodes tell each other through it.
- * The shards see what is known as their ring, through {@code MemberRing}.
+ * {@code Views} sums up what is known, and the shards see that as their ring, through {@code
+ * MemberRing}.
  *
  * <p>May import {@code shard}, {@code transport}'s port and the floors below. Start with {@link
  * io.cartwheel.cluster.membership.Membership}.

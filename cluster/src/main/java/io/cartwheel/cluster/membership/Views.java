@@ -1,0 +1,81 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.NodeNames;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Seat;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes each {@link MembershipView} from what {@link Formation} and {@link Reachability} know now,
+ * and from the view before it, of which it keeps what has not changed. On the control loop.
+ */
+final class Views {
+  private final NodeName self;
+  private final Formation formation;
+  private final Reachability reachability;
+  private final Clock clock;
+
+  Views(NodeName self, Formation formation, Reachability reachability, Clock clock) {
+    this.self = self;
+    this.formation = formation;
+    this.reachability = reachability;
+    this.clock = clock;
+  }
+
+  /**
+   * What is known now.
+   *
+   * @param last the view until now; null at the start
+   */
+  MembershipView after(@Nullable MembershipView last) {
+    List<Member> all = List.copyOf(formation.members());
+    List<Member> lasting = List.copyOf(formation.lasting());
+    NodeNames reachable = new NodeNames(reachableOf(all));
+    List<Seat> seats = formation.seats();
+    PartitionTable table = formation.table();
+    return new MembershipView(
+        seats,
+        // The same object while no member has changed, so that whoever computed something from it
+        // can tell.
+        last != null && last.members().equals(all) ? last.members() : all,
+        last != null && last.lasting().equals(lasting) ? last.lasting() : lasting,
+        table,
+        last != null && last.table() == table && last.seats().equals(seats)
+            ? last.digest()
+            : RingDigest.of(seats, table, last == null ? RingDigest.NONE : last.digest()),
+        formation.notReadyReason(),
+        reachable,
+        reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(last),
+        all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)));
+  }
+
+  private long metNanos(@Nullable MembershipView last) {
+    return last == null || last.metNanos() == Long.MIN_VALUE
+        ? clock.monotonicNanos()
+        : last.metNanos();
+  }
+
+  /**
+   * Who is no member may bear the name of one that was: the owner of a partition, which is not
+   * there any more.
+   */
+  private SortedSet<NodeName> reachableOf(List<Member> all) {
+    SortedSet<NodeName> reachable = new TreeSet<>(reachability.reachable());
+    if (formation.table() != null) {
+      reachable.retainAll(namesOf(all));
+    }
+    return reachable;
+  }
+
+  static Set<NodeName> namesOf(List<Member> members) {
+    return members.stream().map(Member::name).collect(Collectors.toSet());
+  }
+}
