@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,8 +29,6 @@ import org.slf4j.LoggerFactory;
  * and tells the node and the peers. On the control loop, unless a method says otherwise.
  */
 public final class Membership {
-  private static final Logger log = LoggerFactory.getLogger(Membership.class);
-
   /**
    * What membership is told at the start.
    *
@@ -83,6 +80,7 @@ public final class Membership {
   private final RingGossip gossip;
   private final DialledAddresses addresses;
   private final Views views;
+  private final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
 
   /** Peers whose {@link #onHeard} is on its way to the loop. */
   private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
@@ -99,9 +97,6 @@ public final class Membership {
 
   @SuppressWarnings("NullAway.Init")
   private HeldForOthers held;
-
-  private @Nullable String loggedReason;
-  private @Nullable String reasonAtLastTick;
 
   /**
    * @param memory of a directory whose ring has as many partitions as the settings say
@@ -145,21 +140,10 @@ public final class Membership {
       this.members = new Members(self, recollection.members());
       closeRing();
       addresses.addAll(recollection.addressesBeside(settings.seeds(), self.name()));
-      warnOfOtherSeeds(recollection);
+      log.onRecalled(recollection, settings.seeds(), members.self());
     }
     this.views = new Views(self.name(), formation, reachability, clock);
     this.view = views.after(null);
-  }
-
-  private void warnOfOtherSeeds(Recollection recollection) {
-    String difference = recollection.otherSeeds(settings.seeds(), members.self().peerAddress());
-    if (difference != null) {
-      log.warn(
-          "cluster.seeds differ from those the ring was formed from ({}); the ring stays as it is:"
-              + " {}",
-          difference,
-          names(recollection.members()));
-    }
   }
 
   /**
@@ -203,11 +187,7 @@ public final class Membership {
   public void onConnected(Member peer) {
     Member before = members.onConnected(peer);
     if (before != null && before.dataId() != peer.dataId()) {
-      log.warn(
-          "node {} has come back with another data directory ({}, before {}): its disk was lost",
-          peer.name(),
-          Long.toHexString(peer.dataId()),
-          Long.toHexString(before.dataId()));
+      log.onDiskLost(before, peer);
       heartbeats.reports().forget(peer.name());
     }
     gossip.change(() -> formation.onConnected(peer));
@@ -322,10 +302,7 @@ public final class Membership {
 
   private void formIfPossible() {
     if (gossip.change(formation::form)) {
-      log.info(
-          "all seeds have met: first table of {} partitions over {}",
-          settings.partitions(),
-          names(formation.members()));
+      log.onFormed(settings.partitions(), formation.members());
     } else if (formation.table() == null) {
       publish();
     }
@@ -417,7 +394,7 @@ public final class Membership {
     if (view.isFirst(members.self().name())) {
       gossip.mendPlan();
     }
-    logReason();
+    log.onTick(view.notReadyReason());
     loop.schedule(settings.heartbeatIntervalMillis(), this::tick);
   }
 
@@ -447,35 +424,10 @@ public final class Membership {
       } else {
         members.onGone(change.peer());
       }
-      log(change);
+      log.onReachability(change);
       if (before.contains(change.peer()) != view.reachable().contains(change.peer())) {
         tellReachability(change.peer());
       }
     }
-  }
-
-  /** The transport already logs each connection that comes or goes. */
-  private static void log(Reachability.Change change) {
-    if (change.byConnection()) {
-      log.debug("node {} is reachable: {}", change.peer(), change.reachable());
-    } else if (change.reachable()) {
-      log.info("node {} is reachable: heard from again", change.peer());
-    } else {
-      log.warn("node {} is unreachable: silent, though connected", change.peer());
-    }
-  }
-
-  /** Logs why this node does not serve, once that has not changed between two ticks. */
-  private void logReason() {
-    String reason = view.notReadyReason();
-    if (reason != null && reason.equals(reasonAtLastTick) && !reason.equals(loggedReason)) {
-      log.info("not serving yet: {}", reason);
-      loggedReason = reason;
-    }
-    reasonAtLastTick = reason;
-  }
-
-  private static String names(List<Member> members) {
-    return String.join(", ", members.stream().map(m -> m.name().value()).toList());
   }
 }

@@ -7,7 +7,7 @@
  * (connections, heartbeats, own pauses) and {@code ClockVerdict}. {@code Membership} passes events
  * to them. {@code RingGossip} stores what they decide, and the nodes tell each other through it.
  * {@code Views} sums up what is known, and the shards see that as their ring, through {@code
- * MemberRing}.
+ * MemberRing}. {@code MembershipLog} tells the operator.
  *
  * <p>May import {@code shard}, {@code transport}'s port and the floors below. Start with {@link
  * io.cartwheel.cluster.membership.Membership}.

@@ -1,0 +1,68 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.ring.Member;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** What an operator is told of who comes and goes, and at which level. On the control loop. */
+final class MembershipLog {
+  private final Logger log;
+  private @Nullable String loggedReason;
+  private @Nullable String reasonAtLastTick;
+
+  MembershipLog(Logger log) {
+    this.log = log;
+  }
+
+  /** The ring is remembered from an earlier process; warns if it was formed from other seeds. */
+  void onRecalled(Recollection recollection, List<String> seeds, Member self) {
+    String difference = recollection.otherSeeds(seeds, self.peerAddress());
+    if (difference != null) {
+      log.warn(
+          "cluster.seeds differ from those the ring was formed from ({}); the ring stays as it is:"
+              + " {}",
+          difference,
+          names(recollection.members()));
+    }
+  }
+
+  /** This node has computed the first table. */
+  void onFormed(int partitions, List<Member> members) {
+    log.info(
+        "all seeds have met: first table of {} partitions over {}", partitions, names(members));
+  }
+
+  /** A peer has connected with another data directory than before. */
+  void onDiskLost(Member before, Member peer) {
+    log.warn(
+        "node {} has come back with another data directory ({}, before {}): its disk was lost",
+        peer.name(),
+        Long.toHexString(peer.dataId()),
+        Long.toHexString(before.dataId()));
+  }
+
+  /** The transport already logs each connection that comes or goes. */
+  void onReachability(Reachability.Change change) {
+    if (change.byConnection()) {
+      log.debug("node {} is reachable: {}", change.peer(), change.reachable());
+    } else if (change.reachable()) {
+      log.info("node {} is reachable: heard from again", change.peer());
+    } else {
+      log.warn("node {} is unreachable: silent, though connected", change.peer());
+    }
+  }
+
+  /** Logs why this node does not serve, once that has not changed between two ticks. */
+  void onTick(@Nullable String reason) {
+    if (reason != null && reason.equals(reasonAtLastTick) && !reason.equals(loggedReason)) {
+      log.info("not serving yet: {}", reason);
+      loggedReason = reason;
+    }
+    reasonAtLastTick = reason;
+  }
+
+  private static String names(List<Member> members) {
+    return String.join(", ", members.stream().map(m -> m.name().value()).toList());
+  }
+}
