@@ -154,7 +154,7 @@ final class Delivery {
   private void fill() {
     fillComes = false;
     for (int i = 0; i < PER_TURN && hasRoom() && mayDeliver(); i++) {
-      EntryId entry = ports.hints().next(target, last);
+      EntryId entry = ports.hintTable().next(target, last);
       if (entry == null) {
         endPass();
         return;
@@ -180,7 +180,7 @@ final class Delivery {
       return;
     }
     last = null;
-    if (ports.hints().next(target, null) != null) {
+    if (ports.hintTable().next(target, null) != null) {
       rest(ports.hints().isDepartingTo(target) ? 1 : SOON_MILLIS);
     }
   }

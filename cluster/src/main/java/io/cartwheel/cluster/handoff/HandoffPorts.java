@@ -2,6 +2,7 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.HintBudget;
+import io.cartwheel.cluster.replica.HintTable;
 import io.cartwheel.cluster.replica.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.shard.Ring;
@@ -17,6 +18,10 @@ import io.cartwheel.cluster.shard.Shard;
 public record HandoffPorts(Shard shard, RowStore rows, Hints hints, HintBudget budget) {
   EventLoop loop() {
     return shard.loop();
+  }
+
+  HintTable hintTable() {
+    return hints.table();
   }
 
   Ring ring() {

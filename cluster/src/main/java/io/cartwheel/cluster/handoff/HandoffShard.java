@@ -2,7 +2,7 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.Hints;
+import io.cartwheel.cluster.replica.HintTable;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -49,7 +49,7 @@ public final class HandoffShard implements Part {
   public void start() {
     ports.hints().listen(this::onAdded);
     ports
-        .hints()
+        .hintTable()
         .load(
             () -> {
               onRing();
@@ -69,14 +69,14 @@ public final class HandoffShard implements Part {
   }
 
   private void deliverAll() {
-    for (NodeName target : ports.hints().targets()) {
+    for (NodeName target : ports.hintTable().targets()) {
       delivery(target).wake(0);
     }
   }
 
   private Delivery delivery(NodeName target) {
     return deliveries.computeIfAbsent(
-        target, name -> new Delivery(ports, name, () -> paused || !ports.hints().isLoaded()));
+        target, name -> new Delivery(ports, name, () -> paused || !ports.hintTable().isLoaded()));
   }
 
   @Override
@@ -92,14 +92,14 @@ public final class HandoffShard implements Part {
   @Override
   public void onRing() {
     PartitionTable now = ports.ring().table();
-    if (now == null || !ports.hints().isLoaded()) {
+    if (now == null || !ports.hintTable().isLoaded()) {
       return;
     }
     Share share = ports.shard().share();
     for (int place = 0; place < share.size(now.partitions()); place++) {
       int partition = share.partitionAt(place);
       if (table == null || !table.entry(partition).hasOwnersOf(now.entry(partition))) {
-        for (NodeName target : ports.hints().targetsIn(partition)) {
+        for (NodeName target : ports.hintTable().targetsIn(partition)) {
           passOnFrom(target, partition, EntryId.before(partition, now.partitions()));
         }
       }
@@ -110,7 +110,7 @@ public final class HandoffShard implements Part {
   private void passOnFrom(NodeName target, int partition, EntryId last) {
     EntryId entry = last;
     for (int i = 0; i < PER_TURN; i++) {
-      entry = ports.hints().next(target, entry);
+      entry = ports.hintTable().next(target, entry);
       if (entry == null || ports.ring().requireTable().partitionOf(entry) != partition) {
         return;
       }
@@ -142,7 +142,7 @@ public final class HandoffShard implements Part {
 
   /** What is kept for each node. */
   SortedMap<NodeName, HintsView.Held> held() {
-    Hints hints = ports.hints();
+    HintTable hints = ports.hintTable();
     long nowMillis = ports.shard().hybrid().nowMillis();
     SortedMap<NodeName, HintsView.Held> held = new TreeMap<>();
     for (NodeName target : hints.targets()) {
@@ -153,7 +153,7 @@ public final class HandoffShard implements Part {
   }
 
   void mark(@Nullable NodeName target, byte[] bitmap) {
-    ports.hints().mark(target, bitmap);
+    ports.hintTable().mark(target, bitmap);
   }
 
   /**
@@ -168,12 +168,12 @@ public final class HandoffShard implements Part {
 
   private void dropFrom(NodeName target, @Nullable EntryId last, long before, LongConsumer done) {
     long dropped = before;
-    EntryId entry = ports.hints().next(target, last);
+    EntryId entry = ports.hintTable().next(target, last);
     while (entry != null && dropped < before + PER_TURN) {
       delivery(target).giveUp(entry, target);
       dropped++;
       last = entry;
-      entry = ports.hints().next(target, last);
+      entry = ports.hintTable().next(target, last);
     }
     if (entry == null) {
       ports.budget().drop("hints for " + target + " are no longer wanted", dropped);
@@ -190,7 +190,7 @@ public final class HandoffShard implements Part {
   }
 
   private void age() {
-    List<NodeName> targets = ports.hints().targets();
+    List<NodeName> targets = ports.hintTable().targets();
     ageFrom(targets, 0, null);
   }
 
@@ -201,14 +201,14 @@ public final class HandoffShard implements Part {
     }
     NodeName target = targets.get(place);
     long oldest = ports.shard().hybrid().nowMillis() - maxAgeMillis;
-    EntryId entry = ports.hints().next(target, last);
+    EntryId entry = ports.hintTable().next(target, last);
     for (int i = 0; entry != null && i < PER_TURN; i++) {
-      if (ports.hints().createdMillis(target, entry) <= oldest) {
+      if (ports.hintTable().createdMillis(target, entry) <= oldest) {
         ports.budget().drop("hints.max-age has passed", 1);
         delivery(target).giveUp(entry, null);
       }
       last = entry;
-      entry = ports.hints().next(target, last);
+      entry = ports.hintTable().next(target, last);
     }
     EntryId from = last;
     if (entry == null) {

@@ -101,7 +101,7 @@ final class Handover {
 
   /** To be asked for before a row is read that is to be {@linkplain #send sent}. */
   long addition(EntryId entry) {
-    return ports.hints().addition(target, entry);
+    return ports.hintTable().addition(target, entry);
   }
 
   /**
@@ -155,7 +155,8 @@ final class Handover {
         .rows()
         .update(
             List.of(entry),
-            rows -> ports.hints().contains(target, entry) ? List.of(step.apply(rows.get(0))) : rows,
+            rows ->
+                ports.hintTable().contains(target, entry) ? List.of(step.apply(rows.get(0))) : rows,
             Durability.BUFFERED,
             () -> {});
   }
@@ -188,14 +189,14 @@ final class Handover {
             List.of(entry),
             rows -> {
               StoredRow stored = rows.get(0);
-              if (!isSame(sent.row, stored.row()) || !ports.hints().contains(target, entry)) {
+              if (!isSame(sent.row, stored.row()) || !ports.hintTable().contains(target, entry)) {
                 ports.hints().onBrought(target, entry, sent.addition);
                 return rows;
               }
               ports.hints().drop(target, entry);
               ports.budget().onDelivered();
               keepForOthers(entry, stored.row(), keptThereFor);
-              return ports.ring().isForeign(entry) && !ports.hints().isHeld(entry)
+              return ports.ring().isForeign(entry) && !ports.hintTable().isHeld(entry)
                   ? List.of(StoredRow.ABSENT)
                   : rows;
             },

@@ -114,7 +114,7 @@ final class LargeRows {
     if (!known.contains(entry)) {
       next();
     } else if (!handover.mayGo()
-        || !ports.hints().contains(target, entry)
+        || !ports.hintTable().contains(target, entry)
         || !handover.mustGo(entry, stored)) {
       forget(entry);
     } else {

@@ -115,7 +115,7 @@ public final class SuccessionShard implements Part {
   private void look() {
     PartitionTable now = table;
     boolean isBusy = false;
-    if (now != null && !ring().isGone(self()) && ports.hints().isLoaded()) {
+    if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
       checkRows(now);
       if (giving == null) {
         isBusy = begin(now);
@@ -231,7 +231,7 @@ public final class SuccessionShard implements Part {
     }
 
     private void send() {
-      if (transfer.step() && ports.hints().missed(taker, partition) <= FEW) {
+      if (transfer.step() && ports.hintTable().missed(taker, partition) <= FEW) {
         closedNanos = ports.shard().clock().monotonicNanos();
         departure.close();
       }
@@ -286,7 +286,7 @@ public final class SuccessionShard implements Part {
   private List<StoredRow> withoutForeign(List<EntryId> ids, List<StoredRow> rows) {
     List<StoredRow> left = new ArrayList<>(rows);
     for (int i = 0; i < ids.size(); i++) {
-      if (ring().isForeign(ids.get(i)) && !ports.hints().isHeld(ids.get(i))) {
+      if (ring().isForeign(ids.get(i)) && !ports.hintTable().isHeld(ids.get(i))) {
         left.set(i, StoredRow.ABSENT);
       }
     }
@@ -317,7 +317,7 @@ public final class SuccessionShard implements Part {
         key -> true,
         page -> {
           for (KeyedRow row : page.rows()) {
-            if (ring().isForeign(row.entry()) && !ports.hints().isHeld(row.entry())) {
+            if (ring().isForeign(row.entry()) && !ports.hintTable().isHeld(row.entry())) {
               ports.hints().keepForOwners(row.entry(), row.row());
             }
           }

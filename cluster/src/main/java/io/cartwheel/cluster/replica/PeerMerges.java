@@ -176,7 +176,7 @@ final class PeerMerges {
               asked.id(),
               freshness.isCurrent(asked.partition()),
               !ring.isForeign(asked.entry()),
-              asked.toDisk() ? hints.lacking(asked.entry()) : List.of(),
+              asked.toDisk() ? hints.table().lacking(asked.entry()) : List.of(),
               held));
     }
   }

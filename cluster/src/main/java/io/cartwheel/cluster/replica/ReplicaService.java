@@ -100,7 +100,7 @@ public final class ReplicaService {
       rows.listen(counts);
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);
       rows.listen(hints);
-      rows.maintain(hints.changes());
+      rows.maintain(hints.table().changes());
       HashTrees trees = new HashTrees(shard, settings.partitions(), roots);
       rows.listen(trees);
       RowStore.Limits limits = settings.limitsPerShard();

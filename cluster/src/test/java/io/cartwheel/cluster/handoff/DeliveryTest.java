@@ -85,7 +85,7 @@ class DeliveryTest {
   }
 
   private boolean isKept(NodeName target, String name) {
-    return hints.contains(target, OneShard.key(name));
+    return hints.table().contains(target, OneShard.key(name));
   }
 
   @Test
@@ -167,7 +167,7 @@ class DeliveryTest {
         answer(merge, true);
       }
     }
-    assertEquals(1, hints.count(B));
+    assertEquals(1, hints.table().count(B));
   }
 
   @Test

@@ -156,7 +156,9 @@ final class ReplicaNode {
     Key key = key(name);
     Hints hints = service.hints(shardOf(key));
     List<Boolean> found = new ArrayList<>();
-    loops.get(shardOf(key)).execute(() -> hints.load(() -> found.add(hints.contains(target, key))));
+    loops
+        .get(shardOf(key))
+        .execute(() -> hints.table().load(() -> found.add(hints.table().contains(target, key))));
     assertTrue(time.runUntil(() -> !found.isEmpty(), 1_000));
     return found.get(0);
   }

@@ -29,7 +29,7 @@ public final class ReplicaPieces {
   public static Hints hints(OneShard on, Shard shard, HintBudget budget) {
     Hints hints = new Hints(shard, shard.ring().table().partitions(), on.rows, on.disk, budget);
     on.rows.listen(hints);
-    on.rows.maintain(hints.changes());
+    on.rows.maintain(hints.table().changes());
     return hints;
   }
 }
