@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's connection, from its first byte to its last. It decides when more of what the client
  * sends is read, parsed and begun. Its parts do the rest: {@link SessionInput} parses, {@link
- * SessionCommands} carries out, {@link SessionReplies} answers in the order of the commands. On its
- * loop, unless said otherwise.
+ * SessionIntake} admits, {@link SessionCommands} carries out, {@link SessionReplies} answers in the
+ * order of the commands. On its loop, unless said otherwise.
  */
 final class Session implements Connection, LoopShare.Member {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
@@ -41,6 +41,7 @@ final class Session implements Connection, LoopShare.Member {
   private final SessionOutput output;
   private final SessionReplies replies;
   private final SessionCommands commands;
+  private final SessionIntake intake;
   private final SessionPushes pushes;
   private final SessionMonitor monitor;
   private final SessionWatch watch;
@@ -90,7 +91,9 @@ final class Session implements Connection, LoopShare.Member {
             this::await);
     this.output = new SessionOutput(channel, share, metrics, this::onOutputSent);
     this.replies = new SessionReplies(output);
-    this.commands = new SessionCommands(this, client, share, replies, room);
+    CommandOrder order = new CommandOrder();
+    this.commands = new SessionCommands(this, client, share, order, replies, room);
+    this.intake = new SessionIntake(this, share, order, replies, commands);
     this.pushes = new SessionPushes(this, client, share.room, replies, output);
     this.monitor = new SessionMonitor(this, replies, pushes);
     this.watch = new SessionWatch(config, input, output);
@@ -115,7 +118,7 @@ final class Session implements Connection, LoopShare.Member {
     return new ClientMemory(
         input.queryBytes(),
         input.freeBytes(),
-        input.wordBytes() + replies.wordBytes() + commands.paused().bytes(),
+        input.wordBytes() + replies.wordBytes() + intake.paused().bytes(),
         output.waitingBytes(),
         replies.replyBytes());
   }
@@ -237,6 +240,7 @@ final class Session implements Connection, LoopShare.Member {
 
   /** Forgets what has not begun. */
   private void drop() {
+    intake.paused().drop();
     commands.drop();
     input.drop();
   }
@@ -268,8 +272,7 @@ final class Session implements Connection, LoopShare.Member {
   /** Asks for a turn if there is something to do in it. */
   @Override
   public void await() {
-    boolean mayBegin =
-        commands.peek() != null || commands.isByItems() || commands.paused().isThere();
+    boolean mayBegin = commands.peek() != null || commands.isByItems() || intake.paused().isThere();
     if (!waiting && (input.isReadable() || mayBegin || closing || finishing)) {
       waiting = true;
       share.await(this);
@@ -295,7 +298,7 @@ final class Session implements Connection, LoopShare.Member {
       // It might wait for ever, for a client that has probably gone. Redis, too, hangs up.
       kill();
     }
-    boolean allRead = closing || (finishing && input.isParsed() && !commands.paused().isThere());
+    boolean allRead = closing || (finishing && input.isParsed() && !intake.paused().isThere());
     if (allRead && replies.first() == null) {
       closing = true;
       input.drop();
@@ -340,17 +343,17 @@ final class Session implements Connection, LoopShare.Member {
   private boolean parseSome() {
     boolean any = parseNext();
     int parsed = 1;
-    while (any && commands.reads() == parsed && parsed < READS_TOGETHER && parseNext()) {
+    while (any && intake.reads() == parsed && parsed < READS_TOGETHER && parseNext()) {
       parsed++;
     }
-    commands.onParsed();
+    intake.onParsed();
     return any;
   }
 
   /** Returns whether there was something to parse, and it was wanted. */
   private boolean parseNext() {
-    if (commands.paused().isThere() && !closing) {
-      boolean resumed = commands.resume();
+    if (intake.paused().isThere() && !closing) {
+      boolean resumed = intake.resume();
       if (!resumed) {
         share.watch(this);
       }
@@ -359,7 +362,7 @@ final class Session implements Connection, LoopShare.Member {
     long outputBytes = output.waitingBytes() + replies.replyBytes();
     if (closing
         || !input.isReadable()
-        || commands.isHeld()
+        || intake.isHeld()
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
@@ -368,11 +371,11 @@ final class Session implements Connection, LoopShare.Member {
       return false;
     }
     switch (input.next()) {
-      case COMMAND -> commands.onWords(input.command());
-      case REFUSED -> commands.refuse(input.error());
+      case COMMAND -> intake.onWords(input.command());
+      case REFUSED -> intake.refuse(input.error());
       case BROKEN -> {
         LOG.debug("client {}: protocol error: {}", client.identity.address(), input.error());
-        commands.refuse("Protocol error: " + input.error());
+        intake.refuse("Protocol error: " + input.error());
         closeAfterReplies();
       }
       case LONG_WORD, MORE -> {
@@ -426,7 +429,7 @@ final class Session implements Connection, LoopShare.Member {
         input.queryBytes()
             + input.freeBytes()
             + input.wordBytes()
-            + commands.paused().bytes()
+            + intake.paused().bytes()
             + (hasClosed ? 0 : pushes.waitingBytes())
             + client.subscriptions().sizeBytes()
             + client.tracker().sizeBytes()
@@ -451,7 +454,7 @@ final class Session implements Connection, LoopShare.Member {
     boolean isIdle =
         !hasCommands
             && !waiting
-            && !commands.paused().isThere()
+            && !intake.paused().isThere()
             && !monitor.isOn()
             && !client.isSubscribed()
             && input.isParsed()

@@ -6,17 +6,13 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
-import io.cartwheel.resp.command.Transaction;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.collection.KeyPipelines;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands of one session, from their words to their replies: which are allowed at all, which
+ * The commands of one session, from their arrival ({@link SessionIntake}) to their replies: which
  * may run now ({@link CommandOrder}), and what becomes of an answer. On the session's loop.
  */
 final class SessionCommands {
@@ -35,9 +31,6 @@ final class SessionCommands {
   /** A longer reply is kept only if there is room for it. */
   static final int LONG_REPLY_BYTES = RespDecoder.LONG_WORD_BYTES;
 
-  private static final Reply QUEUED = new Reply.Simple("QUEUED");
-  private static final Reply TOO_LONG = Reply.err("transaction is too long");
-
   private final Connection connection;
   private final ClientState client;
   private final LoopShare share;
@@ -47,7 +40,7 @@ final class SessionCommands {
   private final KeyPipelines pipelines;
   private final SessionReplies replies;
   private final SessionRoom room;
-  private final CommandOrder order = new CommandOrder();
+  private final CommandOrder order;
 
   private @Nullable PendingCall executing;
 
@@ -61,17 +54,13 @@ final class SessionCommands {
   private final Queue<PendingCall> tracked =
       new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
 
-  /** The keys of the plain reads that have just been parsed. */
-  private final List<Key> reads = new ArrayList<>(0);
-
-  private final PausedCall paused;
-
   private boolean dropped;
 
   SessionCommands(
       Connection connection,
       ClientState client,
       LoopShare share,
+      CommandOrder order,
       SessionReplies replies,
       SessionRoom room) {
     this.connection = connection;
@@ -83,9 +72,9 @@ final class SessionCommands {
         new PlanExecutor(
             services.coordinator(), metrics, services.switchboard()::onMiss, client.ledger());
     this.pipelines = new KeyPipelines(executor, share.batches);
+    this.order = order;
     this.replies = replies;
     this.room = room;
-    this.paused = new PausedCall(services.pause(), client, order);
   }
 
   ClientState client() {
@@ -167,11 +156,6 @@ final class SessionCommands {
     return gate.admitsValue(outputBytes, isFirst ? 0 : values, replies.recentBytes());
   }
 
-  /** As {@link CommandOrder#isHeld}. */
-  boolean isHeld() {
-    return order.isHeld();
-  }
-
   /** Whether the oldest command's reply is made by items. */
   boolean isByItems() {
     return replies.byItems() != null;
@@ -205,123 +189,8 @@ final class SessionCommands {
     return false;
   }
 
-  /** How many commands that read one key have been parsed since {@link #onParsed}. */
-  int reads() {
-    return reads.size();
-  }
-
-  /** No more are parsed for now: the rows of those reads are fetched from memory together. */
-  void onParsed() {
-    if (reads.size() > 1) {
-      services.coordinator().expect(reads);
-    }
-    reads.clear();
-  }
-
-  /** A command has been parsed. */
-  void onWords(byte[][] argv) {
-    CommandSpec spec = services.commands().resolve(argv);
-    if (spec == null && Refusals.isHttp(argv)) {
-      LOG.warn(
-          "possible security attack: {} sent {}, as a browser does; disconnected",
-          client.identity.address(),
-          Words.text(argv[0]));
-      connection.disconnect();
-      return;
-    }
-    PendingCall call = new PendingCall(this, spec, argv);
-    client.onCommand(spec == null ? "NULL" : spec.name(), share.time.nanos());
-    Reply.Error refusal = Refusals.of(spec, argv, client, services.commands());
-    if (refusal != null) {
-      if (spec != null) {
-        metrics.of(spec.name()).rejected().inc();
-      }
-      refuse(call, Refusals.abort(client.transaction(), spec, refusal));
-      return;
-    }
-    if (!paused.keep(call, !reads.isEmpty())) {
-      arrive(call);
-    }
-  }
-
-  private void arrive(PendingCall next) {
-    if (Refusals.isQueued(next.spec(), client)) {
-      queue(next);
-      return;
-    }
-    PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
-    call.needsTracking =
-        client.tracker().mode() != null
-            && TrackedCalls.onArrived(call)
-            // All invalidations would be held back for as long as it waits.
-            && !call.mayBlock()
-            && !call.keysIf("readonly").isEmpty();
-    enter(call);
-    if (call.spec().order() == Order.READING) {
-      execute(call);
-    } else {
-      order.arrive(call);
-    }
-    if (call.isRead() && call.keys().size() == 1) {
-      reads.add(call.keys().get(0));
-    }
-  }
-
-  /** EXEC or WATCH, with what it takes along. */
-  private PendingCall withBlock(PendingCall call) {
-    Transaction transaction = client.transaction();
-    List<Key> keys = call.spec().keysOf(call.argv());
-    if (!keys.isEmpty()) {
-      return new PendingCall(this, call.spec(), call.argv(), keys, transaction.watch(keys));
-    }
-    Transaction.Block block = transaction.take();
-    return new PendingCall(this, call.spec(), call.argv(), block.keys(), block);
-  }
-
-  /** A command of a transaction waits for EXEC. */
-  private void queue(PendingCall call) {
-    boolean fits = client.transaction().add(call, call.bytes);
-    answerAtOnce(call, fits ? QUEUED : TOO_LONG);
-  }
-
-  /** The command that waits for the end of a pause: until then no more are wanted. */
-  PausedCall paused() {
-    return paused;
-  }
-
-  /** Takes that command if the pause is over; returns whether it did. */
-  boolean resume() {
-    PendingCall call = paused.release();
-    if (call != null) {
-      arrive(call);
-    }
-    return call != null;
-  }
-
-  /** Answers something that is no command. */
-  void refuse(String reason) {
-    refuse(new PendingCall(this, null, new byte[0][]), Reply.err(reason));
-  }
-
-  private void refuse(PendingCall call, Reply.Error reply) {
-    TrackedCalls.onRefused(client);
-    client.transaction().onRefused();
-    metrics.error(reply.text());
-    answerAtOnce(call, reply);
-  }
-
-  private void answerAtOnce(PendingCall call, Reply reply) {
-    enter(call);
-    call.state = PendingCall.State.ANSWERED;
-    replies.answer(call, reply, SessionOutput.sizeOf(reply));
-  }
-
-  private void enter(PendingCall call) {
-    call.protocolVersion = client.protocolVersion();
-    replies.enter(call);
-  }
-
-  private void execute(PendingCall call) {
+  /** Carries a command out now, whatever the order. */
+  void execute(PendingCall call) {
     if (call.state == PendingCall.State.WAITING && !call.isItem()) {
       if (call.spec().order() == Order.BLOCK) {
         call.queued().forEach(queued -> tellMonitors(queued.spec(), queued));
@@ -575,7 +444,6 @@ final class SessionCommands {
   void drop() {
     if (!dropped) {
       dropped = true;
-      paused.drop();
       client.blocking().close();
       order.forgetAll();
       tracked.clear();
