@@ -39,7 +39,7 @@ final class SessionCommands {
   private final PlanExecutor executor;
   private final KeyPipelines pipelines;
   private final SessionReplies replies;
-  private final SessionRoom room;
+  private final ReplyRoom room;
   private final CommandOrder order;
 
   private @Nullable PendingCall executing;
@@ -74,7 +74,7 @@ final class SessionCommands {
     this.pipelines = new KeyPipelines(executor, share.batches);
     this.order = order;
     this.replies = replies;
-    this.room = room;
+    this.room = new ReplyRoom(room, replies);
   }
 
   ClientState client() {
@@ -259,7 +259,7 @@ final class SessionCommands {
           "command " + call.name() + " answered in state " + call.state);
     }
     long bytes = SessionOutput.sizeOf(reply);
-    if (bytes > LONG_REPLY_BYTES && call.isRead() && !dropped && !findRoom(call, bytes)) {
+    if (bytes > LONG_REPLY_BYTES && call.isRead() && !dropped && !room.find(call, bytes)) {
       postpone(call, bytes);
       return;
     }
@@ -279,8 +279,7 @@ final class SessionCommands {
         end(call, share.time.nanos());
       }
       values -= call.answersValues ? 1 : 0;
-      room.onKept(call.roomBytes);
-      call.roomBytes = 0;
+      room.release(call);
       call.state = PendingCall.State.BY_ITEMS;
       call.items = items;
     }
@@ -320,23 +319,6 @@ final class SessionCommands {
     share.end(call.weight(), call.longBytes(), nowNanos);
   }
 
-  /**
-   * Whether there is room for a long reply. Only the reply that leaves next may wait for room, so
-   * that later ones never keep it out.
-   */
-  private boolean findRoom(PendingCall call, long bytes) {
-    if (call.roomBytes > 0) {
-      room.onKept(call.roomBytes);
-      call.roomBytes = 0;
-      return true;
-    }
-    if (!replies.isAwaited(call)) {
-      return room.takeAhead(bytes);
-    }
-    call.asksForRoom = !room.take(bytes, call);
-    return !call.asksForRoom;
-  }
-
   private void postpone(PendingCall call, long bytes) {
     call.state = PendingCall.State.POSTPONED;
     end(call, share.time.nanos());
@@ -362,19 +344,9 @@ final class SessionCommands {
       take(call, Reply.NULL);
     } else {
       postpone(call, bytes);
-      if (replies.isAwaited(call)) {
-        call.asksForRoom = !room.take(bytes, call);
-        if (!call.asksForRoom) {
-          promise(call, bytes);
-        }
-      }
+      room.reserve(call, bytes);
     }
     connection.await();
-  }
-
-  private void promise(PendingCall call, long bytes) {
-    room.promise(bytes);
-    call.roomBytes = bytes;
   }
 
   /** There is room for the reply to a command that had found none. */
@@ -382,9 +354,7 @@ final class SessionCommands {
     if (isTooLate(call)) {
       room.refuse(bytes);
     } else {
-      room.onTaken(bytes);
-      call.asksForRoom = false;
-      promise(call, bytes);
+      room.onFound(call, bytes);
     }
     connection.await();
   }
@@ -449,7 +419,6 @@ final class SessionCommands {
       tracked.clear();
       replies.dropUnbegun(
           call -> {
-            room.onKept(call.roomBytes);
             room.forget(call);
             releasePages(call);
           });
