@@ -64,6 +64,6 @@ enum Convergence {
         }
       }
     }
-    return NodeProbe.treeDifference(run.members().stream().map(m -> m.node).toList());
+    return NodeProbe.treeDifference(run.ring().members().stream().map(m -> m.node).toList());
   }
 }

@@ -85,7 +85,7 @@ final class CounterWorkload implements Update.Decoder {
   void judge() {
     for (SimulatedCounter counter : counters.values()) {
       Set<Long> values = new TreeSet<>();
-      for (Machine at : run.members()) {
+      for (Machine at : run.ring().members()) {
         Increment read = new Increment(counter, 0, () -> {});
         read.ask(at);
         run.await(() -> read.sum != null, "value of " + counter + " at " + at);

@@ -77,7 +77,7 @@ final class ElementWorkload {
 
   /** Clients hurry while nodes are apart: what they do then is most likely to go wrong. */
   long thinkNanos(long usualNanos) {
-    return run.allSeeEachOther() ? usualNanos : usualNanos % HURRIED_NANOS;
+    return run.ring().allSeeEachOther() ? usualNanos : usualNanos % HURRIED_NANOS;
   }
 
   /** Asks a node for something; {@code next} runs when it has answered, or is gone. */
@@ -93,7 +93,7 @@ final class ElementWorkload {
   void judge() {
     for (String key : oracle.history.keys()) {
       ElementRequest read =
-          ask(any(run.members()), Kind.READ, ElementKind.FIELD, List.of(key), () -> {});
+          ask(any(run.ring().members()), Kind.READ, ElementKind.FIELD, List.of(key), () -> {});
       run.await(() -> read.outcome != Request.Outcome.PENDING, "answer to " + read);
       oracle.checkNothingIsLost(
           read.visits.stream()

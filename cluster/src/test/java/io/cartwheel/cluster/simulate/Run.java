@@ -6,21 +6,15 @@ import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeProbe;
-import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.Disk;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.Table;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +46,7 @@ final class Run implements Disks {
   private final VirtualNetwork network;
   private final Fault.Counts counts = new Fault.Counts();
   private final List<Machine> machines = new ArrayList<>();
+  private final ObservedRing ring;
   private final Calm calm;
   private final Oracle oracle;
   private final FaultInjector faults;
@@ -61,25 +56,13 @@ final class Run implements Disks {
   private final ElementWorkload elementWorkload;
   private final CounterWorkload counters;
 
-  /** By partition, the latest word of any node on who owns it; null before the first. */
-  private final Owners[] latest;
-
-  /** How many disks had been lost when these were found. */
-  private long lostDisks;
-
-  /** Partitions whose latest word was perhaps on a lost disk alone. */
-  private final BitSet perhapsForgotten = new BitSet();
-
-  /** By key. */
-  private final Map<String, Integer> partitions = new HashMap<>();
-
   /** Row keys of the clients' keys, as disks have them. */
   private final Map<String, byte[]> rowKeys = new HashMap<>();
 
   private Run(Plan plan, String engine, Convergence convergence, Consumer<String> log) {
     this.plan = plan;
     this.convergence = convergence;
-    this.latest = new Owners[plan.partitions()];
+    this.ring = new ObservedRing(plan, machines, counts);
     this.time = new SimulatedTime(plan.seed());
     time.setRunawayEvents(RUNAWAY_EVENTS + plan.steps() * RUNAWAY_EVENTS_PER_STEP);
     boolean silent = log == SILENT;
@@ -88,7 +71,7 @@ final class Run implements Disks {
             ? SILENT
             : line -> log.accept(String.format("%9.3f %s", time.monotonicNanos() / 1e9, line));
     this.network = new VirtualNetwork(time, this::throughCodec);
-    this.calm = new Calm(time, this::allSeeEachOther);
+    this.calm = new Calm(time, ring::allSeeEachOther);
     this.oracle = new Oracle(time, plan, this, calm, counts, this.log);
     this.elements = new ElementOracle(this, time, calm);
     this.elementWorkload = new ElementWorkload(this, time, elements);
@@ -213,7 +196,7 @@ final class Run implements Disks {
     Remains remains = new Remains(this);
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
-    await(this::allSeeEachOther, "formation");
+    await(ring::allSeeEachOther, "formation");
     machines.subList(plan.nodes(), nodes()).forEach(Machine::start);
     workload.begin(plan.steps());
     faults.begin();
@@ -221,17 +204,23 @@ final class Run implements Disks {
       throw new Violation("clients wait for ever");
     }
     faults.end();
-    await(() -> members().stream().allMatch(Machine::takesRequests), "restart of all");
-    await(this::allSeeEachOther, "connections between all after healing");
+    await(() -> ring.members().stream().allMatch(Machine::takesRequests), "restart of all");
+    await(ring::allSeeEachOther, "connections between all after healing");
     awaitInSteps(
-        this::haveMovesEnded,
-        () -> "no end of the moves: " + moving() + remains.heldForOthers() + "; " + views());
+        ring::haveMovesEnded,
+        () ->
+            "no end of the moves: "
+                + ring.moving()
+                + remains.heldForOthers()
+                + "; "
+                + ring.views());
     settle();
     log.accept("safety is judged");
     oracle.checkNothingIsLost(nowMillis());
     remains.checkNothingIsLeft();
     if (!nothingIsWrong()) {
-      throw new Violation("nodes lose sight of each other, though nothing is wrong: " + views());
+      throw new Violation(
+          "nodes lose sight of each other, though nothing is wrong: " + ring.views());
     }
     writeOnceMore();
     settle();
@@ -246,7 +235,7 @@ final class Run implements Disks {
       awaitInSteps(() -> left.flaw() == null, left::flaw);
       elementWorkload.judge();
     } else {
-      members().forEach(machine -> AllKeysScan.check(this, machine));
+      ring.members().forEach(machine -> AllKeysScan.check(this, machine));
     }
     awaitNothingUnderWay();
     remains.checkNothingIsLeft();
@@ -304,13 +293,17 @@ final class Run implements Disks {
     return machines;
   }
 
+  ObservedRing ring() {
+    return ring;
+  }
+
   void advanceMillis(long millis) {
     time.advanceMillis(millis);
   }
 
   void await(BooleanSupplier condition, String what) {
     if (!time.runUntil(condition, LIMIT_MILLIS)) {
-      throw new Violation("no " + what + ": " + views());
+      throw new Violation("no " + what + ": " + ring.views());
     }
   }
 
@@ -344,154 +337,21 @@ final class Run implements Disks {
 
   @Override
   public List<Integer> ownersOf(String key) {
-    List<NodeName> committed = latestOwners(partitionOf(key)).committed();
-    int n = Math.min(oracle.history().keyspaceOf(key).n(), committed.size());
-    return committed.subList(0, n).stream().map(Run::number).toList();
+    return ring.ownersOf(key, copiesOf(key));
   }
 
   @Override
   public boolean isOwner(int node, String key, int giver) {
-    if (!plan.has(Fault.MOVED)) {
-      return true;
-    }
-    Ownership known = machines.get(giver).node.ring().ownership();
-    int copies = oracle.history().keyspaceOf(key).n();
-    // Who has given the partition away has let go of the row since; who is about to own it gets all
-    // rows from the giver.
-    return ownersOf(key).contains(node)
-        && (known == null || known.of(partitionOf(key), copies).include(new NodeName("n" + node)));
+    return !plan.has(Fault.MOVED) || ring.isOwner(node, key, copiesOf(key), giver);
   }
 
-  private int partitionOf(String key) {
-    return partitions.computeIfAbsent(
-        key, k -> new Key(History.bytes(k)).partition(plan.partitions()));
-  }
-
-  private static int number(NodeName name) {
-    return Integer.parseInt(name.value().substring(1));
-  }
-
-  /**
-   * Who has given a partition away knows it first, and does not forget it unless its disk is lost.
-   */
-  private Owners latestOwners(int partition) {
-    long lost = counts.of(Fault.LOST_DISK) + counts.of(Fault.OLD_COPY) + counts.of(Fault.REMOVED);
-    if (lost != lostDisks) {
-      lostDisks = lost;
-      perhapsForgotten.set(0, latest.length);
-    }
-    for (Machine machine : machines) {
-      Ownership known = machine.isRunning() ? machine.node.ring().ownership() : null;
-      Owners owners = known == null ? null : known.of(partition);
-      if (owners != null
-          && (latest[partition] == null
-              || perhapsForgotten.get(partition)
-              || owners.epoch() > latest[partition].epoch())) {
-        perhapsForgotten.clear(partition);
-        latest[partition] = owners;
-      }
-    }
-    return latest[partition];
-  }
-
-  /** Whether every partition has the owners that it is to have, and all nodes know it. */
-  private boolean haveMovesEnded() {
-    for (Machine machine : members()) {
-      if (!machine.isRunning() || !hasSettled(machine)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private String moving() {
-    StringBuilder text = new StringBuilder();
-    for (Owners owners : latest) {
-      if (owners != null && !owners.committed().equals(owners.wanted())) {
-        text.append(owners.partition())
-            .append(owners.committed())
-            .append(owners.target())
-            .append(owners.wanted())
-            .append(' ');
-      }
-    }
-    return text.toString();
-  }
-
-  private boolean hasSettled(Machine machine) {
-    List<Seat> seats = machine.node.ring().admin().seats();
-    Ownership ownership = machine.node.ring().ownership();
-    return seats.stream().noneMatch(seat -> seat.status() == Seat.Status.LEAVING)
-        && Shares.areFair(ownership, seats, plan.keyspaces().greatestN())
-        && ownership
-            .all()
-            .allMatch(
-                owners ->
-                    owners.committed().equals(owners.wanted())
-                        && owners.epoch() == latestOwners(owners.partition()).epoch());
-  }
-
-  /** The machines whose nodes are in the ring by the latest word that any node knows. */
-  List<Machine> members() {
-    if (!plan.has(Fault.MOVED)) {
-      return machines;
-    }
-    Map<String, Seat> latestSeats = new HashMap<>();
-    for (Machine machine : machines) {
-      if (machine.isRunning() && machine.node.ring().ownership() != null) {
-        machine
-            .node
-            .ring()
-            .admin()
-            .seats()
-            .forEach(seat -> latestSeats.merge(seat.name().value(), seat, Seat::merge));
-      }
-    }
-    List<Machine> members = new ArrayList<>();
-    for (Machine machine : machines) {
-      Seat seat = latestSeats.get(machine.toString());
-      if (seat == null ? machine.index < plan.nodes() : seat.isMember()) {
-        members.add(machine);
-      }
-    }
-    return members;
+  private int copiesOf(String key) {
+    return oracle.history().keyspaceOf(key).n();
   }
 
   /** Whether all run, see each other, and no fault has been at work for a while. */
   private boolean nothingIsWrong() {
-    return faults.isLull() && allSeeEachOther();
-  }
-
-  boolean allSeeEachOther() {
-    List<Machine> members = members();
-    for (Machine machine : members) {
-      if (!machine.takesRequests()
-          || machine.node.ring().ownership() == null
-          || machine.node.ring().members().size() < members.size()
-          || !machine.node.ring().members().stream().allMatch(RingView.Peer::reachable)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private String views() {
-    StringBuilder text = new StringBuilder();
-    for (Machine machine : machines) {
-      text.append(text.length() == 0 ? "" : "; ").append(machine);
-      if (machine.isRunning()) {
-        RingView ring = machine.node.ring();
-        text.append(ring.ownership() == null ? " has no table, " + ring.notReadyReason() : " sees")
-            .append(
-                ring.members().stream()
-                    .filter(RingView.Peer::reachable)
-                    .map(peer -> peer.member().name())
-                    .toList());
-      } else {
-        text.append(" does not run");
-      }
-    }
-    return text.toString();
+    return faults.isLull() && ring.allSeeEachOther();
   }
 
   private Message throughCodec(Message message) {
@@ -506,7 +366,7 @@ final class Run implements Disks {
 
   private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
     if (arrives && !(message instanceof Control.Heartbeat)) {
-      elements.history.onSent(number(from), number(to));
+      elements.history.onSent(ObservedRing.number(from), ObservedRing.number(to));
     }
   }
 
@@ -521,7 +381,7 @@ final class Run implements Disks {
         oracle.onHintDropped(
             node,
             History.text(RowProbe.hintKey(rowKey)),
-            number(RowProbe.hintTarget(rowKey)),
+            ObservedRing.number(RowProbe.hintTarget(rowKey)),
             hybridMillis() - RowProbe.hintMadeMillis(before));
       }
     }

@@ -1,0 +1,190 @@
+package io.cartwheel.cluster.simulate;
+
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.Seat;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The ring as one sees it who can look into all nodes at once: who the members are, who owns what
+ * by the latest word of any node, and whether all have come to agree. It remembers what it has
+ * seen, so that it can tell owners while no node runs.
+ */
+final class ObservedRing {
+  private final Plan plan;
+  private final List<Machine> machines;
+  private final Fault.Counts counts;
+
+  /** By partition, the latest word of any node on who owns it; null before the first. */
+  private final Owners[] latest;
+
+  /** How many disks had been lost when these were found. */
+  private long lostDisks;
+
+  /** Partitions whose latest word was perhaps on a lost disk alone. */
+  private final BitSet perhapsForgotten = new BitSet();
+
+  /** By key. */
+  private final Map<String, Integer> partitions = new HashMap<>();
+
+  /**
+   * @param machines all of the run, by their numbers; may be filled later
+   * @param counts tell when a disk has been lost
+   */
+  ObservedRing(Plan plan, List<Machine> machines, Fault.Counts counts) {
+    this.plan = plan;
+    this.machines = machines;
+    this.counts = counts;
+    this.latest = new Owners[plan.partitions()];
+  }
+
+  /** As {@link Disks#ownersOf}, for a key with so many copies. */
+  List<Integer> ownersOf(String key, int copies) {
+    List<NodeName> committed = latestOwners(partitionOf(key)).committed();
+    int n = Math.min(copies, committed.size());
+    return committed.subList(0, n).stream().map(ObservedRing::number).toList();
+  }
+
+  /** As {@link Disks#isOwner}, for a key with so many copies. */
+  boolean isOwner(int node, String key, int copies, int giver) {
+    Ownership known = machines.get(giver).node.ring().ownership();
+    // Who has given the partition away has let go of the row since; who is about to own it gets all
+    // rows from the giver.
+    return ownersOf(key, copies).contains(node)
+        && (known == null || known.of(partitionOf(key), copies).include(new NodeName("n" + node)));
+  }
+
+  static int number(NodeName name) {
+    return Integer.parseInt(name.value().substring(1));
+  }
+
+  private int partitionOf(String key) {
+    return partitions.computeIfAbsent(
+        key, k -> new Key(History.bytes(k)).partition(plan.partitions()));
+  }
+
+  /**
+   * Who has given a partition away knows it first, and does not forget it unless its disk is lost.
+   */
+  private Owners latestOwners(int partition) {
+    long lost = counts.of(Fault.LOST_DISK) + counts.of(Fault.OLD_COPY) + counts.of(Fault.REMOVED);
+    if (lost != lostDisks) {
+      lostDisks = lost;
+      perhapsForgotten.set(0, latest.length);
+    }
+    for (Machine machine : machines) {
+      Ownership known = machine.isRunning() ? machine.node.ring().ownership() : null;
+      Owners owners = known == null ? null : known.of(partition);
+      if (owners != null
+          && (latest[partition] == null
+              || perhapsForgotten.get(partition)
+              || owners.epoch() > latest[partition].epoch())) {
+        perhapsForgotten.clear(partition);
+        latest[partition] = owners;
+      }
+    }
+    return latest[partition];
+  }
+
+  /** Whether every partition has the owners that it is to have, and all nodes know it. */
+  boolean haveMovesEnded() {
+    for (Machine machine : members()) {
+      if (!machine.isRunning() || !hasSettled(machine)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  String moving() {
+    StringBuilder text = new StringBuilder();
+    for (Owners owners : latest) {
+      if (owners != null && !owners.committed().equals(owners.wanted())) {
+        text.append(owners.partition())
+            .append(owners.committed())
+            .append(owners.target())
+            .append(owners.wanted())
+            .append(' ');
+      }
+    }
+    return text.toString();
+  }
+
+  private boolean hasSettled(Machine machine) {
+    List<Seat> seats = machine.node.ring().admin().seats();
+    Ownership ownership = machine.node.ring().ownership();
+    return seats.stream().noneMatch(seat -> seat.status() == Seat.Status.LEAVING)
+        && Shares.areFair(ownership, seats, plan.keyspaces().greatestN())
+        && ownership
+            .all()
+            .allMatch(
+                owners ->
+                    owners.committed().equals(owners.wanted())
+                        && owners.epoch() == latestOwners(owners.partition()).epoch());
+  }
+
+  /** The machines whose nodes are in the ring by the latest word that any node knows. */
+  List<Machine> members() {
+    if (!plan.has(Fault.MOVED)) {
+      return machines;
+    }
+    Map<String, Seat> latestSeats = new HashMap<>();
+    for (Machine machine : machines) {
+      if (machine.isRunning() && machine.node.ring().ownership() != null) {
+        machine
+            .node
+            .ring()
+            .admin()
+            .seats()
+            .forEach(seat -> latestSeats.merge(seat.name().value(), seat, Seat::merge));
+      }
+    }
+    List<Machine> members = new ArrayList<>();
+    for (Machine machine : machines) {
+      Seat seat = latestSeats.get(machine.toString());
+      if (seat == null ? machine.index < plan.nodes() : seat.isMember()) {
+        members.add(machine);
+      }
+    }
+    return members;
+  }
+
+  boolean allSeeEachOther() {
+    List<Machine> members = members();
+    for (Machine machine : members) {
+      if (!machine.takesRequests()
+          || machine.node.ring().ownership() == null
+          || machine.node.ring().members().size() < members.size()
+          || !machine.node.ring().members().stream().allMatch(RingView.Peer::reachable)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  String views() {
+    StringBuilder text = new StringBuilder();
+    for (Machine machine : machines) {
+      text.append(text.length() == 0 ? "" : "; ").append(machine);
+      if (machine.isRunning()) {
+        RingView ring = machine.node.ring();
+        text.append(ring.ownership() == null ? " has no table, " + ring.notReadyReason() : " sees")
+            .append(
+                ring.members().stream()
+                    .filter(RingView.Peer::reachable)
+                    .map(peer -> peer.member().name())
+                    .toList());
+      } else {
+        text.append(" does not run");
+      }
+    }
+    return text.toString();
+  }
+}
