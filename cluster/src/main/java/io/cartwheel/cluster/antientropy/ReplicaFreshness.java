@@ -73,6 +73,11 @@ public final class ReplicaFreshness implements Freshness {
   }
 
   @Override
+  public long wokenNanos(int partition) {
+    return of(partition).wokenNanos();
+  }
+
+  @Override
   public void onPassedOver(NodeName coordinator, int partition) {
     Owners owners = ring.owners(partition);
     if (owners.ownPlace() >= 0

@@ -68,12 +68,14 @@ public final class ShardFreshness {
   private final Clock clock;
   private final LongSupplier stepNanos;
   private final long pauseNanos;
+  private final long missedNanos;
 
   /** The replicas by their places in the share. */
   private final Replica[] replicas;
 
   private @Nullable PartitionTable table;
   private boolean ticked;
+  private long wokenNanos;
 
   /** Written only on this loop, after what the tick has found. */
   private volatile long lastTickNanos;
@@ -91,6 +93,8 @@ public final class ShardFreshness {
     this.clock = shard.clock();
     this.stepNanos = shard::nanos;
     this.pauseNanos = settings.pauseNanos();
+    this.missedNanos = settings.missedMillis * 1_000_000L;
+    this.wokenNanos = clock.monotonicNanos();
     this.replicas = new Replica[share.size(settings.partitions)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
@@ -117,6 +121,12 @@ public final class ShardFreshness {
         && of(partition).isCurrent(ring.epochOf(partition))
         && !ring.isDiskLow(ring.self())
         && !reports.areHintsForUs(partition);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Freshness#wokenNanos}. */
+  long wokenNanos() {
+    wasPaused();
+    return wokenNanos;
   }
 
   /** The replica may have missed a write. */
@@ -156,6 +166,9 @@ public final class ShardFreshness {
       return false;
     }
     ticked = false;
+    if (stepNanos.getAsLong() - lastTickNanos > missedNanos) {
+      wokenNanos = stepNanos.getAsLong();
+    }
     for (int i = 0; i < replicas.length; i++) {
       replicas[i].exchanged.end();
       look(i);

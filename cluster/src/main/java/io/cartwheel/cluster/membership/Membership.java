@@ -190,6 +190,7 @@ public final class Membership {
       log.onDiskLost(before, peer);
       heartbeats.reports().forget(peer.name());
     }
+    heartbeats.reports().onConnected(peer.name());
     gossip.change(() -> formation.onConnected(peer));
     send(peer.name(), gossip.greeting());
     announce(reachability.onConnected(peer.name(), clock.monotonicNanos()));

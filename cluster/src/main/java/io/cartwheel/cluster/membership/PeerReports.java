@@ -43,6 +43,11 @@ public final class PeerReports {
     return before != null && before.losses() != heartbeat.losses();
   }
 
+  /** A peer has connected: most likely it is not the process that has said that it stops. */
+  void onConnected(NodeName peer) {
+    stopping = with(stopping, peer, false);
+  }
+
   /** The names with this peer among them, or without it. */
   private static NodeNames with(NodeNames names, NodeName peer, boolean isIn) {
     if (names.contains(peer) == isIn) {

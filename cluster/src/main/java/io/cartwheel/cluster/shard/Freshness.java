@@ -18,6 +18,12 @@ public interface Freshness {
   void onMissed(int partition);
 
   /**
+   * When the partition's shard began, or last went on after it had stood still for so long that
+   * others may have taken this node for dead; by this process's monotonic clock.
+   */
+  long wokenNanos(int partition);
+
+  /**
    * A write was coordinated by a node that is not the first owner. All owners before that node may
    * have missed the write, including this node if it is one of them. Called before the write is
    * stored here.

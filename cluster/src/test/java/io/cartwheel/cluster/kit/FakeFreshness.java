@@ -29,6 +29,11 @@ public final class FakeFreshness implements Freshness {
   }
 
   @Override
+  public long wokenNanos(int partition) {
+    return Long.MIN_VALUE;
+  }
+
+  @Override
   public void onPassedOver(NodeName coordinator, int partition) {
     onMissed(partition);
   }

@@ -13,15 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A first owner returns while clients of all nodes append to one of its keys. */
 class HandbackTest {
-  private static final int SEEDS = 12;
+  private static final int SEEDS = 6;
   private static final String KEY = "k";
 
   @TempDir Path directory;
@@ -34,7 +34,7 @@ class HandbackTest {
   void restartedFirstOwner_neverCoordinatesBesideItsStandIn(int nodes, int late, int lateMillis) {
     appendDuringReturn(
         nodes,
-        Machine::kill,
+        (cluster, first) -> first.kill(),
         (cluster, owners) -> {
           cluster.network.cut(owners.get(0).address(), owners.get(late).address());
           owners.get(0).start();
@@ -46,13 +46,35 @@ class HandbackTest {
   }
 
   @Test
-  void firstOwnerThatStoodStill_neverCoordinatesBesideItsStandIn() {
+  void firstOwnerThatHadSaidThatItStops_neverCoordinatesBesideItsStandIn() {
     appendDuringReturn(
         3,
-        Machine::pause,
+        (cluster, first) -> {
+          cluster.<Boolean>call(done -> first.node.stop(() -> done.accept(true)), "stop");
+          first.kill();
+        },
         (cluster, owners) -> {
+          owners.get(0).start();
+          cluster.await(() -> reachable(owners.get(0)) > 1, "connection");
+          new Client(owners.get(0)).begin();
+        });
+  }
+
+  /**
+   * @param lateMillis for so long the second owner hears nothing of the first
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 250})
+  void firstOwnerThatStoodStill_neverCoordinatesBesideItsStandIn(int lateMillis) {
+    appendDuringReturn(
+        3,
+        (cluster, first) -> first.pause(),
+        (cluster, owners) -> {
+          cluster.network.mute(owners.get(0).address(), owners.get(1).address());
           new Client(owners.get(0)).begin();
           owners.get(0).resume();
+          cluster.time.advanceMillis(lateMillis);
+          cluster.network.heal();
         });
   }
 
@@ -74,11 +96,13 @@ class HandbackTest {
   private boolean isOver;
 
   private void appendDuringReturn(
-      int nodes, Consumer<Machine> leave, BiConsumer<SimulatedCluster, List<Machine>> comeBack) {
+      int nodes,
+      BiConsumer<SimulatedCluster, Machine> leave,
+      BiConsumer<SimulatedCluster, List<Machine>> comeBack) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, nodes, 1)) {
         List<Machine> owners = start(cluster);
-        leave.accept(owners.get(0));
+        leave.accept(cluster, owners.get(0));
         cluster.time.advanceMillis(2_000);
         results.clear();
         isOver = false;

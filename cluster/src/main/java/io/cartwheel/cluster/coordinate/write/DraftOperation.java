@@ -165,7 +165,7 @@ final class DraftOperation extends Operation {
       return;
     }
     for (PendingWrite write : left) {
-      if (Handback.holdsUp(shard, write, now[0].owners(), hasHeardAll)) {
+      if (Handback.holdsUp(shard, write, now, hasHeardAll)) {
         finish(Ended.refused(Outcome.BUSY));
         return;
       }

@@ -114,13 +114,10 @@ public final class ForwardedWrites {
       pending.end(Ended.refused(Outcome.NOT_SERVING));
       return;
     }
-    boolean mayPassOn =
-        !forward.relayed()
-            && !forward.write().retry()
-            && pending.update().place() == Update.ANY_PLACE;
-    NodeName earlier = mayPassOn ? owners.reachableBefore(shard.coordinators(owners)) : null;
-    if (earlier == null) {
-      pending.isAtFirstInReach = mayPassOn;
+    boolean isForFirst = !forward.write().retry() && pending.update().place() == Update.ANY_PLACE;
+    NodeName earlier = isForFirst ? owners.reachableBefore(shard.coordinators(owners)) : null;
+    if (earlier == null || forward.relayed()) {
+      pending.isAtFirstInReach = isForFirst && earlier == null;
       writes.enqueue(pending);
     } else if (replies.size() > 0) {
       // Its reply might find no way back, and nobody could ask for it again.

@@ -21,11 +21,10 @@ import java.util.function.Predicate;
 final class Handback {
   private Handback() {}
 
-  /** Whether this node has been alone until a moment ago, or has just started. */
-  static boolean isReturning(RequestShard shard) {
-    long metNanos = shard.ring().metNanos();
-    return metNanos != Long.MIN_VALUE
-        && shard.time().exactMachineNanos() - metNanos < shard.settings().requestTimeoutNanos() / 2;
+  /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
+  static boolean isReturning(RequestShard shard, int partition) {
+    long backNanos = Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition));
+    return backNanos > shard.time().machineNanos() - shard.settings().requestTimeoutNanos() / 2;
   }
 
   /**
@@ -35,9 +34,21 @@ final class Handback {
    * @param hasHeardAll whether all owners have said what they know of its keys
    */
   static boolean holdsUp(
-      RequestShard shard, PendingWrite write, Owners owners, boolean hasHeardAll) {
-    return (write.isAtFirstInReach && isEarlierOneBack(shard, owners))
-        || (write.needsRead() && !write.isQuery() && !hasHeardAll && isReturning(shard));
+      RequestShard shard, PendingWrite write, PutRow[] rows, boolean hasHeardAll) {
+    return (write.isAtFirstInReach && isEarlierOneBack(shard, narrowest(rows)))
+        || (write.needsRead()
+            && !write.isQuery()
+            && !hasHeardAll
+            && isReturning(shard, rows[0].owners().partition()));
+  }
+
+  /** The owners by which a write has found its coordinator. */
+  private static Owners narrowest(PutRow[] rows) {
+    PutRow narrowest = rows[0];
+    for (PutRow row : rows) {
+      narrowest = row.keyspace().n() < narrowest.keyspace().n() ? row : narrowest;
+    }
+    return narrowest.owners();
   }
 
   private static boolean isEarlierOneBack(RequestShard shard, Owners owners) {

@@ -228,7 +228,7 @@ final class PutOperation extends Operation {
     long nowNanos = shard.time().exactMachineNanos();
     for (PendingWrite write : writes.all()) {
       write.onDisks(PutRow.noSpace(rows, write));
-      if (isSealed || Handback.holdsUp(shard, write, rows[0].owners(), hasHeardAll)) {
+      if (isSealed || Handback.holdsUp(shard, write, rows, hasHeardAll)) {
         endSoon(write, Ended.refused(Outcome.BUSY));
       } else {
         judge(write, stamping, stamping.execute(write, nowNanos));

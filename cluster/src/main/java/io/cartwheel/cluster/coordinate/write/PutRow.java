@@ -94,7 +94,7 @@ final class PutRow {
    * @param computes whether what is written depends on what is there
    */
   int replicasToAsk(boolean knowsAll, boolean computes) {
-    if (computes && Handback.isReturning(shard)) {
+    if (computes && Handback.isReturning(shard, owners.partition())) {
       return owners.copies();
     }
     if (knowsAll) {
