@@ -74,6 +74,16 @@ class SimulationTest {
   }
 
   /**
+   * A coordinator whose commit was held up let the floor of a queue pass what it had not stored.
+   */
+  @Test
+  void floorOfAQueue_waitsForTheCommitOfItsCoordinator() {
+    Report report =
+        new Seeds(new Plan.Given(0, 0, false), Backing.IN_MEMORY, false, Run.SILENT).one(2_331);
+    assertNull(report.failure(), report.toString());
+  }
+
+  /**
    * A member came back with an old copy of its disk, and gave rows to a newcomer that had the name
    * of one that had left.
    */

@@ -179,9 +179,10 @@ final class Peers {
             spent = candidate;
           }
         };
-    onSame.accept(shard.self());
+    // Like the others, this node counts only with what a crash would leave it.
+    open.ports.rows().atBoundary(() -> onSame.accept(shard.self()));
     List<Long> calls = new ArrayList<>();
-    for (NodeName owner : List.copyOf(missing)) {
+    for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
       calls.add(
           shard
               .calls()
