@@ -6,7 +6,7 @@
  * nothing is out of the ordinary; {@code UsualPuts} sends the rows of a turn together. Else {@code
  * PutOperation} stamps it, and {@code StampedWrites} and {@code Replication} bring the row to its
  * owners. {@code Attempts}, {@code KeyQueues}, {@code Stamping} and {@code WriteQuorum} decide, and
- * send nothing.
+ * send nothing; so does {@code Handback}, when an owner returns.
  *
  * <p>Where the bytes of clients and peers wait, and what limits them. Counts apply to each shard,
  * in {@code CoordinatorSettings.Limits}; rooms are shared by all shards, in {@code

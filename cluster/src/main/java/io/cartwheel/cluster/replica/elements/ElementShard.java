@@ -265,15 +265,19 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
 
   /** Not in the midst of a step, which may count on what it has just seen. */
   private void trim() {
-    while (young.size() > YOUNG_KEYS) {
+    for (int surplus = young.size() - YOUNG_KEYS; surplus > 0; surplus--) {
       HeldKey held = young.remove();
-      if (held.uses < BUSY_USES
-          && held.open.pages.sizeBytes() == 0
-          && held.open.mayClose()
-          && open.remove(held.key(), held)) {
+      if (held.uses >= BUSY_USES || held.open.pages.sizeBytes() > 0) {
+        continue;
+      }
+      if (!held.open.mayClose()) {
+        // With many requests under way, most are still in use by now.
+        young.add(held);
+      } else if (open.remove(held.key(), held)) {
         openBytes -= held.countedBytes;
       }
     }
+
     for (Iterator<HeldKey> oldest = open.values().iterator();
         oldest.hasNext() && openBytes > roomBytes(); ) {
       HeldKey held = oldest.next();

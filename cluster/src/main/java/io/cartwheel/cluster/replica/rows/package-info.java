@@ -24,7 +24,7 @@
  * <tr><td>rows that were read, until the loop takes them</td>
  *     <td>the room {@code loaded}, and one row for each I/O thread</td>
  *     <td>read again later</td></tr>
- * <tr><td>recently used rows: {@code RowCache}, and without their values {@code VersionTable}</td>
+ * <tr><td>recently used rows: {@code RecordCache}, and without their values {@code VersionTable}</td>
  *     <td>{@code row-cache-size}</td><td>the oldest go</td></tr>
  * <tr><td>which rows there are: {@code StoredIds}</td>
  *     <td>an eighth of it</td><td>more searches in vain</td></tr>
