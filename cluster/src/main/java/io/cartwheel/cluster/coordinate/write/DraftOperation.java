@@ -98,7 +98,7 @@ final class DraftOperation extends Operation {
     for (int k = 0; k < rows.length; k++) {
       PutRow row = rows[k];
       OwnElements.Held key = keys.get(k);
-      int needed = row.replicasToAsk(knowsAll, true);
+      int needed = Handback.replicasToAsk(shard, row, knowsAll, true);
       if (readsSnapshots || (knowsAll && needed == 1)) {
         hasHeardAll &= readsSnapshots || row.owners().copies() == 1;
       } else {

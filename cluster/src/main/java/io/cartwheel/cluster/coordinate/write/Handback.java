@@ -21,8 +21,15 @@ import java.util.function.Predicate;
 final class Handback {
   private Handback() {}
 
+  /** As {@link PutRow#replicasToAsk}; or all owners, while this node is returning. */
+  static int replicasToAsk(RequestShard shard, PutRow row, boolean knowsAll, boolean computes) {
+    return computes && isReturning(shard, row.owners().partition())
+        ? row.owners().copies()
+        : row.replicasToAsk(knowsAll, computes);
+  }
+
   /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
-  static boolean isReturning(RequestShard shard, int partition) {
+  private static boolean isReturning(RequestShard shard, int partition) {
     long backNanos = Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition));
     return backNanos > shard.time().machineNanos() - shard.settings().requestTimeoutNanos() / 2;
   }

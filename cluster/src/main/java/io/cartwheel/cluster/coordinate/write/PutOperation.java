@@ -109,7 +109,7 @@ final class PutOperation extends Operation {
     gathering = rows.length;
     for (int k = 0; k < rows.length && !isEnded() && next == null; k++) {
       PutRow row = rows[k];
-      int needed = row.replicasToAsk(knowsAll, reads);
+      int needed = Handback.replicasToAsk(shard, row, knowsAll, reads);
       if (knowsAll && needed == 1) {
         hasHeardAll &= row.owners().copies() == 1;
         onLearned(row, Row.EMPTY, 1);

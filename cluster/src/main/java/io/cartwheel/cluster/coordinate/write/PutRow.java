@@ -87,16 +87,12 @@ final class PutRow {
   }
 
   /**
-   * How many replicas to ask, this one included, to miss no write that has been answered, nor one
-   * that a stand-in is {@linkplain Handback handing back}.
+   * How many replicas to ask, this one included, to miss no write that has been answered.
    *
    * @param knowsAll whether this node has missed none, as far as it can tell
    * @param computes whether what is written depends on what is there
    */
   int replicasToAsk(boolean knowsAll, boolean computes) {
-    if (computes && Handback.isReturning(shard, owners.partition())) {
-      return owners.copies();
-    }
     if (knowsAll) {
       return computes ? r() : 1;
     }
