@@ -88,7 +88,6 @@ class TransactionsTest {
       awaitMore(100);
       cluster.node(2).kill();
       awaitMore(100);
-
       cluster.node(2).start().awaitServing();
       FaultyCluster.awaitReachable(cluster, 3);
       awaitMore(100);
@@ -110,7 +109,6 @@ class TransactionsTest {
   }
 
   private List<Counter> startCounting(TestCluster cluster) {
-
     List<Counter> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(new Counter(cluster.node(i % 2).port()));

@@ -196,10 +196,7 @@ final class PeerMerges {
     }
 
     void begin() {
-      long bytes = 0;
-      for (KeyedRow row : asked.rows()) {
-        bytes += row.sizeBytes();
-      }
+      long bytes = asked.rows().stream().mapToLong(KeyedRow::sizeBytes).sum();
       for (int next = 0; next < ids.size(); ) {
         next = rows.expect(ids, next);
       }

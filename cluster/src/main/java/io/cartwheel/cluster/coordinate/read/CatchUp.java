@@ -70,7 +70,7 @@ public final class CatchUp extends Operation implements Calls.TimedAnswer {
   }
 
   /** Whether all owners have answered. */
-  public boolean hasHeardAll() {
+  public boolean hasHeardAllOwners() {
     return asking.haveOwnersAnswered();
   }
 

@@ -112,7 +112,7 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
   }
 
   /** Whether all owners have answered. */
-  public boolean hasHeardAll() {
+  public boolean hasHeardAllOwners() {
     return asking.haveOwnersAnswered();
   }
 

@@ -60,7 +60,6 @@ public final class GetOperation {
     boolean isEnough =
         keyspace.quorums(owners.copies()).r(request.r()) == 1 && owners.ownPlace() >= 0;
     StoredRow stored = isEnough ? lookIfCurrent(shard, entry, owners.partition()) : null;
-
     return stored == null ? null : show(shard, keyspace, stored.row());
   }
 

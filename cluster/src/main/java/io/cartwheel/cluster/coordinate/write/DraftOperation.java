@@ -39,7 +39,7 @@ final class DraftOperation extends Operation {
   private int rounds;
   private int catching;
   private boolean hasPulled;
-  private boolean hasHeardAll;
+  private boolean hasHeardAllOwners;
   private @Nullable Ended unread;
 
   /** The latest write that others told of in the first round: a removal is stored with a head. */
@@ -80,7 +80,7 @@ final class DraftOperation extends Operation {
   private void catchUp() {
     rounds++;
     hasPulled = false;
-    hasHeardAll = true;
+    hasHeardAllOwners = true;
     if (rounds == EAGER_ROUNDS) {
       takeOldestArrival();
     }
@@ -94,13 +94,15 @@ final class DraftOperation extends Operation {
             deadlineNanos,
             shard.time().nanos() + shard.settings().attemptTimeoutMillis() * NANOS_PER_MILLI);
     boolean readsSnapshots = readsOnlySnapshots();
+    boolean asksAll = Handback.wantsAllOwners(shard, left, rows[0].owners().partition());
     catching = 1;
     for (int k = 0; k < rows.length; k++) {
       PutRow row = rows[k];
       OwnElements.Held key = keys.get(k);
-      int needed = Handback.replicasToAsk(shard, row, knowsAll, true);
+      int usual = knowsAll ? row.r() : row.replicasToAsk();
+      int needed = asksAll ? row.owners().copies() : usual;
       if (readsSnapshots || (knowsAll && needed == 1)) {
-        hasHeardAll &= readsSnapshots || row.owners().copies() == 1;
+        hasHeardAllOwners &= readsSnapshots || row.owners().copies() == 1;
       } else {
         catching++;
         new CatchUp(shard, key, needed, untilNanos, caught -> onCaughtUp(key, row, caught))
@@ -141,7 +143,7 @@ final class DraftOperation extends Operation {
 
   private void onCaughtUp(OwnElements.Held key, PutRow row, CatchUp caught) {
     hasPulled |= caught.hasPulled();
-    hasHeardAll &= caught.hasHeardAll();
+    hasHeardAllOwners &= caught.hasHeardAllOwners();
     if (rounds == 1 && row.r() > 1) {
       toldTime = Math.max(toldTime, caught.latestTime());
     }
@@ -165,7 +167,7 @@ final class DraftOperation extends Operation {
       return;
     }
     for (PendingWrite write : left) {
-      if (Handback.holdsUp(shard, write, now, hasHeardAll)) {
+      if (Handback.holdsUp(shard, write, now, hasHeardAllOwners)) {
         finish(Ended.refused(Outcome.BUSY));
         return;
       }

@@ -117,7 +117,7 @@ public final class ForwardedWrites {
     boolean isForFirst = !forward.write().retry() && pending.update().place() == Update.ANY_PLACE;
     NodeName earlier = isForFirst ? owners.reachableBefore(shard.coordinators(owners)) : null;
     if (earlier == null || forward.relayed()) {
-      pending.isAtFirstInReach = isForFirst && earlier == null;
+      pending.isFirstInReach = isForFirst && earlier == null;
       writes.enqueue(pending);
     } else if (replies.size() > 0) {
       // Its reply might find no way back, and nobody could ask for it again.

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.write;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -21,11 +22,13 @@ import java.util.function.Predicate;
 final class Handback {
   private Handback() {}
 
-  /** As {@link PutRow#replicasToAsk}; or all owners, while this node is returning. */
-  static int replicasToAsk(RequestShard shard, PutRow row, boolean knowsAll, boolean computes) {
-    return computes && isReturning(shard, row.owners().partition())
-        ? row.owners().copies()
-        : row.replicasToAsk(knowsAll, computes);
+  /** Whether all owners are to be asked before these writes are stamped. */
+  static boolean wantsAllOwners(RequestShard shard, List<PendingWrite> writes, int partition) {
+    return isReturning(shard, partition) && writes.stream().anyMatch(Handback::computes);
+  }
+
+  private static boolean computes(PendingWrite write) {
+    return write.needsRead() && !write.isQuery();
   }
 
   /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
@@ -38,14 +41,13 @@ final class Handback {
    * Whether a write must not be stamped now. It is refused as busy, and so comes again by the way
    * of a new one.
    *
-   * @param hasHeardAll whether all owners have said what they know of its keys
+   * @param hasHeardAllOwners whether all owners have said what they know of its keys
    */
   static boolean holdsUp(
-      RequestShard shard, PendingWrite write, PutRow[] rows, boolean hasHeardAll) {
-    return (write.isAtFirstInReach && isEarlierOneBack(shard, narrowest(rows)))
-        || (write.needsRead()
-            && !write.isQuery()
-            && !hasHeardAll
+      RequestShard shard, PendingWrite write, PutRow[] rows, boolean hasHeardAllOwners) {
+    return (write.isFirstInReach && isEarlierOneBack(shard, narrowest(rows)))
+        || (computes(write)
+            && !hasHeardAllOwners
             && isReturning(shard, rows[0].owners().partition()));
   }
 

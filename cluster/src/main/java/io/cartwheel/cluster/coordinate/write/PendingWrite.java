@@ -65,7 +65,7 @@ final class PendingWrite {
   boolean isOnTrial;
 
   /** Whether it has come here because no earlier node could be reached, see {@link Handback}. */
-  boolean isAtFirstInReach;
+  boolean isFirstInReach;
 
   /** Of the partition's entry when it began to wait for its turn; 0 before. */
   long epoch;

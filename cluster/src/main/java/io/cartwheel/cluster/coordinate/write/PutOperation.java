@@ -57,7 +57,7 @@ final class PutOperation extends Operation {
   private boolean hasMissed;
 
   /** Whether all owners have answered for all rows, the last time. */
-  private boolean hasHeardAll;
+  private boolean hasHeardAllOwners;
 
   private long learnedBytes;
 
@@ -103,15 +103,17 @@ final class PutOperation extends Operation {
     rounds++;
     learnedBytes = 0;
     hasNews = false;
-    hasHeardAll = true;
+    hasHeardAllOwners = true;
     boolean knowsAll = rows[0].isFirstOwner(shard.self()) && shard.freshness().isCurrent(partition);
     boolean reads = writes.anyNeedsRead();
+    boolean asksAll = Handback.wantsAllOwners(shard, group.writes(), partition);
     gathering = rows.length;
     for (int k = 0; k < rows.length && !isEnded() && next == null; k++) {
       PutRow row = rows[k];
-      int needed = Handback.replicasToAsk(shard, row, knowsAll, reads);
+      int usual = !knowsAll ? row.replicasToAsk() : reads ? row.r() : 1;
+      int needed = asksAll ? row.owners().copies() : usual;
       if (knowsAll && needed == 1) {
-        hasHeardAll &= row.owners().copies() == 1;
+        hasHeardAllOwners &= row.owners().copies() == 1;
         onLearned(row, Row.EMPTY, 1);
       } else {
         hasAsked = true;
@@ -139,7 +141,7 @@ final class PutOperation extends Operation {
           } else {
             hasNews |=
                 rows.length > 1 && (rounds == 1 ? gather.hasNews() : !row.wasTold(gather.merged()));
-            hasHeardAll &= gather.hasHeardAll();
+            hasHeardAllOwners &= gather.hasHeardAllOwners();
             hasMissed |= hasNews && gather.hasMissed();
             onLearned(row, gather.merged(), gather.answered());
           }
@@ -228,7 +230,7 @@ final class PutOperation extends Operation {
     long nowNanos = shard.time().exactMachineNanos();
     for (PendingWrite write : writes.all()) {
       write.onDisks(PutRow.noSpace(rows, write));
-      if (isSealed || Handback.holdsUp(shard, write, rows, hasHeardAll)) {
+      if (isSealed || Handback.holdsUp(shard, write, rows, hasHeardAllOwners)) {
         endSoon(write, Ended.refused(Outcome.BUSY));
       } else {
         judge(write, stamping, stamping.execute(write, nowNanos));

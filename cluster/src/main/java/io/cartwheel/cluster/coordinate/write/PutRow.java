@@ -86,16 +86,8 @@ final class PutRow {
     return quorums.r();
   }
 
-  /**
-   * How many replicas to ask, this one included, to miss no write that has been answered.
-   *
-   * @param knowsAll whether this node has missed none, as far as it can tell
-   * @param computes whether what is written depends on what is there
-   */
-  int replicasToAsk(boolean knowsAll, boolean computes) {
-    if (knowsAll) {
-      return computes ? r() : 1;
-    }
+  /** How many replicas to ask, this one included, to miss no write that has been answered. */
+  int replicasToAsk() {
     return quorums.strictR();
   }
 

@@ -117,7 +117,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
   /**
    * Coordinates a write from a client of this node.
    *
-   * @param isFirstInReach as {@link PendingWrite#isAtFirstInReach}
+   * @param isFirstInReach as {@link PendingWrite#isFirstInReach}
    */
   void coordinate(
       Write write,
@@ -134,7 +134,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
             update,
             machineNanos + deadlineNanos - shard.time().nanosAt(machineNanos),
             deadlineNanos - shard.settings().earlyNanos());
-    pending.isAtFirstInReach = isFirstInReach;
+    pending.isFirstInReach = isFirstInReach;
     pending.answerThrough(answer);
     if (admit(pending)) {
       enqueue(pending);

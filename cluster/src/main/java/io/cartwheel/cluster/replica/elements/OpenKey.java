@@ -274,7 +274,6 @@ final class OpenKey {
       index = new ElementIndex(new CountedTree(pages));
       return;
     }
-
     boolean hadHead = in.readBoolean();
     hasHead = isHeadKnown ? hasHead : hadHead;
     index = ElementIndex.read(in, pages);
