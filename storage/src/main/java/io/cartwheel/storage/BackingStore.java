@@ -27,6 +27,15 @@ public interface BackingStore extends AutoCloseable {
   byte[] COLD = new byte[0];
 
   /**
+   * For how many threads it pays to call {@link #get} at once, each for a short value: a disk does
+   * many times as much when it has many reads before it. Never changes. 0, the default, leaves it
+   * at the few threads that also do everything else.
+   */
+  default int readThreads() {
+    return 0;
+  }
+
+  /**
    * A snapshot of the entries with {@code from <= key < to}, in order; a null bound is open. It is
    * taken when this returns, without waiting for the disk; the walk may wait. Later writes are not
    * seen. The caller closes it, on any thread but one at a time.

@@ -30,6 +30,11 @@ class ForeignStore implements BackingStore {
   }
 
   @Override
+  public int readThreads() {
+    return Math.max(0, call(engine::readThreads));
+  }
+
+  @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     return new Walk(required(call(() -> engine.iterate(table, from, to)), "iterate"), from, to);
   }

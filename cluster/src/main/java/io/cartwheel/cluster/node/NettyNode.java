@@ -59,6 +59,7 @@ public final class NettyNode implements AutoCloseable {
   private final NodeSettings settings;
   private final NettyLoops loops;
   private final IoThreads io;
+  private final IoThreads readers;
   private final StorageEngine engine;
   private final Node node;
   private boolean closed;
@@ -76,7 +77,9 @@ public final class NettyNode implements AutoCloseable {
       engine.close();
       throw e;
     }
-    this.io = new IoThreads(host.loops() + SPARE_IO_THREADS, host.onBroken());
+    this.io = new IoThreads("cartwheel-io", host.loops() + SPARE_IO_THREADS, host.onBroken());
+    this.readers =
+        new IoThreads("cartwheel-read", Math.max(1, engine.readThreads()), host.onBroken());
     try {
       NettyNetwork network =
           new NettyNetwork(
@@ -101,6 +104,7 @@ public final class NettyNode implements AutoCloseable {
                   engine,
                   host.space(),
                   io,
+                  readers,
                   host.random().split()),
               decoder,
               host.metrics(),
@@ -202,6 +206,7 @@ public final class NettyNode implements AutoCloseable {
   private void release() {
     loops.close();
     io.close();
+    readers.close();
     engine.close();
   }
 

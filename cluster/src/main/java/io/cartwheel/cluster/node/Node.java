@@ -26,7 +26,7 @@ import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.FreeSpace;
 import io.cartwheel.cluster.replica.rows.NodeStore;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Notices;
@@ -132,6 +132,7 @@ public final class Node {
         new Disk(
             ports.engine(),
             ports.io(),
+            ports.readers(),
             ports.clock(),
             new StorageMetrics(metrics, ports.engine()),
             failure -> {
@@ -264,7 +265,7 @@ public final class Node {
             settings.keyspaces(),
             limit,
             settings.repair().maxRowAgeMillis(),
-            new RowStore.Limits(
+            new RowLimits(
                 ReplicaService.Settings.DEFAULT_MAX_WAITING,
                 limits.rowCacheBytes() / ports.loops().size(),
                 rooms.merges(),

@@ -21,6 +21,8 @@ import java.util.concurrent.Executor;
  *     the node has stopped
  * @param space on the disk where the engine writes
  * @param io runs what may wait for the disk, on threads of a bounded number
+ * @param readers runs reads of short rows, on as many threads as {@link StorageEngine#readThreads}
+ *     says
  * @param random fresh at every start of a process
  */
 public record NodePorts(
@@ -31,6 +33,7 @@ public record NodePorts(
     StorageEngine engine,
     DiskSpace space,
     Executor io,
+    Executor readers,
     SplittableRandom random) {
   public NodePorts {
     loops = List.copyOf(loops);

@@ -7,9 +7,11 @@ import io.cartwheel.cluster.replica.elements.ElementPorts;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.ContextLimit;
 import io.cartwheel.cluster.replica.rows.Disk;
+import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.Syncer;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -41,6 +43,7 @@ public final class ReplicaService {
       ReplicaShard replica,
       RowSurvey survey,
       StoredIds ids,
+      ShortRows shortRows,
       LiveCounts counts,
       RowWalk walk,
       Hints hints,
@@ -63,7 +66,7 @@ public final class ReplicaService {
       Keyspaces keyspaces,
       VectorLimit vectorLimit,
       long oldestMergeMillis,
-      RowStore.Limits limitsPerShard) {
+      RowLimits limitsPerShard) {
     /** Some tens of milliseconds of work for a few I/O threads on a slow disk. */
     public static final int DEFAULT_MAX_WAITING = 1_024;
   }
@@ -96,6 +99,9 @@ public final class ReplicaService {
               shard.share(), settings.partitions(), survey, settings.limitsPerShard().idBytes());
       rows.listen(ids);
       rows.consult(ids::isAbsent);
+      ShortRows shortRows = new ShortRows(settings.partitions());
+      rows.listen(shortRows);
+      rows.trust(shortRows::isShort);
       LiveCounts counts = new LiveCounts(shard.share(), settings.partitions(), loop);
       rows.listen(counts);
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);
@@ -103,7 +109,7 @@ public final class ReplicaService {
       rows.maintain(hints.table().changes());
       HashTrees trees = new HashTrees(shard, settings.partitions(), roots);
       rows.listen(trees);
-      RowStore.Limits limits = settings.limitsPerShard();
+      RowLimits limits = settings.limitsPerShard();
       ElementShard elements =
           new ElementShard(
               new ElementPorts(
@@ -119,6 +125,7 @@ public final class ReplicaService {
               new ReplicaShard(shard, disk, rows, hints, freshness, settings.oldestMergeMillis()),
               survey,
               ids,
+              shortRows,
               counts,
               new RowWalk(rows, disk, loop),
               hints,
@@ -135,7 +142,8 @@ public final class ReplicaService {
   public void start() {
     syncer.start();
     for (ShardRows shard : shards) {
-      List<RowSurvey.Surveyor> surveyors = List.of(shard.counts, shard.ids, shard.trees);
+      List<RowSurvey.Surveyor> surveyors =
+          List.of(shard.counts, shard.ids, shard.shortRows, shard.trees);
       shard.loop.execute(() -> shard.survey.start(surveyors));
     }
   }

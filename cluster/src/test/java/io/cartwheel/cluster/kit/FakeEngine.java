@@ -38,6 +38,7 @@ public final class FakeEngine implements StorageEngine {
 
   public int refusedWrites;
   public long progress;
+  public int readThreads;
   public boolean failsReads;
 
   /** So many reads succeed before the engine can no longer be reached. */
@@ -73,6 +74,11 @@ public final class FakeEngine implements StorageEngine {
   @Override
   public byte[] getIfWarm(Table table, byte[] key) {
     return cold.contains(boxed(key)) ? COLD : table(table).get(key);
+  }
+
+  @Override
+  public int readThreads() {
+    return readThreads;
   }
 
   @Override

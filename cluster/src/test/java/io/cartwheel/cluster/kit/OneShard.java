@@ -5,6 +5,7 @@ import io.cartwheel.cluster.replica.HintBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
@@ -53,6 +54,10 @@ public final class OneShard {
   private final Minter minter;
   public final Disk disk;
   public final RowStore rows;
+
+  /** How many tasks the threads for short rows have got. */
+  public int readerTasks;
+
   private long requests;
 
   public OneShard(long seed) {
@@ -73,11 +78,11 @@ public final class OneShard {
    */
   public OneShard(
       SimulatedTime time, FakeEngine engine, UnaryOperator<Row> vectorLimit, Executor io) {
-    this(time, engine, vectorLimit, io, new RowStore.Limits(MAX_WAITING, 0));
+    this(time, engine, vectorLimit, io, new RowLimits(MAX_WAITING, 0));
   }
 
   /** On an empty engine, with these limits. */
-  public OneShard(long seed, RowStore.Limits limits) {
+  public OneShard(long seed, RowLimits limits) {
     this(new SimulatedTime(seed), new FakeEngine(), row -> row, null, limits);
   }
 
@@ -86,7 +91,7 @@ public final class OneShard {
       FakeEngine engine,
       UnaryOperator<Row> vectorLimit,
       Executor io,
-      RowStore.Limits limits) {
+      RowLimits limits) {
     this.time = time;
     this.engine = engine;
     this.loop = time.newLoop();
@@ -109,7 +114,7 @@ public final class OneShard {
             KEYSPACES,
             new VectorLimit(10, 0),
             30_000,
-            new RowStore.Limits(100, 0)),
+            new RowLimits(100, 0)),
         disk,
         List.of(shard),
         freshness,
@@ -123,7 +128,18 @@ public final class OneShard {
   }
 
   private Disk newDisk(StorageEngine storage, Executor io) {
-    return new Disk(storage, io, time, new StorageMetrics(metrics, storage), broken::add);
+    return new Disk(
+        storage,
+        io,
+        task -> onReader(io, task),
+        time,
+        new StorageMetrics(metrics, storage),
+        broken::add);
+  }
+
+  private void onReader(Executor io, Runnable task) {
+    readerTasks++;
+    io.execute(task);
   }
 
   private static Keyspace keyspace(String prefix, Keyspace.Fsync fsync) {

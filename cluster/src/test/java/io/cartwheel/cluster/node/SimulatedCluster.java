@@ -203,6 +203,7 @@ final class SimulatedCluster implements AutoCloseable {
                   disk,
                   space,
                   io,
+                  io,
                   time.newRandom()),
               decoder,
               metrics,

@@ -12,7 +12,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.NewRow;
 import io.cartwheel.cluster.message.Message.Overwrite;
 import io.cartwheel.cluster.message.Message.Overwritten;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.version.Row;
@@ -31,7 +31,7 @@ class OverwritingTest {
   private static final long EPOCH = 5;
   private static final long OLDEST_MERGE_MILLIS = 30_000;
 
-  private final OneShard shard = new OneShard(1, new RowStore.Limits(100, 1 << 20));
+  private final OneShard shard = new OneShard(1, new RowLimits(100, 1 << 20));
   private final FakeRing ring = new FakeRing(SELF, table(SELF), OneShard.KEYSPACES);
   private final FakeFreshness freshness = new FakeFreshness();
   private final List<Message> replies = new ArrayList<>();

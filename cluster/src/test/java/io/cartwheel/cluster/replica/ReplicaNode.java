@@ -21,7 +21,7 @@ import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.replica.rows.Disk;
-import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -80,6 +80,7 @@ final class ReplicaNode {
         new Disk(
             engine,
             time.newExecutor(1, 5),
+            Runnable::run,
             time,
             new StorageMetrics(metrics, engine),
             failure -> {
@@ -92,7 +93,7 @@ final class ReplicaNode {
                 OneShard.KEYSPACES,
                 new VectorLimit(10, 0),
                 Long.MAX_VALUE,
-                new RowStore.Limits(100, 20_000)),
+                new RowLimits(100, 20_000)),
             disk,
             shards(),
             new FakeFreshness(),

@@ -228,6 +228,7 @@ final class Machine {
                 engine,
                 around.plan.has(Fault.LOW_DISK) ? this::space : DiskSpace.AMPLE,
                 task -> io(present, task),
+                task -> io(present, task),
                 around.time.newRandom()),
             around.plan.collections()
                 ? around.elements.apply(new Decision.Place(index, process))

@@ -25,6 +25,8 @@ import java.util.function.LongConsumer;
  * see {@link SimulatedLog}.
  */
 final class SimulatedDisk {
+  private static final int READ_THREADS = 8;
+
   /** Told of every row before it is stored. */
   interface Observer {
     /** What follows is of one batch. */
@@ -219,6 +221,11 @@ final class SimulatedDisk {
         return COLD;
       }
       return row(table, key);
+    }
+
+    @Override
+    public int readThreads() {
+      return READ_THREADS;
     }
 
     @Override

@@ -78,7 +78,7 @@ record BenchOptions(
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
                              cluster can do)
         --memory-mb M        limits the node of the part large by a control group, where one may be
-                             made; its heap has 512 MB (no limit)
+                             made; its heap has 512 MB (no limit, but direct reads)
         --out DIR            folder of the report, empty or new (.cartwheel/bench/DATE-TIME); the
                              servers' data are below it as long as they run
 

@@ -40,7 +40,7 @@ final class LargeData implements Experiment {
   private static final int FEW_KEYS = 100_000;
   private static final int PIPELINE = 16;
   private static final int PROGRESS_STEPS = 50;
-  private static final List<Integer> DISK_THREADS = List.of(1, 4, 16);
+  private static final List<Integer> DISK_THREADS = List.of(1, 4, 16, 64);
   private static final long MOST_PROBE_BYTES = 1L << 30;
   private static final long ASK_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -79,7 +79,10 @@ final class LargeData implements Experiment {
   @Override
   public List<String> run(Report report) throws IOException {
     report.section("More data than memory");
-    try (Servers node = launcher.start(new Deployment(1, "everysec"))) {
+    String isDirect = options.memoryMegabytes() == 0 ? "yes" : "no";
+    try (Servers node =
+        launcher.start(
+            new Deployment(1, "everysec").with("storage.rocksdb.direct-reads", isDirect))) {
       report.text(limit(node));
       int few = Math.min(FEW_KEYS, options.keys());
       fill(node, few);
@@ -107,10 +110,8 @@ final class LargeData implements Experiment {
 
   /** Returns what the report says of it. */
   private String limit(Servers node) {
-    String without =
-        " The system may cache all files: reads are only as cold as the bytes from the disk show.";
     if (options.memoryMegabytes() == 0) {
-      return "The node's memory is not limited, see `--memory-mb`." + without;
+      return "The node reads its files past the system's cache (`storage.rocksdb.direct-reads`).";
     }
     try {
       MemoryLimit.impose(sandbox, node, (long) options.memoryMegabytes() << 20);
@@ -121,8 +122,7 @@ final class LargeData implements Experiment {
     } catch (IOException e) {
       return "The node's memory is not limited: no control group can be made ("
           + e
-          + ")."
-          + without;
+          + "). The system may cache all files: reads are only as cold as the bytes from the disk show.";
     }
   }
 
@@ -144,9 +144,8 @@ final class LargeData implements Experiment {
   private Map<String, Measured> measure(Servers node, int keys) throws IOException {
     IntSupplier uniform = Keys.uniform(keys, random);
     Map<String, Load> loads = new LinkedHashMap<>();
-    loads.put(
-        "GET, uniform",
-        (connection, number, out) -> out.command("GET", Workload.key(uniform.getAsInt())));
+    loads.put("GET, uniform", gets(uniform));
+    loads.put("GET, Zipf", gets(Keys.zipf(keys, random)));
     loads.put("SET, Zipf", sets(Keys.zipf(keys, random)));
     loads.put("SET, uniform", sets(uniform));
     Map<String, Measured> measured = new LinkedHashMap<>();
@@ -184,6 +183,10 @@ final class LargeData implements Experiment {
     List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
     node.tableFiles().forEach(file -> command.add(file.toString()));
     sandbox.run(command, ASK_MILLIS);
+  }
+
+  private static Load gets(IntSupplier keys) {
+    return (connection, number, out) -> out.command("GET", Workload.key(keys.getAsInt()));
   }
 
   private Load sets(IntSupplier keys) {

@@ -54,6 +54,11 @@ final class DividedStore implements BackingStore {
   }
 
   @Override
+  public int readThreads() {
+    return stores.stream().mapToInt(BackingStore::readThreads).min().orElseThrow();
+  }
+
+  @Override
   public StorageIterator iterate(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     if (!isDivided(table)) {
       return stores.get(0).iterate(table, from, to);

@@ -179,6 +179,11 @@ public final class LoggedEngine implements StorageEngine {
     }
   }
 
+  @Override
+  public int readThreads() {
+    return engine.readThreads();
+  }
+
   private static byte @Nullable [] unlessDeleted(byte[] value) {
     return value == Records.DELETED ? null : value;
   }

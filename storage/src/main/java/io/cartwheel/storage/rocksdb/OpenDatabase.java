@@ -51,7 +51,9 @@ final class OpenDatabase implements AutoCloseable {
   private static final long FIRST_DELAYED_RATE_BYTES = 128 << 20;
 
   private static final double BLOOM_BITS_PER_KEY = 10;
-  private static final long BLOCK_SIZE_BYTES = 8 << 10;
+
+  /** A cold row costs its whole block: to read it, to check it, to unpack it. */
+  private static final long BLOCK_SIZE_BYTES = 4 << 10;
 
   /** The cache has two to the power of this many parts, each with a lock of its own. */
   private static final int CACHE_SHARD_BITS = 3;
@@ -218,6 +220,7 @@ final class OpenDatabase implements AutoCloseable {
         .setCreateIfMissing(create)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)
+        .setUseDirectReads(settings.directReads())
         .setWalRecoveryMode(settings.walRecovery())
         .setMaxOpenFiles(settings.maxOpenFiles())
         .setMaxBackgroundJobs(settings.backgroundJobs())

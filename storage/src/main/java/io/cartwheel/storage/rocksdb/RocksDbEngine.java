@@ -64,6 +64,7 @@ final class RocksDbEngine implements StorageEngine {
 
   private final DataDirectory directory;
   private final OpenDatabase database;
+  private final RocksDbSettings settings;
   private final RocksDB db;
   private final Gate gate;
   private final ReadOptions anyTier;
@@ -75,10 +76,11 @@ final class RocksDbEngine implements StorageEngine {
   private final WriteOptions unlogged;
   private final Set<RocksDbIterator> iterators = ConcurrentHashMap.newKeySet();
 
-  RocksDbEngine(DataDirectory directory, OpenDatabase database) {
+  RocksDbEngine(DataDirectory directory, OpenDatabase database, RocksDbSettings settings) {
     this.directory = directory;
     this.gate = new Gate(directory.path());
     this.database = database;
+    this.settings = settings;
     this.db = database.db();
     this.anyTier = database.keep(new ReadOptions());
     this.warmTier = database.keep(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
@@ -114,6 +116,11 @@ final class RocksDbEngine implements StorageEngine {
     } finally {
       gate.leave();
     }
+  }
+
+  @Override
+  public int readThreads() {
+    return settings.readThreads();
   }
 
   @Override
@@ -207,7 +214,9 @@ final class RocksDbEngine implements StorageEngine {
         }
       }
       writer.finish();
-      readAgain(file);
+      if (!settings.directReads()) {
+        readAgain(file);
+      }
       takeIn(handle, file);
     } catch (RocksDBException e) {
       throw gate.breakDown(e);

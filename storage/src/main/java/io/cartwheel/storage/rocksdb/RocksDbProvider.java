@@ -44,7 +44,7 @@ public final class RocksDbProvider implements StorageEngineProvider {
     return owned.hold(
         () -> {
           NativeLibrary.load(owned.path());
-          return new RocksDbEngine(owned, OpenDatabase.open(owned, tables, settings));
+          return new RocksDbEngine(owned, OpenDatabase.open(owned, tables, settings), settings);
         });
   }
 }

@@ -23,6 +23,10 @@ import org.rocksdb.WALRecoveryMode;
  * @param compression {@code compression}, lz4: of {@code none snappy lz4 zstd}
  * @param maxOpenFiles {@code max-open-files}, 512: files kept open; more are reopened when needed
  * @param backgroundJobs {@code background-jobs}, 2: threads that flush and compact
+ * @param readThreads {@code read-threads}, 64: so many short rows are read from the disk at once,
+ *     by threads that come and go with the need
+ * @param directReads {@code direct-reads}, no: whether table files are read past the system's
+ *     cache. Saves CPU where that could hold only a small part of them
  * @param hasLog {@code log}, yes: whether writes go to a log and a buffer of Cartwheel's own first,
  *     see {@link LoggedEngine}; no leaves it to RocksDB's log and memtables, at about twice the CPU
  * @param log of whichever log there is; RocksDB's own has no use for the sizes
@@ -34,6 +38,8 @@ record RocksDbSettings(
     CompressionType compression,
     int maxOpenFiles,
     int backgroundJobs,
+    int readThreads,
+    boolean directReads,
     boolean hasLog,
     LogSettings log) {
 
@@ -43,6 +49,7 @@ record RocksDbSettings(
           "snappy", CompressionType.SNAPPY_COMPRESSION,
           "lz4", CompressionType.LZ4_COMPRESSION,
           "zstd", CompressionType.ZSTD_COMPRESSION);
+  private static final Map<String, Boolean> YES_OR_NO = Map.of("yes", true, "no", false);
   private static final List<String> NAMES =
       List.of(
           "block-cache-size",
@@ -51,6 +58,8 @@ record RocksDbSettings(
           "compression",
           "max-open-files",
           "background-jobs",
+          "read-threads",
+          "direct-reads",
           "log");
   private static final long KIB = 1L << 10;
   private static final long MIB = 1L << 20;
@@ -73,7 +82,9 @@ record RocksDbSettings(
         settings.choice("compression", "lz4", COMPRESSIONS),
         settings.number("max-open-files", 512, 16, 1_000_000),
         settings.number("background-jobs", 2, 1, 256),
-        settings.choice("log", "yes", Map.of("yes", true, "no", false)),
+        settings.number("read-threads", 64, 0, 1_024),
+        settings.choice("direct-reads", "no", YES_OR_NO),
+        settings.choice("log", "yes", YES_OR_NO),
         LogSettings.of(settings));
   }
 

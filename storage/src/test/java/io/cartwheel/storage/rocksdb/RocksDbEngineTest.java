@@ -17,6 +17,7 @@ import io.cartwheel.storage.WriteBatch;
 import io.cartwheel.storage.contract.StorageEngineContract;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -282,6 +283,24 @@ class RocksDbEngineTest extends StorageEngineContract {
       engine.checkpoint(temporary.resolve("copy"));
     }
     assertEquals("v".repeat(10_000), get(open(temporary.resolve("copy")), ROWS, "k"));
+  }
+
+  @Test
+  void directReadsFindWhatWasLoaded() throws IOException {
+    Map<String, String> settings = Map.of("log", "no", "direct-reads", "yes", "read-threads", "7");
+    try (StorageEngine engine =
+            StorageEngines.open("rocksdb", temporary.resolve("db"), TABLES, settings);
+        WriteBatch rows = engine.newBatch()) {
+      rows.put(ROWS, bytes("k"), bytes("v".repeat(10_000)));
+      engine.load(ROWS, rows.operations());
+
+      assertEquals("v".repeat(10_000), get(engine, ROWS, "k"));
+      assertEquals(7, engine.readThreads());
+    }
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(temporary.resolve("db/data"), "OPTIONS-*")) {
+      assertTrue(Files.readString(files.iterator().next()).contains("use_direct_reads=true"));
+    }
   }
 
   @Test

@@ -70,7 +70,8 @@ class RocksDbSettingsTest {
             StorageException.class, () -> RocksDbSettings.of(Map.of("memtable-siez", "1")));
     assertEquals(
         "storage.rocksdb.memtable-siez = '1': unknown setting; one of [block-cache-size,"
-            + " memtable-size, memtables, compression, max-open-files, background-jobs, log,"
+            + " memtable-size, memtables, compression, max-open-files, background-jobs,"
+            + " read-threads, direct-reads, log,"
             + " wal-recovery, log-buffer-size, log-size]",
         refusal.getMessage());
   }

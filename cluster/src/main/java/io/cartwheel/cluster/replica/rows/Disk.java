@@ -14,8 +14,6 @@ import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +38,7 @@ public final class Disk {
 
   private final StorageEngine engine;
   private final Executor io;
+  private final Executor readers;
   private final Clock clock;
   private final StorageMetrics metrics;
   private final Consumer<StorageException> onBroken;
@@ -51,8 +50,7 @@ public final class Disk {
 
   private final AtomicLong syncedUpTo = new AtomicLong();
 
-  /** Batches that the engine has not taken yet; each shard has at most one. */
-  private volatile List<WriteBatch> refused = List.of();
+  private final RefusedBatches refused = new RefusedBatches();
 
   private volatile long lastProgressNanos;
 
@@ -67,16 +65,20 @@ public final class Disk {
    * @param io runs what may wait for the disk; needs more threads than there are shards, because
    *     each shard may have a long walk under way. A task that throws has broken an invariant. The
    *     owner stops it before closing the engine
+   * @param readers runs reads of short rows, if the engine has {@linkplain
+   *     StorageEngine#readThreads a use for more threads}; stopped like {@code io}
    * @param onBroken stops the process; called once, on any thread
    */
   public Disk(
       StorageEngine engine,
       Executor io,
+      Executor readers,
       Clock clock,
       StorageMetrics metrics,
       Consumer<StorageException> onBroken) {
     this.engine = engine;
     this.io = io;
+    this.readers = readers;
     this.clock = clock;
     this.metrics = metrics;
     this.onBroken = onBroken;
@@ -166,7 +168,21 @@ public final class Disk {
    * reached, the work is run again from its beginning, until it can.
    */
   public <T> void onIo(DiskWork<T> work, EventLoop loop, Consumer<T> then) {
-    io.execute(
+    on(io, work, loop, then);
+  }
+
+  /** The same on one of the {@link #readThreads}, where it holds up no sync and no walk. */
+  <T> void onReader(DiskWork<T> work, EventLoop loop, Consumer<T> then) {
+    on(readers, work, loop, then);
+  }
+
+  /** As {@link StorageEngine#readThreads}. */
+  int readThreads() {
+    return engine.readThreads();
+  }
+
+  private <T> void on(Executor threads, DiskWork<T> work, EventLoop loop, Consumer<T> then) {
+    threads.execute(
         () -> {
           if (isBroken()) {
             return;
@@ -176,7 +192,7 @@ public final class Disk {
             result = work.run();
           } catch (UnavailableException away) {
             // Others need this thread meanwhile: the log is synced by one of them.
-            loop.schedule(AGAIN_MILLIS, () -> onIo(work, loop, then));
+            loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
             return;
           } catch (StorageException failure) {
             fail(failure);
@@ -306,9 +322,9 @@ public final class Disk {
     if (isBroken()) {
       return BROKEN;
     }
-    List<WriteBatch> before = refused;
-    if (!before.isEmpty() && before.get(0) != batch) {
-      queue(batch);
+    WriteBatch first = refused.first();
+    if (first != null && first != batch) {
+      refused.add(batch);
       return QUEUED;
     }
     long begun = clock.monotonicNanos();
@@ -319,15 +335,15 @@ public final class Disk {
         if (progress.getAndSet(now) != now) {
           lastProgressNanos = begun;
         }
-        queue(batch);
+        refused.add(batch);
         return STALLED;
       }
     } catch (StorageException failure) {
       fail(failure);
       return BROKEN;
     }
-    if (!before.isEmpty()) {
-      onTaken();
+    if (first != null) {
+      refused.removeFirst();
     }
     lastProgressNanos = begun;
     metrics.commitMicros.update(microsSince(begun));
@@ -342,19 +358,6 @@ public final class Disk {
   /** When the engine last took a batch, of whatever shard, or came nearer to taking one. */
   long lastProgressNanos() {
     return lastProgressNanos;
-  }
-
-  private synchronized void queue(WriteBatch batch) {
-    if (!refused.contains(batch)) {
-      List<WriteBatch> more = new ArrayList<>(refused);
-      more.add(batch);
-      refused = more;
-    }
-  }
-
-  /** The first of those that waited has been taken. */
-  private synchronized void onTaken() {
-    refused = List.copyOf(refused.subList(1, refused.size()));
   }
 
   /** Whether a commit is on the disk by now. */

@@ -9,20 +9,22 @@ import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings rows from the disk to a shard's loop. What a turn wants is read in a few portions, because
- * to wake a thread, and the loop again, costs more than most reads. Rows that were read but not yet
- * taken are limited by their bytes: a row without room is dropped on the I/O thread, and read
- * again. On the loop only.
+ * Brings rows from the engine to a shard's loop. What a turn wants is spread over the threads that
+ * may read it: many for {@linkplain ShortRows short rows}, so that the disk has many reads before
+ * it, and a few for the others. Rows that were read but not yet taken are limited by their bytes: a
+ * row without room is dropped on the I/O thread, and read again. On the loop only.
  */
 final class RowLoader {
   /** By then, some of the rows that fill the room will have been taken. */
   private static final long AGAIN_MILLIS = 5;
 
-  /** So many threads read at once what one turn wants, if it is as much. */
+  /** So many threads read at once what one turn wants of rows that may be long. */
   private static final int AT_ONCE = 4;
 
   /** No row waits for more others than this to be read. */
@@ -40,6 +42,9 @@ final class RowLoader {
   private final Disk disk;
   private final ByteBudget room;
   private final BiConsumer<EntryId, StoredRow> taken;
+  private final WarmOdds odds = new WarmOdds();
+  private int readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
+  private Predicate<EntryId> isShort = id -> false;
   private List<EntryId> wanted = new ArrayList<>();
 
   /**
@@ -53,6 +58,35 @@ final class RowLoader {
     this.taken = taken;
   }
 
+  /** As {@link RowStore#trust}. */
+  void trust(Predicate<EntryId> whoIsShort) {
+    if (disk.readThreads() > 0) {
+      isShort = whoIsShort;
+    }
+  }
+
+  /** The row if the engine has it in memory, and that is likely enough to look; else null. */
+  @Nullable StoredRow loadIfWarm(EntryId id) {
+    if (!odds.isWorthALook()) {
+      return null;
+    }
+    StoredRow row = readIfWarm(id);
+    odds.onLooked(row != null);
+    return row;
+  }
+
+  private @Nullable StoredRow readIfWarm(EntryId id) {
+    readsUntilSample--;
+    if (readsUntilSample > 0) {
+      return disk.getIfWarm(id);
+    }
+    readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
+    long begun = disk.nanos();
+    StoredRow row = disk.getIfWarm(id);
+    disk.metrics().readMicros.update(disk.microsSince(begun));
+    return row;
+  }
+
   /** Has a row read, from the end of this turn on; never finishes if the disk breaks. */
   void load(EntryId id) {
     if (wanted.isEmpty()) {
@@ -62,19 +96,33 @@ final class RowLoader {
   }
 
   private void loadAll() {
-    List<EntryId> all = new ArrayList<>();
+    long begun = disk.nanos();
+    Consumer<List<Loaded>> then = loaded -> onRead(loaded, begun);
+    List<EntryId> shortOnes = new ArrayList<>();
+    List<EntryId> others = new ArrayList<>();
     for (int from = 0, to; from < wanted.size(); from = to) {
       to = endOfRun(from);
-      if (to - from >= LEAST_RUN) {
-        begin(wanted.subList(from, to), true);
+      List<EntryId> ids = wanted.subList(from, to);
+      if (ids.size() >= LEAST_RUN) {
+        disk.onIo(() -> readRun(ids), loop, then);
       } else {
-        all.addAll(wanted.subList(from, to));
+        (isShort.test(ids.get(0)) ? shortOnes : others).addAll(ids);
       }
     }
     wanted = new ArrayList<>();
-    int portion = Math.min(MOST_IN_PORTION, (all.size() + AT_ONCE - 1) / AT_ONCE);
-    for (int from = 0; from < all.size(); from += portion) {
-      begin(all.subList(from, Math.min(all.size(), from + portion)), false);
+    spread(others, AT_ONCE, ids -> disk.onIo(() -> read(ids, disk::get), loop, then));
+    spread(
+        shortOnes,
+        disk.readThreads(),
+        ids -> disk.onReader(() -> read(ids, disk::get), loop, then));
+  }
+
+  /** Begins one portion for each thread, or more if they would be too large. */
+  private static void spread(List<EntryId> ids, int threads, Consumer<List<EntryId>> begin) {
+    for (int from = 0, to; from < ids.size(); from = to) {
+      int portion = Math.min(MOST_IN_PORTION, (ids.size() + threads - 1) / threads);
+      to = Math.min(ids.size(), from + portion);
+      begin.accept(ids.subList(from, to));
     }
   }
 
@@ -85,12 +133,6 @@ final class RowLoader {
       to++;
     }
     return to;
-  }
-
-  private void begin(List<EntryId> ids, boolean isRun) {
-    long begun = disk.nanos();
-    disk.onIo(
-        () -> isRun ? readRun(ids) : read(ids, disk::get), loop, loaded -> onRead(loaded, begun));
   }
 
   private List<Loaded> readRun(List<EntryId> ids) {

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.replica.rows;
 
-import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -70,7 +69,8 @@ public final class RowStore {
   private final Disk disk;
   private final Keyspaces keyspaces;
   private final UnaryOperator<Row> vectorLimit;
-  private final Limits limits;
+  private final RowLimits limits;
+  private final RowLoader loader;
   private final ColdRows cold;
   private final RowTable table;
   private final GroupCommit commit;
@@ -78,49 +78,6 @@ public final class RowStore {
 
   /** Which rows certainly do not exist. */
   private Predicate<EntryId> absent = id -> false;
-
-  private final WarmOdds odds = new WarmOdds();
-
-  private int readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
-
-  /**
-   * What a store keeps in memory.
-   *
-   * @param waiting how many of peers' reads and updates may wait for cold rows at once
-   * @param cacheBytes about how many bytes are kept on the heap of recently used rows, and of what
-   *     is known of others; 0 for none
-   * @param merges room for what peers send to be merged, from its arrival until it is committed;
-   *     shared by all shards
-   * @param loaded room for rows that were read from the disk, until the loop takes them; shared by
-   *     all shards
-   * @param fetched room for the elements that commands have read from the disk, and for snapshots;
-   *     shared by all shards
-   */
-  public record Limits(
-      int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded, ByteBudget fetched) {
-    /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
-    private static final int IDS_SHARE = 8;
-
-    /** Without a bound on elements. */
-    public Limits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
-      this(waiting, cacheBytes, merges, loaded, ByteBudget.unlimited());
-    }
-
-    /** Without a bound on bytes. */
-    public Limits(int waiting, long cacheBytes) {
-      this(waiting, cacheBytes, ByteBudget.unlimited(), ByteBudget.unlimited());
-    }
-
-    /** How many bytes the indexes of collections may keep besides. */
-    public long indexBytes() {
-      return cacheBytes / 2;
-    }
-
-    /** How many of the bytes are for {@link StoredIds}. */
-    public long idBytes() {
-      return cacheBytes / IDS_SHARE;
-    }
-  }
 
   /**
    * @param vectorLimit cuts a context that has grown too long; applied to every row that is stored
@@ -131,12 +88,12 @@ public final class RowStore {
       Disk disk,
       Keyspaces keyspaces,
       UnaryOperator<Row> vectorLimit,
-      Limits limits) {
+      RowLimits limits) {
     this.disk = disk;
     this.keyspaces = keyspaces;
     this.vectorLimit = vectorLimit;
     this.limits = limits;
-    RowLoader loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
+    this.loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
     this.cold = new ColdRows(limits.waiting(), loader::load, this::warm, disk.metrics());
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.cacheBytes() - limits.idBytes());
@@ -175,6 +132,11 @@ public final class RowStore {
    */
   public void consult(Predicate<EntryId> whoIsAbsent) {
     absent = whoIsAbsent;
+  }
+
+  /** Reads many rows at once of which {@code whoIsShort} says that they are short. */
+  public void trust(Predicate<EntryId> whoIsShort) {
+    loader.trust(whoIsShort);
   }
 
   /** Commits what the index has changed together with the rows. */
@@ -335,7 +297,7 @@ public final class RowStore {
     }
     boolean accepted = cold.submit(id, body, true);
     if (!accepted) {
-      limits.merges.giveBack(bytes);
+      limits.merges().giveBack(bytes);
     }
     return accepted;
   }
@@ -361,7 +323,7 @@ public final class RowStore {
         };
     boolean accepted = putOff(() -> cold.submit(ids, body, false)) || cold.submit(ids, body, true);
     if (!accepted) {
-      limits.merges.giveBack(bytes);
+      limits.merges().giveBack(bytes);
     }
     return accepted;
   }
@@ -385,8 +347,8 @@ public final class RowStore {
   }
 
   private boolean takeRoom(long bytes) {
-    boolean isFull = isStalled() || table.stagedBytes() >= limits.merges.maxBytes();
-    if (isFull || !limits.merges.take(bytes)) {
+    boolean isFull = isStalled() || table.stagedBytes() >= limits.merges().maxBytes();
+    if (isFull || !limits.merges().take(bytes)) {
       disk.metrics().overloads.inc();
       return false;
     }
@@ -511,34 +473,15 @@ public final class RowStore {
     if (atHand != null) {
       return atHand;
     }
-    if (!odds.isWorthALook()) {
-      return null;
-    }
-    StoredRow read = readIfWarm(id);
-    odds.onLooked(read != null);
+    StoredRow read = loader.loadIfWarm(id);
     if (read != null) {
       table.keep(id, read);
     }
     return read;
   }
 
-  private @Nullable StoredRow readIfWarm(EntryId id) {
-    readsUntilSample--;
-    if (readsUntilSample > 0) {
-      return disk.getIfWarm(id);
-    }
-    readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
-    long begun = disk.nanos();
-    StoredRow row = disk.getIfWarm(id);
-    disk.metrics().readMicros.update(disk.microsSince(begun));
-    return row;
-  }
-
   private void onLoaded(EntryId id, StoredRow row) {
-    if (!(id instanceof Key)) {
-      // Among many others it would not be looked for in the engine's memory the next time either.
-      table.keep(id, row);
-    }
+    table.keep(id, row);
     cold.onLoaded(id, row);
   }
 }

@@ -11,7 +11,7 @@
  * is.
  *
  * <p>Where peers' bytes wait, and what limits them. Counts apply to each shard; rooms ({@code
- * RowStore.Limits}) are shared by all shards:
+ * RowLimits}) are shared by all shards:
  *
  * <table>
  * <caption>Bytes that wait</caption>
@@ -22,7 +22,7 @@
  *     {@code RowStore}</td>
  *     <td>the room {@code merges}; {@code Stall}'s milliseconds</td><td>Overloaded</td></tr>
  * <tr><td>rows that were read, until the loop takes them</td>
- *     <td>the room {@code loaded}, and one row for each I/O thread</td>
+ *     <td>the room {@code loaded}, and one row for each thread that reads; see {@code ShortRows}</td>
  *     <td>read again later</td></tr>
  * <tr><td>recently used rows: {@code RecordCache}, and without their values {@code VersionTable}</td>
  *     <td>{@code row-cache-size}</td><td>the oldest go</td></tr>

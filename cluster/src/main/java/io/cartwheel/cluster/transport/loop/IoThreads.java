@@ -8,29 +8,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A fixed number of threads that may wait for the disk. Their queue has no bound of its own:
- * whoever hands them work must limit it, and answer that it is too busy.
+ * A bounded number of threads that may wait for the disk; those that have had nothing to do for a
+ * while end. Their queue has no bound of its own: whoever hands them work must limit it, and answer
+ * that it is too busy.
  */
 public final class IoThreads implements Executor, AutoCloseable {
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
+  private static final long IDLE_SECONDS = 30;
 
   private final ThreadPoolExecutor pool;
   private final Consumer<Throwable> onBroken;
 
   /**
-   * @param count more than there are loops, because each loop may have a long walk under way
+   * @param name of the threads
+   * @param count the most there are, 1 or more
    * @param onBroken told of an exception that escapes a task: the process must stop
    */
-  public IoThreads(int count, Consumer<Throwable> onBroken) {
+  public IoThreads(String name, int count, Consumer<Throwable> onBroken) {
     this.onBroken = onBroken;
     this.pool =
         new ThreadPoolExecutor(
             count,
             count,
-            0,
+            IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("cartwheel-io"));
+            new DefaultThreadFactory(name));
+    pool.allowCoreThreadTimeOut(true);
   }
 
   /** Tasks are dropped after {@link #close}. */

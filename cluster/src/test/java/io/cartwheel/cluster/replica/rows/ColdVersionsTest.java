@@ -19,7 +19,7 @@ class ColdVersionsTest {
   private static final Key KEY = key("k");
 
   /** With room for versions, and none for a row as long as this one. */
-  private final OneShard shard = new OneShard(1, new RowStore.Limits(4, 60_000));
+  private final OneShard shard = new OneShard(1, new RowLimits(4, 60_000));
 
   private final RowStore rows = shard.rows;
   private final List<String> log = new ArrayList<>();

@@ -28,7 +28,7 @@ class GlanceTest {
   /** Longer than the disk takes. */
   private static final int SYNC_MILLIS = 10;
 
-  private final OneShard shard = new OneShard(1, new RowStore.Limits(4, CACHE_BYTES));
+  private final OneShard shard = new OneShard(1, new RowLimits(4, CACHE_BYTES));
   private final List<String> seen = new ArrayList<>();
 
   @Test

@@ -41,7 +41,7 @@ class RowRoomTest {
 
   private final ByteBudget merges = new ByteBudget(ROOM);
   private final ByteBudget loaded = new ByteBudget(ROOM);
-  private final OneShard shard = new OneShard(5, new RowStore.Limits(100, 0, merges, loaded));
+  private final OneShard shard = new OneShard(5, new RowLimits(100, 0, merges, loaded));
   private final FakeRing ring = new FakeRing(SELF, TABLE, OneShard.KEYSPACES);
   private final FakeFreshness freshness = new FakeFreshness();
   private final List<Message> replies = new ArrayList<>();

@@ -79,13 +79,13 @@ class RowStoreThreadsTest {
     CountDownLatch stored = new CountDownLatch(KEYS * UPDATES_PER_KEY);
     ExecutorService io = Executors.newFixedThreadPool(SHARDS + 1);
     try {
-      Disk disk = new Disk(engine, io, clock, new StorageMetrics(metrics, engine), failures::add);
+      Disk disk =
+          new Disk(engine, io, io, clock, new StorageMetrics(metrics, engine), failures::add);
       List<RowStore> rows = new ArrayList<>();
       List<Minter> minters = new ArrayList<>();
       for (int i = 0; i < SHARDS; i++) {
         rows.add(
-            new RowStore(
-                loops.loop(i), disk, OneShard.KEYSPACES, row -> row, new RowStore.Limits(1, 0)));
+            new RowStore(loops.loop(i), disk, OneShard.KEYSPACES, row -> row, new RowLimits(1, 0)));
         minters.add(new Minter(new SplittableRandom(round * SHARDS + i), round));
       }
       HybridClock hybrid = new HybridClock(clock);

@@ -160,7 +160,8 @@ class StalledEngineTest {
   @Test
   void shardsThatWait_areServedInTheOrderOfTheirFirstAttempts() {
     StorageMetrics metrics = new StorageMetrics(new MetricRegistry(), engine);
-    Disk disk = new Disk(engine, Runnable::run, shard.time, metrics, shard.broken::add);
+    Disk disk =
+        new Disk(engine, Runnable::run, Runnable::run, shard.time, metrics, shard.broken::add);
     WriteBatch first = batchOf("first");
     WriteBatch second = batchOf("second");
     engine.stalls = true;

@@ -1,0 +1,42 @@
+package io.cartwheel.cluster.replica.rows;
+
+import io.cartwheel.cluster.environment.ByteBudget;
+
+/**
+ * What a {@code RowStore} keeps in memory.
+ *
+ * @param waiting how many of peers' reads and updates may wait for cold rows at once
+ * @param cacheBytes about how many bytes are kept on the heap of recently used rows, and of what is
+ *     known of others; 0 for none
+ * @param merges room for what peers send to be merged, from its arrival until it is committed;
+ *     shared by all shards
+ * @param loaded room for rows that were read from the disk, until the loop takes them; shared by
+ *     all shards
+ * @param fetched room for the elements that commands have read from the disk, and for snapshots;
+ *     shared by all shards
+ */
+public record RowLimits(
+    int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded, ByteBudget fetched) {
+  /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
+  private static final int IDS_SHARE = 8;
+
+  /** Without a bound on elements. */
+  public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
+    this(waiting, cacheBytes, merges, loaded, ByteBudget.unlimited());
+  }
+
+  /** Without a bound on bytes. */
+  public RowLimits(int waiting, long cacheBytes) {
+    this(waiting, cacheBytes, ByteBudget.unlimited(), ByteBudget.unlimited());
+  }
+
+  /** How many bytes the indexes of collections may keep besides. */
+  public long indexBytes() {
+    return cacheBytes / 2;
+  }
+
+  /** How many of the bytes are for {@link StoredIds}. */
+  public long idBytes() {
+    return cacheBytes / IDS_SHARE;
+  }
+}
