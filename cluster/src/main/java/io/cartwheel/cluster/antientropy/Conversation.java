@@ -23,6 +23,9 @@ import java.util.function.LongFunction;
 final class Conversation {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** A slice of background work, as {@code Admission} means it. */
+  private static final int ROWS_PER_PAUSE = 48;
+
   private final RepairPorts ports;
   private final RepairSettings settings;
   private final RepairMetrics metrics;
@@ -35,7 +38,6 @@ final class Conversation {
   private long taken;
   private long given;
 
-  /** */
   Conversation(RepairPorts ports, RepairSettings settings, RepairMetrics metrics, NodeName peer) {
     this.ports = ports;
     this.settings = settings;
@@ -132,8 +134,12 @@ final class Conversation {
     }
   }
 
-  /** Runs {@code next} when background work may go on, unless the exchange has ended by then. */
-  void afterPause(Runnable next) {
+  /**
+   * Runs {@code next} when background work may go on, unless the exchange has ended by then.
+   *
+   * @param rows how many have been compared or sent since the last pause: it grows with them
+   */
+  void afterPause(int rows, Runnable next) {
     Runnable unlessEnded =
         () -> {
           if (!ended) {
@@ -141,7 +147,11 @@ final class Conversation {
           }
         };
     ports.shard().admission().onWork();
-    int pauseMillis = ports.shard().admission().pauseMillis();
+    // Well below the silence after which an exchange is given up.
+    long pauseMillis =
+        Math.min(
+            settings.silenceMillis() / 4,
+            ports.shard().admission().pauseMillis() * (1L + rows / ROWS_PER_PAUSE));
     if (pauseMillis == 0) {
       ports.loop().execute(unlessEnded);
     } else {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.replica.HashTree;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /** Works out which parts of a partition have to be compared row by row. Pure. */
@@ -12,6 +13,12 @@ final class LeafRanges {
    * @param to equal to {@code from} only if the range is the whole ring
    */
   record Range(long from, long to) {}
+
+  /**
+   * A range costs a round trip and a search on both sides: as much as to compare this many rows
+   * that lie on the way.
+   */
+  private static final int ROWS_WORTH_A_RANGE = 16;
 
   private LeafRanges() {}
 
@@ -35,21 +42,27 @@ final class LeafRanges {
     return children;
   }
 
-  /** The leaves that differ, as ranges in order; adjacent leaves form one range. */
-  static List<Range> of(boolean[] differing, int partition, int partitions) {
+  /**
+   * The leaves that differ, as ranges in order. Those between which there are few rows form one
+   * range.
+   *
+   * @param rows about how many the partition has
+   */
+  static List<Range> of(BitSet differing, long rows, int partition, int partitions) {
+    long leastGap = (long) ROWS_WORTH_A_RANGE * HashTree.LEAVES / Math.max(1, rows);
     List<Range> ranges = new ArrayList<>();
-    int first = -1;
-    for (int leaf = 0; leaf <= differing.length; leaf++) {
-      boolean differs = leaf < differing.length && differing[leaf];
-      if (differs && first < 0) {
-        first = leaf;
-      } else if (!differs && first >= 0) {
-        ranges.add(
-            new Range(
-                HashTree.firstOf(partition, partitions, first),
-                HashTree.firstOf(partition, partitions, leaf)));
-        first = -1;
-      }
+    int next = differing.nextSetBit(0);
+    while (next >= 0) {
+      int first = next;
+      int end;
+      do {
+        end = differing.nextClearBit(next);
+        next = differing.nextSetBit(end);
+      } while (next >= 0 && next - end < leastGap);
+      ranges.add(
+          new Range(
+              HashTree.firstOf(partition, partitions, first),
+              HashTree.firstOf(partition, partitions, end)));
     }
     return ranges;
   }

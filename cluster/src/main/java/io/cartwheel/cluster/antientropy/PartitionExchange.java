@@ -20,6 +20,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,9 @@ final class PartitionExchange {
 
   /** Whether the peer has answered a page whose rows have not all been sent yet. */
   private boolean pageIsOpen;
+
+  /** How many rows this page has named, and how many it has made travel. */
+  private int pageRows;
 
   /**
    * @param onEnded told whether all rows have been sent
@@ -97,14 +101,15 @@ final class PartitionExchange {
       return;
     }
     long[] ours = leaves();
-    boolean[] differing = new boolean[HashTree.LEAVES];
+    BitSet differing = new BitSet(HashTree.LEAVES);
     for (int c = 0; c < compared.children().size(); c++) {
       int first = compared.children().get(c) * HashTree.FANOUT;
       for (int i = 0; i < HashTree.FANOUT && first < HashTree.LEAVES; i++) {
-        differing[first + i] = ours[first + i] != compared.leaves().get(c * HashTree.FANOUT + i);
+        differing.set(first + i, ours[first + i] != compared.leaves().get(c * HashTree.FANOUT + i));
       }
     }
-    ranges.addAll(LeafRanges.of(differing, shared.partition(), shared.partitions()));
+    long rows = ports.replica().rowCount(ports.index(), shared.partition());
+    ranges.addAll(LeafRanges.of(differing, rows, shared.partition(), shared.partitions()));
     nextRange();
   }
 
@@ -138,6 +143,7 @@ final class PartitionExchange {
       return;
     }
     List<KeyedRow> rows = page.rows().stream().filter(row -> pageEnd.isAfter(row.entry())).toList();
+    pageRows = rows.size();
     conversation.ask(
         id ->
             new CompareRows(
@@ -174,7 +180,7 @@ final class PartitionExchange {
               conversation.onProgress();
               if (hasAll) {
                 until = Place.afterKeyOf(key);
-                conversation.afterPause(this::nextPage);
+                conversation.afterPause(0, this::nextPage);
               } else {
                 conversation.fail();
               }
@@ -190,6 +196,7 @@ final class PartitionExchange {
 
   private void onRows(RowsCompared compared) {
     until = compared.until();
+    pageRows += compared.rows().size() + compared.wanted().size();
     wanted.addAll(compared.wanted());
     for (KeyedRow row : compared.rows()) {
       if (shared.include(row, ports)) {
@@ -290,9 +297,9 @@ final class PartitionExchange {
     pageIsOpen = false;
     if (until.equals(Place.endOf(ranges.peek().to()))) {
       ranges.poll();
-      conversation.afterPause(this::nextRange);
+      conversation.afterPause(pageRows, this::nextRange);
     } else {
-      conversation.afterPause(this::nextPage);
+      conversation.afterPause(pageRows, this::nextPage);
     }
   }
 }

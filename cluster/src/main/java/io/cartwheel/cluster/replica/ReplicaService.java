@@ -201,6 +201,11 @@ public final class ReplicaService {
     return shards.get(shard).rows;
   }
 
+  /** As {@link StoredIds#count}, on the shard's loop. */
+  public long rowCount(int shard, int partition) {
+    return shards.get(shard).ids.count(partition);
+  }
+
   /** The collections of a shard. */
   public ElementShard elements(int shard) {
     return shards.get(shard).elements;

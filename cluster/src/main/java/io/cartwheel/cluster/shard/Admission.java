@@ -6,10 +6,12 @@ import java.util.function.LongSupplier;
  * How long the background work of a shard pauses between two slices, so that clients do not feel it
  * (DeCandia et al., "Dynamo", 2007, section 6.5): transfers, exchanges and sweeps.
  *
- * <p>It follows the 99th percentile of the time that clients' requests take. The pause doubles
- * while that is more than twice what it usually is when nothing goes on in the background, or while
- * the loop's timers fire late, because requests wait just as long; otherwise it halves. It is never
- * longer than {@link #MAX_PAUSE_MILLIS}, so that the work ends some day. On the shard's loop only.
+ * <p>It follows the 99th percentile of the time that clients' requests take, also of those that
+ * other nodes have forwarded. The pause doubles while that is more than twice what it usually is
+ * when nothing goes on in the background, or while the loop's timers fire late, because requests
+ * wait just as long; otherwise it halves. Work that begins while there are requests begins with the
+ * longest pause. It is never longer than {@link #MAX_PAUSE_MILLIS}, so that the work ends some day.
+ * On the shard's loop only.
  */
 public final class Admission {
   public static final int MAX_PAUSE_MILLIS = 20;
@@ -22,7 +24,7 @@ public final class Admission {
   /** So long a request may take whatever is usual: nobody feels it. */
   private static final double UNFELT_NANOS = 1_000_000;
 
-  /** After this long without any, background work is over. */
+  /** After this long without any, background work is over; and so are requests. */
   private static final long REST_NANOS = 1_000_000_000;
 
   /**
@@ -48,6 +50,13 @@ public final class Admission {
   /** What it usually is without background work. */
   private double quiet;
 
+  /** Whether a request has been counted since the last timer. */
+  private boolean wasAsked;
+
+  /** Whether there are requests; without any, the percentile is that of a time gone by. */
+  private boolean serves;
+
+  private long servedNanos;
   private boolean works;
   private long workedNanos;
   private int pauseMillis;
@@ -61,6 +70,7 @@ public final class Admission {
 
   /** A client's request has taken so long. */
   public void onRequest(long tookNanos) {
+    wasAsked = true;
     present = follow(present, tookNanos);
     if (!works) {
       quiet = quiet == 0 ? present : Math.min(present, quiet * USUAL_RISE);
@@ -73,14 +83,19 @@ public final class Admission {
 
   /** Background work does something that clients may feel. */
   public void onWork() {
+    pauseMillis = serves && !works ? MAX_PAUSE_MILLIS : pauseMillis;
     works = true;
     workedNanos = nanos.getAsLong();
   }
 
   /** A timer, one of many, fired this much later than it was due. */
   public void onTimer(long lateNanos) {
-    works &= nanos.getAsLong() - workedNanos < REST_NANOS;
-    boolean isFelt = quiet > 0 && present > Math.max(UNFELT_NANOS, MOST_TIMES * quiet);
+    long now = nanos.getAsLong();
+    servedNanos = wasAsked ? now : servedNanos;
+    serves = wasAsked || (serves && now - servedNanos < REST_NANOS);
+    wasAsked = false;
+    works &= now - workedNanos < REST_NANOS;
+    boolean isFelt = serves && quiet > 0 && present > Math.max(UNFELT_NANOS, MOST_TIMES * quiet);
     pauseMillis =
         lateNanos > LATE_NANOS || (works && isFelt)
             ? Math.min(MAX_PAUSE_MILLIS, Math.max(1, pauseMillis * 2))

@@ -4,32 +4,33 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.replica.HashTree;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class LeafRangesTest {
   @Test
-  void ranges_coverExactlyTheLeavesThatDiffer() {
+  void rangesOfALargePartition_coverExactlyTheLeavesThatDiffer() {
     for (long seed = 1; seed <= 300; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       int partitions = 1 << random.nextInt(15);
       int partition = random.nextInt(partitions);
       int oneIn = 1 + random.nextInt(50);
-      boolean[] differing = new boolean[HashTree.LEAVES];
-      for (int leaf = 0; leaf < differing.length; leaf++) {
-        differing[leaf] = random.nextInt(oneIn) == 0;
+      BitSet differing = new BitSet();
+      for (int leaf = 0; leaf < HashTree.LEAVES; leaf++) {
+        differing.set(leaf, random.nextInt(oneIn) == 0);
       }
 
-      List<LeafRanges.Range> ranges = LeafRanges.of(differing, partition, partitions);
+      List<LeafRanges.Range> ranges = LeafRanges.of(differing, 1_000_000, partition, partitions);
 
       int borders = 0;
-      for (int leaf = 0; leaf < differing.length; leaf++) {
+      for (int leaf = 0; leaf < HashTree.LEAVES; leaf++) {
         long first = HashTree.firstOf(partition, partitions, leaf);
         long last = HashTree.firstOf(partition, partitions, leaf + 1) - 1;
-        assertEquals(differing[leaf], contains(ranges, first), "seed " + seed);
-        assertEquals(differing[leaf], contains(ranges, last), "seed " + seed);
-        borders += differing[leaf] && (leaf == 0 || !differing[leaf - 1]) ? 1 : 0;
+        assertEquals(differing.get(leaf), contains(ranges, first), "seed " + seed);
+        assertEquals(differing.get(leaf), contains(ranges, last), "seed " + seed);
+        borders += differing.get(leaf) && (leaf == 0 || !differing.get(leaf - 1)) ? 1 : 0;
       }
       assertEquals(borders, ranges.size(), "neighbours are one range, seed " + seed);
     }
@@ -44,11 +45,26 @@ class LeafRangesTest {
   }
 
   @Test
-  void aWholePartition_isOneRange() {
-    boolean[] all = new boolean[HashTree.LEAVES];
-    java.util.Arrays.fill(all, true);
+  void leavesWithFewRowsBetweenThem_areOneRange() {
+    BitSet differing = new BitSet();
+    List.of(3, 10, 18, 500, 1023).forEach(differing::set);
 
-    assertEquals(List.of(LeafRanges.whole(7, 8)), LeafRanges.of(all, 7, 8));
+    assertEquals(
+        List.of(range(3, 19), range(500, 501), range(1023, 1024)),
+        LeafRanges.of(differing, 2 * HashTree.LEAVES, 7, 8));
+    assertEquals(List.of(range(3, 1024)), LeafRanges.of(differing, 5, 7, 8));
+  }
+
+  private static LeafRanges.Range range(int fromLeaf, int toLeaf) {
+    return new LeafRanges.Range(HashTree.firstOf(7, 8, fromLeaf), HashTree.firstOf(7, 8, toLeaf));
+  }
+
+  @Test
+  void aWholePartition_isOneRange() {
+    BitSet all = new BitSet();
+    all.set(0, HashTree.LEAVES);
+
+    assertEquals(List.of(LeafRanges.whole(7, 8)), LeafRanges.of(all, 0, 7, 8));
     assertEquals(0, LeafRanges.whole(7, 8).to());
     assertEquals(new LeafRanges.Range(0, 0), LeafRanges.whole(0, 1));
   }

@@ -255,6 +255,27 @@ class AntiEntropyClusterTest {
   }
 
   @Test
+  void manyMissedRows_areComparedInAFewRanges() {
+    try (SimulatedCluster cluster = cluster(8, 3, 1)) {
+      set(cluster, 0, "k", 0, 1_000);
+      cluster.time.advanceMillis(1_000);
+      cutOff(cluster, 2);
+      set(cluster, 0, "missed", 0, 1_000);
+      cluster.time.advanceMillis(1_500);
+      Traffic traffic = new Traffic(cluster);
+
+      cluster.network.heal();
+      cluster.await(cluster::allSeeEachOther, "connections");
+      awaitCurrent(cluster);
+      awaitEqual(cluster);
+
+      // Two for each partition in each of four ways; a leaf at a time would take thousands.
+      long ranges = traffic.count(CompareRows.class);
+      assertTrue(ranges <= 8 * SimulatedCluster.PARTITIONS, ranges + " ranges");
+    }
+  }
+
+  @Test
   void rowsKeptInFewerCopies_stayWhereTheyAre() {
     Keyspaces keyspaces =
         new Keyspaces(

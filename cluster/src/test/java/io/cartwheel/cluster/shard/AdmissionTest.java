@@ -58,6 +58,33 @@ class AdmissionTest {
     assertEquals(Admission.MAX_PAUSE_MILLIS, admission.pauseMillis());
   }
 
+  @Test
+  void clientsThatHaveGone_holdNoWorkBack() {
+    Admission admission = new Admission(() -> nowNanos);
+    ask(admission, 2 * MILLI, 0);
+    ask(admission, 20 * MILLI, 10);
+
+    for (int i = 0; i < 30; i++) {
+      nowNanos += 50 * MILLI;
+      admission.onWork();
+      admission.onTimer(0);
+    }
+
+    assertEquals(0, admission.pauseMillis());
+  }
+
+  @Test
+  void workBesideClients_beginsSlowly_andSpeedsUpIfTheyDoNotFeelIt() {
+    Admission admission = new Admission(() -> nowNanos);
+    ask(admission, 2 * MILLI, 0);
+
+    admission.onWork();
+    assertEquals(Admission.MAX_PAUSE_MILLIS, admission.pauseMillis());
+
+    ask(admission, 2 * MILLI, 10);
+    assertEquals(0, admission.pauseMillis());
+  }
+
   private void ask(Admission admission, long tookNanos, int works) {
     for (int i = 0; i < 2_000; i++) {
       nowNanos += MILLI / 10;

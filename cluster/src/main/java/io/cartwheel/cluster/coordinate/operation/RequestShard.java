@@ -113,6 +113,11 @@ public final class RequestShard {
     shard.admission().onRequest(nanos);
   }
 
+  /** A request that another node has forwarded has taken so long here. */
+  public void onServed(long nanos) {
+    shard.admission().onRequest(nanos);
+  }
+
   /** The time by which requests wait. */
   public RequestTime time() {
     return time;

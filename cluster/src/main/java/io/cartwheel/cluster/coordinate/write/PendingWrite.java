@@ -54,6 +54,10 @@ final class PendingWrite {
 
   private @Nullable Admission admission;
   private long roomBytes;
+
+  /** When it was admitted, by the machine's clock. */
+  long admittedNanos;
+
   private @Nullable Ended ended;
 
   Stage stage = Stage.TO_BE_STAMPED;

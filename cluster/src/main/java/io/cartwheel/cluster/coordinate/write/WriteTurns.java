@@ -158,6 +158,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
     boolean hasRoom = shard.settings().limits().rooms().writes().take(bytes);
     if (hasRoom) {
       pending.admittedBy(this, bytes);
+      pending.admittedNanos = shard.time().machineNanos();
     }
     return hasRoom;
   }
@@ -166,6 +167,9 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
   public void onEnded(PendingWrite pending) {
     shard.settings().limits().rooms().writes().giveBack(pending.roomBytes());
     pendingWrites -= pending.isQueued ? 1 : 0;
+    if (pending.forwarder() != null) {
+      shard.onServed(shard.time().machineNanos() - pending.admittedNanos);
+    }
   }
 
   void enqueue(PendingWrite pending) {

@@ -73,6 +73,11 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
     return filter != null && !filter.mayHave(id.hash());
   }
 
+  /** How many rows a partition has, dead ones too, once it has been surveyed. */
+  public long count(int partition) {
+    return ids.get(share.placeOf(partition)).rows;
+  }
+
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
     if (before.isAbsent() == after.isAbsent()) {
