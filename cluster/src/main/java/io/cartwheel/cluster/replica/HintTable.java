@@ -100,7 +100,9 @@ public final class HintTable {
     } else {
       long createdMillis = kept == null ? shard.hybrid().nowMillis() : kept.hint.createdMillis();
       HintKey.Hint hint = new HintKey.Hint(createdMillis, bytes);
-      remove(index, id);
+      if (kept != null) {
+        remove(index, id);
+      }
       put(index, id, hint);
       stage(target, id, hint);
     }

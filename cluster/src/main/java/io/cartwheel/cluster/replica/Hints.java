@@ -128,8 +128,9 @@ public final class Hints implements RowStore.Listener {
       addForOwners(id, row, null);
       return true;
     }
-    boolean isThere = table.contains(target, id);
-    if (!isThere && !shard.ring().isForeign(id) && !budget.hasRoom(HintTable.sizeOf(id, row))) {
+    if (!budget.hasRoom(HintTable.sizeOf(id, row))
+        && !shard.ring().isForeign(id)
+        && !table.contains(target, id)) {
       budget.onRefused();
       return false;
     }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The usual write: it overwrites one key, nothing else is under way for that, this node is its
- * first owner, current, and has the row at hand, and all other owners can be reached. Such a write
- * is stamped at once, and then only counted. It sends nothing and has no timer: {@link UsualPuts}
- * does that for many together.
+ * first owner, current, and has the row at hand, and all other owners can be reached, or enough of
+ * them and nobody who could stand in for the others. Such a write is stamped at once, and then only
+ * counted. It sends nothing and has no timer: {@link UsualPuts} does that for many together.
  *
  * <p>If another owner has forwarded the write, that owner gets the row only when this node has
  * stored it, and with it the answer: once it has stored the row too, two have, and it need not wait
@@ -43,6 +43,9 @@ final class UsualPut {
   /** The owner that gets the answer with the row, or null. */
   final @Nullable NodeName answerer;
 
+  /** A bit for each owner that cannot be reached, by its place; this node keeps the row for it. */
+  private final long away;
+
   private final int needed;
 
   /** A bit for each other owner that has stored the row, by its place among them all. */
@@ -53,18 +56,24 @@ final class UsualPut {
   /** Goes on if something was out of the ordinary. */
   @Nullable StampedWrites successor;
 
-  private UsualPut(PendingWrite write, Owners owners, Keyspace keyspace, Row before, Row after) {
+  private UsualPut(
+      PendingWrite write, Owners owners, long away, Keyspace keyspace, Row before, Row after) {
     this.write = write;
     this.key = Key.of(write.entries().get(0));
     this.owners = owners;
+    this.away = away;
     this.before = before;
     this.after = after;
-    this.needed = keyspace.quorums(owners.copies()).w(write.write().w());
+    this.needed = needed(write, owners, keyspace);
     this.isToBeSynced = PutRow.isToBeSynced(keyspace);
     NodeName forwarder = write.forwarder();
     boolean answersSoon = needed <= WITH_ANSWERER && !isToBeSynced;
-    this.answerer =
-        answersSoon && forwarder != null && owners.include(forwarder) ? forwarder : null;
+    int place = answersSoon && forwarder != null ? owners.committed().indexOf(forwarder) : -1;
+    this.answerer = place >= 0 && !isAway(place) ? forwarder : null;
+  }
+
+  private static int needed(PendingWrite write, Owners owners, Keyspace keyspace) {
+    return keyspace.quorums(owners.copies()).w(write.write().w());
   }
 
   /**
@@ -84,11 +93,12 @@ final class UsualPut {
    * Stamps the write and stages its row, if it is a usual one.
    *
    * @param write for whose key no other write waits or is being stamped
-   * @param owners of the key: this node is the first, and all may store a value
+   * @param owners of the key: this node is the first, and all may store a value that are not away
+   * @param away a bit for each owner that cannot be reached and has no stand-in, by its place
    * @return null if nothing has been done
    */
   static @Nullable UsualPut stamp(
-      RequestShard shard, PendingWrite write, Owners owners, Present present) {
+      RequestShard shard, PendingWrite write, Owners owners, long away, Present present) {
     Write asked = write.write();
     if (asked.kind() != Write.Kind.PLAIN
         || asked.retry()
@@ -108,6 +118,9 @@ final class UsualPut {
       return null;
     }
     Keyspace keyspace = shard.ring().keyspaces().of(key.bytes());
+    if (away != 0 && owners.copies() - Long.bitCount(away) < needed(write, owners, keyspace)) {
+      return null;
+    }
     Update.Change.Put put = decide(write, before, keyspace, present.expiryMillis);
     if (put == null) {
       return null;
@@ -118,7 +131,7 @@ final class UsualPut {
     StoredRow after = shard.minter().overwrite(own, value, time);
     write.stage = Stage.STAMPED;
     shard.rows().replace(key, own, after);
-    return new UsualPut(write, owners, keyspace, before, after.row());
+    return new UsualPut(write, owners, away, keyspace, before, after.row());
   }
 
   /** The value that the write puts there; null if it is not so simple. */
@@ -149,6 +162,11 @@ final class UsualPut {
         withAnswer ? write.successFor(storedBy(WITH_ANSWERER), clock) : null);
   }
 
+  /** Whether the owner at this place cannot be reached. */
+  boolean isAway(int place) {
+    return (away & 1L << place) != 0;
+  }
+
   /** Another owner has stored the row. */
   void onStoredAt(NodeName owner) {
     storedAt |= 1L << owners.committed().indexOf(owner);
@@ -160,9 +178,9 @@ final class UsualPut {
     return storedAt;
   }
 
-  /** Whether all other owners have stored the row. */
+  /** Whether all other owners have stored the row, but for those that are away. */
   boolean isEverywhere() {
-    return Long.bitCount(storedAt) == owners.copies() - 1;
+    return Long.bitCount(storedAt | away) == owners.copies() - 1;
   }
 
   /** Ends the write if enough owners have stored its row; this node has. */

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * owner gets their rows in one {@link Message.Overwrite}, and says in one answer which it has
  * stored.
  *
- * <p>It copes with no fault itself. A write whose row an owner has not taken, or not in time, is
- * handed over to a {@link StampedWrites}, which sends it again, finds stand-ins and keeps hints.
- * The other writes are not held up by that.
+ * <p>For an owner that is known to be away it keeps hints; it copes with no other fault itself. A
+ * write whose row an owner has not taken, or not in time, is handed over to a {@link
+ * StampedWrites}, which sends it again, finds stand-ins and keeps hints. The other writes are not
+ * held up by that.
  */
 final class UsualPuts extends Operation {
   /** A longer row gains nothing by travelling with others. */
@@ -28,6 +29,9 @@ final class UsualPuts extends Operation {
 
   /** With this much and one more row, a message is still a short one. */
   private static final int ENOUGH_BYTES = 40 << 10;
+
+  /** What {@link #awayOf} returns for owners whose writes are not usual ones. */
+  private static final long UNUSUAL = -1;
 
   private final Turns turns;
   private final UsualPut.Present present;
@@ -62,7 +66,8 @@ final class UsualPuts extends Operation {
    * @return false if nothing has been done
    */
   boolean add(PendingWrite write, Owners owners) {
-    UsualPut put = mayAllStore(owners) ? UsualPut.stamp(shard, write, owners, present) : null;
+    long away = awayOf(owners);
+    UsualPut put = away == UNUSUAL ? null : UsualPut.stamp(shard, write, owners, away, present);
     if (put == null) {
       return false;
     }
@@ -72,24 +77,35 @@ final class UsualPuts extends Operation {
     return true;
   }
 
-  /** Whether this node is the first owner, and a value can be stored there and at the others. */
+  /**
+   * A bit for each owner that cannot be reached, by its place. {@link #UNUSUAL} unless this node is
+   * the first owner, all that can be reached may store a value, and nobody could stand in.
+   */
   // Equal lists of owners are usually the same object.
   @SuppressWarnings("ReferenceEquality")
-  private boolean mayAllStore(Owners owners) {
+  private long awayOf(Owners owners) {
     List<NodeName> all = owners.committed();
     if (all == ready) {
-      return true;
+      return 0;
     }
-    if (!all.get(0).equals(shard.self()) || all.size() > Long.SIZE) {
-      return false;
+    if (!all.get(0).equals(shard.self()) || all.size() >= Long.SIZE) {
+      return UNUSUAL;
     }
+    long away = 0;
     for (int i = 0; i < all.size(); i++) {
       if (!shard.ring().takesValues(all.get(i))) {
-        return false;
+        if (i == 0 || shard.ring().isReachable(all.get(i)) || isAnyReachable(owners.standIns())) {
+          return UNUSUAL;
+        }
+        away |= 1L << i;
       }
     }
-    ready = all;
-    return true;
+    ready = away == 0 ? all : ready;
+    return away;
+  }
+
+  private boolean isAnyReachable(List<NodeName> nodes) {
+    return !nodes.isEmpty() && nodes.stream().anyMatch(shard.ring()::isReachable);
   }
 
   /** Whether no more writes may be added. */
@@ -143,7 +159,11 @@ final class UsualPuts extends Operation {
     List<NodeName> owners = put.owners.committed();
     for (int i = 1; i < owners.size(); i++) {
       NodeName to = owners.get(i);
-      shipmentFor(to, put.owners.partition(), to.equals(put.answerer)).puts.add(put);
+      if (put.isAway(i)) {
+        shard.rows().keepFor(to, put.key, put.after);
+      } else {
+        shipmentFor(to, put.owners.partition(), to.equals(put.answerer)).puts.add(put);
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.Overwrite;
 import io.cartwheel.cluster.message.Message.Overwritten;
 import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
@@ -67,6 +68,49 @@ class UsualPutTest {
     cluster.settle();
     assertEquals(List.of("v"), cluster.held(2, "k"));
     assertTrue(cluster.kept.contains("n1 keeps k for n3"), () -> cluster.kept.toString());
+  }
+
+  private void loseThird() {
+    cluster.kill(3, 0);
+    cluster.settle();
+    cluster.node(1).freshness.current = true;
+    cluster.sent.clear();
+  }
+
+  @Test
+  void ownerThatIsAway_isLeftHints_andTheWritesStayUsualOnes() {
+    loseThird();
+
+    awaitAll(burst(1, 20));
+
+    assertEquals(2, cluster.sent.size(), "one message to the second owner, and its answer");
+    for (int i = 0; i < 20; i++) {
+      assertEquals(List.of("v" + i), cluster.held(2, "k" + i));
+      assertTrue(cluster.kept.contains("n1 keeps k" + i + " for n3"), cluster.kept::toString);
+    }
+    cluster.settle();
+    assertEquals(Map.of(), cluster.inFlight());
+  }
+
+  @Test
+  void hintForAnOwnerThatIsAway_isNoAcknowledgement() {
+    loseThird();
+    cluster.lost = s -> s.to().value().equals("n2");
+
+    assertInstanceOf(Failure.NoQuorum.class, cluster.await(cluster.set(1, "k", "v")).failure());
+  }
+
+  @Test
+  void writeThatNeedsTheOwnerThatIsAway_isAnsweredWhenThatIsBack() {
+    loseThird();
+    cluster.lost = s -> s.to().value().equals("n2");
+    Later<Result<byte[]>> write = cluster.set(1, "k", "v");
+    cluster.time.advanceMillis(20);
+
+    cluster.restart(3);
+
+    assertEquals("OK", cluster.awaitReply(write));
+    assertEquals(List.of("v"), cluster.held(3, "k"));
   }
 
   @Test
