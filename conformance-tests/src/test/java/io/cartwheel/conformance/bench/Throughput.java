@@ -72,13 +72,15 @@ final class Throughput implements Experiment {
     Deployment ours = new Deployment(Deployment.INFINISPAN.nodes(), "everysec");
     try (Contender redis = start(Deployment.REDIS)) {
       measure(ours, List.of(redis));
+      measure(ours.with("keyspaces.default.r", "1"), List.of(redis));
       measure(Deployment.INFINISPAN, List.of(redis));
     }
     report.section("Beside another store with three copies");
     report.text(
         "Infinispan (`DIST_SYNC`, three owners) acknowledges a write that all nodes have in memory,"
             + " and answers a read from the node that is asked. Cartwheel acknowledges a write that"
-            + " two nodes have in their logs, and asks two for a read.");
+            + " two nodes have in their logs, and asks two for a read; with `r = 1` it answers from"
+            + " the node that is asked, too.");
     write(report, "peers");
     return failures;
   }
