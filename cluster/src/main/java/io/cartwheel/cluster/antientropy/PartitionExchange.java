@@ -59,7 +59,7 @@ final class PartitionExchange {
   /** Whether the peer has answered a page whose rows have not all been sent yet. */
   private boolean pageIsOpen;
 
-  /** How many rows this page has named, and how many it has made travel. */
+  /** How many rows this page has compared, and how many it has made travel. */
   private int pageRows;
 
   /**
@@ -143,14 +143,15 @@ final class PartitionExchange {
       return;
     }
     List<KeyedRow> rows = page.rows().stream().filter(row -> pageEnd.isAfter(row.entry())).toList();
-    pageRows = rows.size();
+
     conversation.ask(
         id ->
             new CompareRows(
                 id, shared.partition(), shared.epoch(), from, pageEnd, rows, shared.full()),
         reply -> {
           if (reply instanceof RowsCompared compared && isFurther(from, pageEnd, compared)) {
-            onRows(compared);
+            Place end = compared.until();
+            onRows(compared, (int) rows.stream().filter(row -> end.isAfter(row.entry())).count());
           } else {
             conversation.fail();
           }
@@ -194,9 +195,12 @@ final class PartitionExchange {
         && conversation.isRecent(HybridClock.millisOf(compared.readTime()));
   }
 
-  private void onRows(RowsCompared compared) {
+  /**
+   * @param named how many of the rows that were named to it the peer has compared
+   */
+  private void onRows(RowsCompared compared, int named) {
     until = compared.until();
-    pageRows += compared.rows().size() + compared.wanted().size();
+    pageRows = named + compared.rows().size() + compared.wanted().size();
     wanted.addAll(compared.wanted());
     for (KeyedRow row : compared.rows()) {
       if (shared.include(row, ports)) {
