@@ -56,13 +56,16 @@ final class Replication implements Calls.TimedAnswer {
    *
    * @param sentNanos when, by the time of requests
    * @param storedAt a bit for each owner that has stored them, by its place
+   * @param keptFor the same for those for which this node keeps them already
    */
-  void resume(long sentNanos, long storedAt) {
+  void resume(long sentNanos, long storedAt, long keptFor) {
     begun = true;
     begunNanos = sentNanos;
     for (int i = 0; i < owners.copies(); i++) {
       if ((storedAt & 1L << i) != 0) {
         quorum.onStored(owners.committed().get(i));
+      } else if ((keptFor & 1L << i) != 0) {
+        noteKept(owners.committed().get(i));
       }
     }
   }
@@ -195,12 +198,16 @@ final class Replication implements Calls.TimedAnswer {
 
   private void keepFor(NodeName owner) {
     if (!kept.contains(owner)) {
-      kept = kept.isEmpty() ? new ArrayList<>(2) : kept;
-      kept.add(owner);
+      noteKept(owner);
       if (owners.include(shard.self())) {
         keepRowsFor(owner);
       }
     }
+  }
+
+  private void noteKept(NodeName owner) {
+    kept = kept.isEmpty() ? new ArrayList<>(2) : kept;
+    kept.add(owner);
   }
 
   private boolean sendTo(NodeName owner) {

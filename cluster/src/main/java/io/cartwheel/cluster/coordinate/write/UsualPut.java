@@ -44,7 +44,7 @@ final class UsualPut {
   final @Nullable NodeName answerer;
 
   /** A bit for each owner that cannot be reached, by its place; this node keeps the row for it. */
-  private final long away;
+  final long away;
 
   private final int needed;
 

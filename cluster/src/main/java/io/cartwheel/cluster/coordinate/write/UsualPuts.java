@@ -280,7 +280,7 @@ final class UsualPuts extends Operation {
       return put.successor;
     }
     StampedWrites successor = handOver(put);
-    successor.replication().resume(begunNanos, put.storedAt());
+    successor.replication().resume(begunNanos, put.storedAt(), put.away);
     successor.awaitMore(begunNanos, hasLeft && (storedHere || put.answerer == null));
     successor.onProgress();
     return successor;
@@ -288,7 +288,16 @@ final class UsualPuts extends Operation {
 
   @Override
   protected void onReachable(NodeName peer) {
-    // It could be reached when the rows were sent, and if those were lost, they were handed over.
+    // Any other write has been sent to all its owners, and was handed over if that was lost.
+    for (UsualPut put : puts) {
+      if (put.away != 0 && isUnfinished(put)) {
+        StampedWrites successor = successorOf(put, true);
+        if (!successor.isOver()) {
+          successor.replication().onReachable(peer);
+        }
+      }
+    }
+    endOrLinger();
   }
 
   @Override

@@ -101,15 +101,34 @@ class UsualPutTest {
   }
 
   @Test
+  void writeThatIsHandedOver_doesNotLingerForAnOwnerThatIsAway() {
+    loseThird();
+    cluster.node(2).rows.coldMillis = 5;
+
+    awaitAll(burst(1, 1));
+
+    assertEquals(
+        1,
+        cluster.sentCount(
+            s ->
+                s.message() instanceof Merge
+                    && s.is(Merge.class, "n2")
+                    && !s.from().equals(s.to())));
+    assertEquals(Map.of(), cluster.inFlight());
+  }
+
+  @Test
   void writeThatNeedsTheOwnerThatIsAway_isAnsweredWhenThatIsBack() {
     loseThird();
     cluster.lost = s -> s.to().value().equals("n2");
+    long begunNanos = cluster.time.monotonicNanos();
     Later<Result<byte[]>> write = cluster.set(1, "k", "v");
     cluster.time.advanceMillis(20);
 
     cluster.restart(3);
 
     assertEquals("OK", cluster.awaitReply(write));
+    assertTrue(cluster.time.monotonicNanos() - begunNanos < cluster.settings.replicaTimeoutNanos());
     assertEquals(List.of("v"), cluster.held(3, "k"));
   }
 
