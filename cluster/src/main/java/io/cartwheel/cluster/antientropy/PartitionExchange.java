@@ -143,7 +143,6 @@ final class PartitionExchange {
       return;
     }
     List<KeyedRow> rows = page.rows().stream().filter(row -> pageEnd.isAfter(row.entry())).toList();
-
     conversation.ask(
         id ->
             new CompareRows(

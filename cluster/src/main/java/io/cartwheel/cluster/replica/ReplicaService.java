@@ -101,7 +101,7 @@ public final class ReplicaService {
       rows.consult(ids::isAbsent);
       ShortRows shortRows = new ShortRows(settings.partitions());
       rows.listen(shortRows);
-      rows.trust(shortRows::isShort);
+      rows.readManyAtOnce(shortRows::isShort);
       LiveCounts counts = new LiveCounts(shard.share(), settings.partitions(), loop);
       rows.listen(counts);
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);

@@ -228,21 +228,27 @@ class AntiEntropyClusterTest {
     }
   }
 
+  /** What is sent until the third node, which has some rows and has missed others, has all. */
+  private Traffic repairOfThird(SimulatedCluster cluster, int held, String prefix, int missed) {
+    set(cluster, 0, "k", 0, held);
+    cluster.time.advanceMillis(1_000);
+    cutOff(cluster, 2);
+    set(cluster, 0, prefix, 0, missed);
+    cluster.time.advanceMillis(1_500);
+    Traffic traffic = new Traffic(cluster);
+
+    cluster.network.heal();
+    cluster.await(cluster::allSeeEachOther, "connections");
+    awaitCurrent(cluster);
+    awaitEqual(cluster);
+    return traffic;
+  }
+
   @Test
   void aFewChangedRowsAmongMany_costOnlyAFew() {
     try (SimulatedCluster cluster = cluster(8, 3, 1)) {
-      set(cluster, 0, "k", 0, 3_000);
-      cluster.time.advanceMillis(1_000);
-      cutOff(cluster, 2);
       long changed = 10;
-      set(cluster, 0, "k", 0, (int) changed);
-      cluster.time.advanceMillis(1_500);
-      Traffic traffic = new Traffic(cluster);
-
-      cluster.network.heal();
-      cluster.await(cluster::allSeeEachOther, "connections");
-      awaitCurrent(cluster);
-      awaitEqual(cluster);
+      Traffic traffic = repairOfThird(cluster, 3_000, "k", (int) changed);
 
       // Two nodes have them for the third, and all of them may begin: four ways at most.
       assertTrue(
@@ -257,17 +263,7 @@ class AntiEntropyClusterTest {
   @Test
   void manyMissedRows_areComparedInAFewRanges() {
     try (SimulatedCluster cluster = cluster(8, 3, 1)) {
-      set(cluster, 0, "k", 0, 1_000);
-      cluster.time.advanceMillis(1_000);
-      cutOff(cluster, 2);
-      set(cluster, 0, "missed", 0, 1_000);
-      cluster.time.advanceMillis(1_500);
-      Traffic traffic = new Traffic(cluster);
-
-      cluster.network.heal();
-      cluster.await(cluster::allSeeEachOther, "connections");
-      awaitCurrent(cluster);
-      awaitEqual(cluster);
+      Traffic traffic = repairOfThird(cluster, 1_000, "missed", 1_000);
 
       // Two for each partition in each of four ways; a leaf at a time would take thousands.
       long ranges = traffic.count(CompareRows.class);

@@ -114,7 +114,7 @@ public final class RequestShard {
   }
 
   /** A request that another node has forwarded has taken so long here. */
-  public void onServed(long nanos) {
+  public void onForwardedEnded(long nanos) {
     shard.admission().onRequest(nanos);
   }
 

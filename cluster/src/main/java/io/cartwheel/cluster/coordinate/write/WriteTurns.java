@@ -168,7 +168,7 @@ public final class WriteTurns implements Turns, PendingWrite.Admission {
     shard.settings().limits().rooms().writes().giveBack(pending.roomBytes());
     pendingWrites -= pending.isQueued ? 1 : 0;
     if (pending.forwarder() != null) {
-      shard.onServed(shard.time().machineNanos() - pending.admittedNanos);
+      shard.onForwardedEnded(shard.time().machineNanos() - pending.admittedNanos);
     }
   }
 

@@ -58,8 +58,8 @@ final class RowLoader {
     this.taken = taken;
   }
 
-  /** As {@link RowStore#trust}. */
-  void trust(Predicate<EntryId> whoIsShort) {
+  /** As {@link RowStore#readManyAtOnce}. */
+  void readManyAtOnce(Predicate<EntryId> whoIsShort) {
     if (disk.readThreads() > 0) {
       isShort = whoIsShort;
     }

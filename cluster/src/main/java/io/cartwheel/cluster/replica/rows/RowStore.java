@@ -135,8 +135,8 @@ public final class RowStore {
   }
 
   /** Reads many rows at once of which {@code whoIsShort} says that they are short. */
-  public void trust(Predicate<EntryId> whoIsShort) {
-    loader.trust(whoIsShort);
+  public void readManyAtOnce(Predicate<EntryId> whoIsShort) {
+    loader.readManyAtOnce(whoIsShort);
   }
 
   /** Commits what the index has changed together with the rows. */

@@ -38,7 +38,7 @@ class ShortRowsTest {
   private void listen(int threads) {
     engine.readThreads = threads;
     shard.rows.listen(shortRows);
-    shard.rows.trust(shortRows::isShort);
+    shard.rows.readManyAtOnce(shortRows::isShort);
   }
 
   private void survey() {
