@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.replica.rows.FreeSpace;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.Row;
@@ -144,6 +146,29 @@ class LowDisksTest {
     }
     setFree(1_000, 0);
     assertNull(cluster.set(0, "k0", "new").failure());
+  }
+
+  /** The next owner may not know of the low disk, and would stamp beside the first. */
+  @Test
+  void refusalForTheDisksOfOthers_isNotPassedOn() {
+    start(3);
+    List<SimulatedCluster.Machine> owners = cluster.preferenceList("k0");
+    setFree(50, owners.get(2).index);
+    SimulatedCluster.Machine first = owners.get(0);
+    long forwards = first.count(CoordinatorMetrics.FORWARDS);
+    WriteRequest toAll =
+        new WriteRequest(
+            List.of(TestUpdates.key("k0")),
+            Kind.READ_MODIFY_WRITE,
+            TestUpdates.append("new"),
+            VersionVector.EMPTY,
+            3);
+
+    Result<byte[]> result =
+        cluster.call(done -> first.node.coordinator().write(toAll, done), "append");
+
+    assertEquals(new Failure.NoSpace(2, 3), result.failure());
+    assertEquals(forwards, first.count(CoordinatorMetrics.FORWARDS));
   }
 
   @Test

@@ -83,6 +83,14 @@ class SimulationTest {
     assertNull(report.failure(), report.toString());
   }
 
+  /** A fallback stamped what the first owner had refused, and the first owner the next SETNX. */
+  @Test
+  void writeThatTooFewHaveRoomFor_getsNoSecondCoordinator() {
+    Report report =
+        new Seeds(new Plan.Given(0, 0, false), Backing.IN_MEMORY, false, Run.SILENT).one(12_568);
+    assertNull(report.failure(), report.toString());
+  }
+
   /**
    * A member came back with an old copy of its disk, and gave rows to a newcomer that had the name
    * of one that had left.

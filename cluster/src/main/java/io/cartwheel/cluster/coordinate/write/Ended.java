@@ -61,6 +61,14 @@ record Ended(Outcome outcome, byte[] reply, int answered, int needed, long clock
         && Arrays.equals(reply, other.reply);
   }
 
+  /**
+   * Whether too few nodes have room for its value, and not merely the one that was asked. That is
+   * the last word: this node goes on coordinating the key, so no other may take the write instead.
+   */
+  boolean lacksSpaceEverywhere() {
+    return outcome == Outcome.NO_SPACE && answered < needed;
+  }
+
   /** What the client is told of a write that is done. */
   Result<byte[]> toResult() {
     return new Result<>(reply, null, needed == 0 ? Result.NOT_WRITTEN : answered);

@@ -349,8 +349,14 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
         }
       }
       case NO_SPACE -> {
-        attempts.onNotExecuted();
-        onRefusedByDisk(new Failure.NoSpace(ended.answered(), ended.needed()));
+        Failure failure = new Failure.NoSpace(ended.answered(), ended.needed());
+        if (ended.lacksSpaceEverywhere()) {
+          shard.metrics().busy.inc();
+          onHopeless(failure);
+        } else {
+          attempts.onNotExecuted();
+          onRefusedByDisk(failure);
+        }
       }
       case TOO_MANY_SIBLINGS ->
           finish(new Result<>(null, new Failure.TooManySiblings(ended.answered())));

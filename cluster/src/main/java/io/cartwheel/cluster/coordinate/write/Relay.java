@@ -11,8 +11,8 @@ import io.cartwheel.cluster.shard.Calls;
 /**
  * A write that came here although an owner before this node can be reached. It is passed on to that
  * owner, once, and the answer is passed back. If the owner certainly did not execute it, because it
- * is not serving, its storage engine takes no writes, its disk is low on space, or it cannot read
- * enough replicas, this node coordinates the write after all.
+ * is not serving, its storage engine takes no writes, its own disk is low on space, or it cannot
+ * read enough replicas, this node coordinates the write after all.
  */
 final class Relay extends Operation implements Calls.TimedAnswer {
   private final WriteTurns writes;
@@ -77,7 +77,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
     if (reply instanceof Message.Forwarded answer
         && answer.outcome() != Outcome.NOT_SERVING
         && answer.outcome() != Outcome.STALLED
-        && answer.outcome() != Outcome.NO_SPACE
+        && (answer.outcome() != Outcome.NO_SPACE || Ended.of(answer).lacksSpaceEverywhere())
         && answer.outcome() != Outcome.UNREAD) {
       end();
       pending.end(Ended.of(answer));
