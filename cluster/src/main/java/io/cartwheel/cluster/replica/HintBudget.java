@@ -50,6 +50,10 @@ public final class HintBudget {
     bytes.inc(size);
   }
 
+  void onResized(long byBytes) {
+    bytes.inc(byBytes);
+  }
+
   void onRemoved(long size) {
     pending.dec();
     bytes.dec(size);

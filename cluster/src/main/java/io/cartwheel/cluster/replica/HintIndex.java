@@ -1,37 +1,42 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Share;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What one shard keeps for one node. On the shard's loop only, except for {@link #mark}. */
 final class HintIndex {
-  /** A hint, and when it was last asked for, by a number that only grows. */
-  static final class Kept {
-    final HintKey.Hint hint;
-    private long addition;
+  /**
+   * A hint as it is in memory.
+   *
+   * @param addition when it was last asked for, by a number that only grows
+   * @param isBrought whether the target has what it was asked for
+   */
+  record Kept(HintKey.Hint hint, long addition, boolean isBrought) {
+    private static final int BYTES = Long.BYTES + Integer.BYTES + Long.BYTES + 1;
 
-    /** Whether the target has what it was asked for. */
-    private boolean isBrought;
-
-    private Kept(HintKey.Hint hint, long addition) {
-      this.hint = hint;
-      this.addition = addition;
+    private byte[] encode() {
+      return ByteBuffer.allocate(BYTES)
+          .putLong(hint.createdMillis())
+          .putInt(hint.bytes())
+          .putLong(addition)
+          .put((byte) (isBrought ? 1 : 0))
+          .array();
     }
 
-    long addition() {
-      return addition;
-    }
-
-    boolean isBrought() {
-      return isBrought;
+    private static Kept decode(byte[] bytes) {
+      ByteBuffer in = ByteBuffer.wrap(bytes);
+      return new Kept(new HintKey.Hint(in.getLong(), in.getInt()), in.getLong(), in.get() != 0);
     }
   }
 
-  final NavigableMap<EntryId, Kept> hints = new TreeMap<>();
+  private final PlaceMap hints = new PlaceMap(Kept.BYTES);
+
   private final Share share;
   private final int partitions;
   private final AtomicIntegerArray byPartition;
@@ -53,44 +58,76 @@ final class HintIndex {
     return bytes;
   }
 
-  /** Puts a hint where there is none. */
-  void put(EntryId id, HintKey.Hint hint, long addition) {
-    hints.put(id, new Kept(hint, addition));
-    bytes += hint.bytes();
-    byPartition.incrementAndGet(placeOf(id));
-    missed.incrementAndGet(placeOf(id));
+  int size() {
+    return hints.size();
   }
 
-  /** More is to be kept under a hint. */
-  void addTo(EntryId id, Kept kept, long addition) {
-    kept.addition = addition;
-    if (kept.isBrought) {
-      kept.isBrought = false;
-      missed.incrementAndGet(placeOf(id));
+  @Nullable Kept get(EntryId id) {
+    byte[] kept = has(id.partition(partitions)) ? hints.get(Place.of(id)) : null;
+    return kept == null ? null : Kept.decode(kept);
+  }
+
+  /** As {@link HintTable#next}. */
+  @Nullable EntryId next(@Nullable EntryId last) {
+    Place next = hints.next(last == null ? null : Place.of(last));
+    return next == null ? null : Place.entryAt(next.bytes());
+  }
+
+  /** When the oldest hint was made; looks at every one. */
+  long oldestMillis() {
+    long[] oldest = {Long.MAX_VALUE};
+    hints.forEachValue(
+        kept -> oldest[0] = Math.min(oldest[0], Kept.decode(kept).hint.createdMillis()));
+    return oldest[0];
+  }
+
+  /** Shows the hints of a partition in their order; they must not change meanwhile. */
+  void forEachIn(int partition, BiConsumer<EntryId, Kept> reader) {
+    Place end = Place.endOf(partition, partitions);
+    Place place = hints.next(Place.startOf(partition, partitions));
+    for (; place != null && place.compareTo(end) < 0; place = hints.next(place)) {
+      EntryId id = Objects.requireNonNull(Place.entryAt(place.bytes()));
+      reader.accept(id, Objects.requireNonNull(get(id)));
+    }
+  }
+
+  /**
+   * Puts a hint in place of what was there.
+   *
+   * @param before as {@link #get} has returned it
+   */
+  void put(EntryId id, @Nullable Kept before, Kept after) {
+    hints.put(Place.of(id), after.encode());
+    // In this order: another thread must not see a partition without hints in between.
+    count(id, after, 1);
+    if (before != null) {
+      count(id, before, -1);
     }
   }
 
   /** The target has what a hint was asked for, unless it has been asked for more since. */
   void onBrought(EntryId id, long addition) {
-    Kept kept = hints.get(id);
+    Kept kept = get(id);
     if (kept != null && kept.addition == addition && !kept.isBrought) {
-      kept.isBrought = true;
-      missed.decrementAndGet(placeOf(id));
+      put(id, kept, new Kept(kept.hint, addition, true));
     }
   }
 
   /** Removes a hint; returns null if there was none. */
   HintKey.@Nullable Hint remove(EntryId id) {
-    Kept kept = hints.remove(id);
-    if (kept == null) {
+    byte[] removed = hints.remove(Place.of(id));
+    if (removed == null) {
       return null;
     }
-    bytes -= kept.hint.bytes();
-    byPartition.decrementAndGet(placeOf(id));
-    if (!kept.isBrought) {
-      missed.decrementAndGet(placeOf(id));
-    }
+    Kept kept = Kept.decode(removed);
+    count(id, kept, -1);
     return kept.hint;
+  }
+
+  private void count(EntryId id, Kept kept, int sign) {
+    bytes += (long) sign * kept.hint.bytes();
+    byPartition.addAndGet(placeOf(id), sign);
+    missed.addAndGet(placeOf(id), kept.isBrought ? 0 : sign);
   }
 
   /**

@@ -74,9 +74,8 @@ public final class HintTable {
   private void onLoaded(NodeName target, EntryId id, HintKey.Hint hint) {
     HintIndex index = indexOf(target);
     // A hint made since the snapshot is newer. One dropped since then is delivered once more.
-    if (!index.hints.containsKey(id)) {
-      additions++;
-      put(index, id, hint);
+    if (index.get(id) == null) {
+      put(index, id, null, hint);
     }
   }
 
@@ -91,19 +90,12 @@ public final class HintTable {
    */
   void add(NodeName target, EntryId id, Row row) {
     HintIndex index = indexOf(target);
-    additions++;
-    HintIndex.Kept kept = index.hints.get(id);
-    int bytes = sizeOf(id, row);
-    if (kept != null && kept.hint.bytes() == bytes) {
-      // A row that changes all the time while its owner is away has the same hint all the time.
-      index.addTo(id, kept, additions);
-    } else {
-      long createdMillis = kept == null ? shard.hybrid().nowMillis() : kept.hint.createdMillis();
-      HintKey.Hint hint = new HintKey.Hint(createdMillis, bytes);
-      if (kept != null) {
-        remove(index, id);
-      }
-      put(index, id, hint);
+    HintIndex.Kept kept = index.get(id);
+    long createdMillis = kept == null ? shard.hybrid().nowMillis() : kept.hint().createdMillis();
+    HintKey.Hint hint = new HintKey.Hint(createdMillis, sizeOf(id, row));
+    put(index, id, kept, hint);
+    // A row that changes all the time while its owner is away has the same hint all the time.
+    if (kept == null || kept.hint().bytes() != hint.bytes()) {
       stage(target, id, hint);
     }
   }
@@ -111,7 +103,9 @@ public final class HintTable {
   /** Drops a hint, if there is one. */
   void drop(NodeName target, EntryId id) {
     HintIndex index = targets.get(target);
-    if (index != null && remove(index, id)) {
+    HintKey.Hint hint = index == null ? null : index.remove(id);
+    if (hint != null) {
+      budget.onRemoved(hint.bytes());
       stage(target, id, null);
     }
   }
@@ -127,7 +121,7 @@ public final class HintTable {
   /** Whether the row is kept for anybody. */
   public boolean isHeld(EntryId id) {
     for (HintIndex index : targets.values()) {
-      if (index.hints.containsKey(id)) {
+      if (index.get(id) != null) {
         return true;
       }
     }
@@ -135,8 +129,12 @@ public final class HintTable {
   }
 
   public boolean contains(NodeName target, EntryId id) {
+    return kept(target, id) != null;
+  }
+
+  private HintIndex.@Nullable Kept kept(NodeName target, EntryId id) {
     HintIndex index = targets.get(target);
-    return index != null && index.hints.containsKey(id);
+    return index == null ? null : index.get(id);
   }
 
   /** The nodes for which something of a partition is kept, in order of their names. */
@@ -156,7 +154,7 @@ public final class HintTable {
     List<NodeName> names = new ArrayList<>();
     targets.forEach(
         (name, index) -> {
-          if (!index.hints.isEmpty()) {
+          if (index.size() > 0) {
             names.add(name);
           }
         });
@@ -169,16 +167,13 @@ public final class HintTable {
    */
   public @Nullable EntryId next(NodeName target, @Nullable EntryId last) {
     HintIndex index = targets.get(target);
-    if (index == null || index.hints.isEmpty()) {
-      return null;
-    }
-    return last == null ? index.hints.firstKey() : index.hints.higherKey(last);
+    return index == null ? null : index.next(last);
   }
 
   /** When the hint was made; the hint must exist. */
   @SuppressWarnings("NullAway")
   public long createdMillis(NodeName target, EntryId id) {
-    return targets.get(target).hints.get(id).hint.createdMillis();
+    return kept(target, id).hint().createdMillis();
   }
 
   /**
@@ -186,15 +181,13 @@ public final class HintTable {
    * hint.
    */
   public long addition(NodeName target, EntryId id) {
-    HintIndex index = targets.get(target);
-    HintIndex.Kept kept = index == null ? null : index.hints.get(id);
+    HintIndex.Kept kept = kept(target, id);
     return kept == null ? 0 : kept.addition();
   }
 
   /** As {@link #addition}, but 0 if the target has all that was to be kept for it. */
   long additionToBring(NodeName target, EntryId id) {
-    HintIndex index = targets.get(target);
-    HintIndex.Kept kept = index == null ? null : index.hints.get(id);
+    HintIndex.Kept kept = kept(target, id);
     return kept == null || kept.isBrought() ? 0 : kept.addition();
   }
 
@@ -206,9 +199,10 @@ public final class HintTable {
     Map<EntryId, Long> pending = new LinkedHashMap<>();
     HintIndex index = targets.get(target);
     if (index != null) {
-      index.hints.forEach(
+      index.forEachIn(
+          partition,
           (id, kept) -> {
-            if (id.partition(partitions) == partition && !kept.isBrought()) {
+            if (!kept.isBrought()) {
               pending.put(id, kept.addition());
             }
           });
@@ -225,7 +219,7 @@ public final class HintTable {
   /** How many rows are kept for a node. */
   public int count(NodeName target) {
     HintIndex index = targets.get(target);
-    return index == null ? 0 : index.hints.size();
+    return index == null ? 0 : index.size();
   }
 
   /** About how much is kept for a node, rows included. */
@@ -237,11 +231,7 @@ public final class HintTable {
   /** When the oldest hint for a node was made; there must be one. Looks at every hint. */
   @SuppressWarnings("NullAway")
   public long oldestMillis(NodeName target) {
-    long oldest = Long.MAX_VALUE;
-    for (HintIndex.Kept kept : targets.get(target).hints.values()) {
-      oldest = Math.min(oldest, kept.hint.createdMillis());
-    }
-    return oldest;
+    return targets.get(target).oldestMillis();
   }
 
   /**
@@ -251,7 +241,7 @@ public final class HintTable {
   List<NodeName> lacking(EntryId id) {
     List<NodeName> names = List.of();
     for (Map.Entry<NodeName, HintIndex> target : targets.entrySet()) {
-      if (target.getValue().hints.containsKey(id)) {
+      if (target.getValue().get(id) != null) {
         Owners owners = shard.ring().ownersOf(id);
         if (!owners.isKeeper(target.getKey())) {
           return owners.keepers();
@@ -303,18 +293,15 @@ public final class HintTable {
     return fresh;
   }
 
-  private void put(HintIndex index, EntryId id, HintKey.Hint hint) {
-    index.put(id, hint, additions);
-    budget.onAdded(hint.bytes());
-  }
-
-  private boolean remove(HintIndex index, EntryId id) {
-    HintKey.Hint hint = index.remove(id);
-    if (hint == null) {
-      return false;
+  private void put(
+      HintIndex index, EntryId id, HintIndex.@Nullable Kept before, HintKey.Hint hint) {
+    additions++;
+    index.put(id, before, new HintIndex.Kept(hint, additions, false));
+    if (before == null) {
+      budget.onAdded(hint.bytes());
+    } else {
+      budget.onResized(hint.bytes() - before.hint().bytes());
     }
-    budget.onRemoved(hint.bytes());
-    return true;
   }
 
   private void stage(NodeName target, EntryId id, HintKey.@Nullable Hint hint) {

@@ -114,7 +114,7 @@ public final class Place implements Comparable<Place> {
   }
 
   public long position() {
-    return ByteBuffer.wrap(bytes).getLong();
+    return (long) LONGS.get(bytes, 0);
   }
 
   /** Whether the entry comes before this place. */
