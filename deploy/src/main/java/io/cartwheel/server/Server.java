@@ -49,9 +49,11 @@ final class Server implements AutoCloseable {
    * Starts a node. It serves once its ring is formed; until then it answers that it does not.
    *
    * @param file the settings file or empty
-   * @throws UserError if it cannot use the data directory, make its loops, or listen on an address
+   * @throws UserError if its caches do not fit the heap, or it cannot use the data directory, make
+   *     its loops, or listen on an address
    */
   static Server start(Settings settings, String file) {
+    settings.checkFits(Runtime.getRuntime().maxMemory());
     long startMillis = System.currentTimeMillis();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
     OpeningEngine engine = new OpeningEngine(settings, data);

@@ -192,6 +192,15 @@ final class SettingTable {
               List.of(),
               false,
               "what is kept on the heap of recently used rows, in bytes or of the heap"),
+          new Setting(
+              "version-cache-size",
+              MEMORY,
+              "0",
+              0,
+              Long.MAX_VALUE,
+              List.of(),
+              false,
+              "as much more for rows without their values; 40 bytes a key, and none is read to be overwritten"),
           secret(
               "requirepass",
               "password of clients; needed to serve others than loopback, unless protected-mode is"

@@ -129,6 +129,23 @@ final class Settings {
   }
 
   /**
+   * The caches fill slowly: a heap that is too small for them would show only under load.
+   *
+   * @throws UserError if versions were given more than the heap can spare
+   */
+  void checkFits(long heapBytes) {
+    long spareBytes = Math.max(0, heapBytes / 2 - (Long) Setting.value(values, "row-cache-size"));
+    if ((Long) Setting.value(values, "version-cache-size") > spareBytes) {
+      throw wrong(
+          "version-cache-size",
+          "up to "
+              + spareBytes
+              + " bytes, half of the heap less row-cache-size; a larger heap is"
+              + " set by CARTWHEEL_JAVA_OPTS, as -Xmx4g");
+    }
+  }
+
+  /**
    * @param waitingBytes how much peers and writes may make the node keep on its heap
    */
   NodeSettings toNodeSettings(long waitingBytes) {
@@ -159,6 +176,7 @@ final class Settings {
             (Long) Setting.value(values, "tombstone.grace"),
             (Long) Setting.value(values, "clock.tolerance"),
             (Long) Setting.value(values, "row-cache-size"),
+            (Long) Setting.value(values, "version-cache-size"),
             waitingBytes),
         new NodeSettings.Repair(
             (Long) Setting.value(values, "hints.max-bytes"),

@@ -202,6 +202,18 @@ class SettingsTest {
   }
 
   @Test
+  void versionCache_mustFitIntoHalfOfTheHeap_withTheRowCache() {
+    Settings settings = overrides("row-cache-size=100", "version-cache-size=400");
+    settings.checkFits(1_000);
+    assertEquals(400, settings.toNodeSettings(1 << 20).limits().versionCacheBytes());
+
+    UserError error = assertThrows(UserError.class, () -> settings.checkFits(998));
+    assertTrue(
+        error.getMessage().contains("is '400'; allowed: up to 399 bytes"), error.getMessage());
+    overrides("row-cache-size=900").checkFits(1_000);
+  }
+
+  @Test
   void file_thatIsMissingBrokenOrOfSomethingElseIsRefusedByName() throws IOException {
     for (String content : List.of("cartwheel {", "redis { port = 1 }", "cartwheel = 3")) {
       Path file = file(content);

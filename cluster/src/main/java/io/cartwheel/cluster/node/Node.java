@@ -268,6 +268,7 @@ public final class Node {
             new RowLimits(
                 ReplicaService.Settings.DEFAULT_MAX_WAITING,
                 limits.rowCacheBytes() / ports.loops().size(),
+                limits.versionCacheBytes() / ports.loops().size(),
                 rooms.merges(),
                 rooms.loaded(),
                 NodeRooms.ofElements(limits))),

@@ -165,6 +165,7 @@ public record NodeSettings(
    * @param tombstoneGraceMillis entries of a context younger than this are not cut
    * @param clockToleranceMillis within which the nodes agree on the time
    * @param rowCacheBytes about how much of the recently used rows is kept on the heap
+   * @param versionCacheBytes as much more for rows without their values
    * @param waitingBytes how much waiting data of peers and writes the node may keep on the heap;
    *     see {@link NodeRooms}
    */
@@ -175,6 +176,7 @@ public record NodeSettings(
       long tombstoneGraceMillis,
       long clockToleranceMillis,
       long rowCacheBytes,
+      long versionCacheBytes,
       long waitingBytes) {
     private static final long DEFAULT_WAITING_BYTES = 256L << 20;
 
@@ -187,7 +189,7 @@ public record NodeSettings(
       }
     }
 
-    /** With the usual room for what waits. */
+    /** With the usual room for versions, and for what waits. */
     public Limits(
         int maxValueSizeBytes,
         int vectorEntries,
@@ -202,6 +204,7 @@ public record NodeSettings(
           tombstoneGraceMillis,
           clockToleranceMillis,
           rowCacheBytes,
+          0,
           DEFAULT_WAITING_BYTES);
     }
   }

@@ -147,7 +147,7 @@ class NettyNodeTest {
   void rowOfSixLargestValues_reachesAllOwnersAndIsReadAndOverwritten() {
     int largest = 1 << 20;
     cluster.limits =
-        new NodeSettings.Limits(largest, 10, 100, 86_400_000L, 5_000, 0, 16L * largest);
+        new NodeSettings.Limits(largest, 10, 100, 86_400_000L, 5_000, 0, 0, 16L * largest);
     cluster.startAll();
     for (int i = 0; i < NODES; i++) {
       cluster.stop(i);

@@ -56,7 +56,7 @@ class NoticesTest {
   private void start(long waitingBytes) {
     cluster = new SimulatedCluster(directory, 1, 4, 2);
     cluster.limits =
-        new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000L, 5_000, 1 << 20, waitingBytes);
+        new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, waitingBytes);
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     at(0).listen(new Ear());

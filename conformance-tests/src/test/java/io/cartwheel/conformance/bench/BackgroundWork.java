@@ -26,10 +26,10 @@ import java.util.regex.Pattern;
  */
 final class BackgroundWork {
   /** What RocksDB calls the threads that compact; others flush. */
-  private static final String COMPACTING_THREADS = "rocksdb:low";
+  static final String COMPACTING_THREADS = "rocksdb:low";
 
   /** Less than that in a slice is a look whether there is something to do. */
-  private static final long LEAST_COMPACTION_MICROS = 2_000;
+  static final long LEAST_COMPACTION_MICROS = 2_000;
 
   /** A run fills the log so often. Each time RocksDB gets a file or two; it compacts eight. */
   private static final int LOGS_PER_RUN = 12;

@@ -44,6 +44,14 @@ final class LargeData implements Experiment {
   private static final long MOST_PROBE_BYTES = 1L << 30;
   private static final long ASK_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
+  /** The heap of a node of {@code cartwheel local}, and what it keeps there of rows. */
+  private static final long HEAP_MEGABYTES = 512;
+
+  private static final long ROW_MEGABYTES = 90;
+
+  /** What the README advises for each row. */
+  private static final long VERSION_BYTES = 40;
+
   /** Values are cut from so many random bytes that no block of the engine has the same twice. */
   private static final int NOISE_BYTES = 4 << 20;
 
@@ -80,14 +88,43 @@ final class LargeData implements Experiment {
   public List<String> run(Report report) throws IOException {
     report.section("More data than memory");
     String isDirect = options.memoryMegabytes() == 0 ? "yes" : "no";
-    try (Servers node =
-        launcher.start(
-            new Deployment(1, "everysec").with("storage.rocksdb.direct-reads", isDirect))) {
-      report.text(limit(node));
+    Deployment usual = new Deployment(1, "everysec").with("storage.rocksdb.direct-reads", isDirect);
+    measure(report, usual, 0, List.of("GET", "SET"));
+
+    long versionMegabytes = 1 + (options.keys() * VERSION_BYTES >> 20);
+    // The caches may take half of it; the JVM does not count one of its spaces for survivors.
+    long heapMegabytes = Math.max(HEAP_MEGABYTES, (ROW_MEGABYTES + versionMegabytes) * 21 / 10);
+    report.text("### With room for the versions of all rows");
+    report.text(
+        "`version-cache-size` is "
+            + Figure.whole((double) versionMegabytes)
+            + " MB, of a heap of "
+            + Figure.whole((double) heapMegabytes)
+            + " MB; `row-cache-size` is as before.");
+    Deployment roomy =
+        usual
+            .with("version-cache-size", versionMegabytes + "MiB")
+            .with("row-cache-size", ROW_MEGABYTES + "MiB")
+            .with("java-opts", "-Xmx" + heapMegabytes + "m");
+    measure(report, roomy, heapMegabytes - HEAP_MEGABYTES, List.of("SET"));
+
+    report.table(diskAlone());
+    return failures;
+  }
+
+  /**
+   * @param moreMegabytes by which its heap is larger than usual, and so its limit
+   */
+  private void measure(
+      Report report, Deployment deployment, long moreMegabytes, List<String> commands)
+      throws IOException {
+    try (Servers node = launcher.start(deployment)) {
+      report.text(limit(node, options.memoryMegabytes() + moreMegabytes));
       int few = Math.min(FEW_KEYS, options.keys());
       fill(node, few);
-      Map<String, Measured> small = measure(node, few);
+      Map<String, Measured> small = measure(node, few, commands);
       Result filled = fill(node, options.keys());
+      awaitCompactions(node);
       report.text(
           Figure.whole(options.keys())
               + " rows with random values of "
@@ -100,25 +137,22 @@ final class LargeData implements Experiment {
               + Figure.megabytes(node.residentBytes())
               + " MB resident. The small case is the same node with its first "
               + Figure.whole(few)
-              + " rows. Before each round of reads the system forgets what it has cached of the"
-              + " files.");
-      report.table(table(small, measure(node, options.keys())));
+              + " rows.");
+      report.table(table(small, measure(node, options.keys(), commands)));
     }
-    report.table(diskAlone());
-    return failures;
   }
 
   /** Returns what the report says of it. */
-  private String limit(Servers node) {
+  private String limit(Servers node, long megabytes) {
     if (options.memoryMegabytes() == 0) {
       return "The node reads its files past the system's cache (`storage.rocksdb.direct-reads`).";
     }
     try {
-      MemoryLimit.impose(sandbox, node, (long) options.memoryMegabytes() << 20);
+      MemoryLimit.impose(sandbox, node, megabytes << 20);
       return "A control group limits what the node takes after its start, with the system's cache"
           + " of its files, to "
-          + Figure.whole(options.memoryMegabytes())
-          + " MB.";
+          + Figure.whole((double) megabytes)
+          + " MB. Before each round of reads the system forgets what it has cached of them.";
     } catch (IOException e) {
       return "The node's memory is not limited: no control group can be made ("
           + e
@@ -140,14 +174,28 @@ final class LargeData implements Experiment {
     return run("filling", shape(node, PIPELINE), sets(inOrder), Until.commands(keys));
   }
 
+  /** Otherwise the first load would pay for the filling. */
+  private void awaitCompactions(Servers node) throws IOException {
+    progress.accept("compactions");
+    long micros = node.cpuMicros(BackgroundWork.COMPACTING_THREADS);
+    long before;
+    do {
+      before = micros;
+      Pause.until(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.millis()));
+      micros = node.cpuMicros(BackgroundWork.COMPACTING_THREADS);
+    } while (micros - before >= BackgroundWork.LEAST_COMPACTION_MICROS);
+  }
+
   /** Reads come first, since writes leave the engine with work. */
-  private Map<String, Measured> measure(Servers node, int keys) throws IOException {
+  private Map<String, Measured> measure(Servers node, int keys, List<String> commands)
+      throws IOException {
     IntSupplier uniform = Keys.uniform(keys, random);
     Map<String, Load> loads = new LinkedHashMap<>();
     loads.put("GET, uniform", gets(uniform));
     loads.put("GET, Zipf", gets(Keys.zipf(keys, random)));
     loads.put("SET, Zipf", sets(Keys.zipf(keys, random)));
     loads.put("SET, uniform", sets(uniform));
+    loads.keySet().removeIf(name -> commands.stream().noneMatch(name::startsWith));
     Map<String, Measured> measured = new LinkedHashMap<>();
     for (Map.Entry<String, Load> load : loads.entrySet()) {
       for (int pipeline : List.of(1, PIPELINE)) {

@@ -24,9 +24,10 @@ final class RowCache {
 
   /**
    * @param maxBytes that it may take; 0 to keep nothing
+   * @param moreVersionBytes that it may take besides, for versions alone
    */
-  RowCache(long maxBytes) {
-    this.versions = new VersionTable(maxBytes / VERSIONS_SHARE);
+  RowCache(long maxBytes, long moreVersionBytes) {
+    this.versions = new VersionTable(maxBytes / VERSIONS_SHARE + moreVersionBytes);
     this.records = new RecordCache(maxBytes - maxBytes / VERSIONS_SHARE, this::keepVersions);
   }
 

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
  * @param waiting how many of peers' reads and updates may wait for cold rows at once
  * @param cacheBytes about how many bytes are kept on the heap of recently used rows, and of what is
  *     known of others; 0 for none
+ * @param versionCacheBytes as many more for rows without their values
  * @param merges room for what peers send to be merged, from its arrival until it is committed;
  *     shared by all shards
  * @param loaded room for rows that were read from the disk, until the loop takes them; shared by
@@ -16,13 +17,18 @@ import io.cartwheel.cluster.environment.ByteBudget;
  *     shared by all shards
  */
 public record RowLimits(
-    int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded, ByteBudget fetched) {
+    int waiting,
+    long cacheBytes,
+    long versionCacheBytes,
+    ByteBudget merges,
+    ByteBudget loaded,
+    ByteBudget fetched) {
   /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
   private static final int IDS_SHARE = 8;
 
   /** Without a bound on elements. */
   public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
-    this(waiting, cacheBytes, merges, loaded, ByteBudget.unlimited());
+    this(waiting, cacheBytes, 0, merges, loaded, ByteBudget.unlimited());
   }
 
   /** Without a bound on bytes. */
@@ -38,5 +44,9 @@ public record RowLimits(
   /** How many of the bytes are for {@link StoredIds}. */
   public long idBytes() {
     return cacheBytes / IDS_SHARE;
+  }
+
+  RowCache newCache() {
+    return new RowCache(cacheBytes - idBytes(), versionCacheBytes);
   }
 }

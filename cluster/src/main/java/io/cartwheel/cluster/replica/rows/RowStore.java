@@ -96,7 +96,7 @@ public final class RowStore {
     this.loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
     this.cold = new ColdRows(limits.waiting(), loader::load, this::warm, disk.metrics());
     WriteBatch batch = disk.newBatch();
-    this.table = new RowTable(batch, limits.cacheBytes() - limits.idBytes());
+    this.table = new RowTable(batch, limits.newCache());
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
   }
 

@@ -96,11 +96,11 @@ final class RowTable {
 
   /**
    * @param batch gets the staged rows; whoever commits it adds what else belongs there
-   * @param maxBytes of committed rows; 0 for none
+   * @param committed keeps them from then on
    */
-  RowTable(WriteBatch batch, long maxBytes) {
+  RowTable(WriteBatch batch, RowCache committed) {
     this.batch = batch;
-    this.committed = new RowCache(maxBytes);
+    this.committed = committed;
   }
 
   /** As {@link RowCache#expect}. */

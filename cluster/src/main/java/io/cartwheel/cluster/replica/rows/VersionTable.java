@@ -15,21 +15,28 @@ import org.jspecify.annotations.Nullable;
  * What is known of rows without their values: enough to overwrite one that is no longer on the
  * heap, and a fraction of its size. So a write seldom has to read the engine.
  *
- * <p>A row belongs to one of many small buckets, which hold as many as fit. When one more comes,
- * the first go. (A set-associative cache, as in processors.)
+ * <p>A row goes to the emptier of two small buckets, so that all fill evenly and a table that is
+ * large enough for all rows loses next to none (Azar, Broder, Karlin and Upfal, "Balanced
+ * Allocations", 1994). From a full bucket the first rows go. A search reads the directory, which
+ * usually is one line of the processor's cache, and then one record.
  *
- * <p>An id is known by a hash of its own, beside the one that finds its bucket: together about 80
+ * <p>An id is known by a hash of its own, beside the one that finds its buckets: together about 80
  * bits, so that even of a billion rows no two are mistaken for each other. For one thread.
  *
  * <pre>
- * bucket   bytes used (2 bytes), records
- * record   hash (8 bytes), length of the versions (1), versions as in {@link VersionFormat}
+ * bucket     number of records (1 byte), their bytes (2), directory, free bytes,
+ *            records from the end backwards
+ * directory  for each record: highest byte of the hash, length of the versions (1)
+ * record     the other bytes of the hash (7), versions as in {@link VersionFormat}
  * </pre>
  */
 final class VersionTable {
   private static final int BUCKET_BYTES = 512;
-  private static final int FIRST = 2;
-  private static final int HEADER_BYTES = 9;
+  private static final int USED_AT = 1;
+  private static final int DIRECTORY_AT = 3;
+  private static final int ENTRY_BYTES = 2;
+  private static final int HASH_BYTES = 7;
+  private static final int HASH_BITS = HASH_BYTES * Byte.SIZE;
   private static final int MOST_VERSION_BYTES = 255;
 
   /** They are allocated one by one, when they are first needed. */
@@ -59,19 +66,19 @@ final class VersionTable {
   /**
    * The row without its values, null if nothing is known of it.
    *
-   * @param idHash a hash of the id, whose lower half finds the bucket
+   * @param idHash a hash of the id, whose halves find the buckets
    */
   @Nullable StoredRow get(long idHash, EntryId id) {
-    int bucket = bucketOf(idHash);
-    byte[] part = !takes(id.element().length) ? null : parts[bucket / PART_BUCKETS];
-    if (part == null) {
+    if (!takes(id.element().length)) {
       return null;
     }
-    int from = startOf(bucket);
-    int at = find(part, from, HASHER.hashBytesToLong(id.key()));
-    return at == from + usedBytes(part, from)
-        ? null
-        : format.read(part, at + HEADER_BYTES, versionBytes(part, at));
+    long hash = HASHER.hashBytesToLong(id.key());
+    StoredRow row = get(indexOf(idHash), hash);
+    return row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
+  }
+
+  private @Nullable StoredRow get(int bucket, long hash) {
+    return parts[bucket / PART_BUCKETS] == null ? null : bucketAt(bucket).get(hash);
   }
 
   /**
@@ -106,76 +113,121 @@ final class VersionTable {
   }
 
   private void put(long idHash, long hash, byte[] bytes, int rowAt, int length) {
+
+    Bucket one = bucketAt(indexOf(idHash));
+    Bucket other = bucketAt(indexOf(idHash >>> Integer.SIZE));
+    one.remove(hash);
+    other.remove(hash);
     writer.clear();
     format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
-    int bucket = bucketOf(idHash);
-    byte[] part = partOf(bucket);
-    int from = startOf(bucket);
-    int found = find(part, from, hash);
-    int end = from + usedBytes(part, from);
-    if (found < end) {
-      end = remove(part, found, found + recordBytes(part, found), end);
-    }
     if (writer.size() <= MOST_VERSION_BYTES) {
-      int size = HEADER_BYTES + writer.size();
-      int kept = from + FIRST;
-      while (end - kept + size > BUCKET_BYTES - FIRST) {
-        kept += recordBytes(part, kept);
-      }
-      end = remove(part, from + FIRST, kept, end);
-      LONGS.set(part, end, hash);
-      part[end + Long.BYTES] = (byte) writer.size();
-      System.arraycopy(writer.buffer(), 0, part, end + HEADER_BYTES, writer.size());
-      end += size;
+      (other.freeBytes() > one.freeBytes() ? other : one).add(hash, writer.buffer(), writer.size());
     }
-    SHORTS.set(part, from, (short) (end - from));
   }
 
-  /** Closes a gap; returns where the records end now. */
-  private static int remove(byte[] part, int gapFrom, int gapTo, int end) {
-    System.arraycopy(part, gapTo, part, gapFrom, end - gapTo);
-    return end - (gapTo - gapFrom);
+  /** The bucket that the lower half of these bits stands for. */
+  private int indexOf(long bits) {
+    return (int) (((bits & 0xffffffffL) * buckets) >>> Integer.SIZE);
   }
 
-  /** Where the record with this hash is, or else the end of the bucket's records. */
-  private static int find(byte[] part, int from, long hash) {
-    int end = from + usedBytes(part, from);
-    int at = from + FIRST;
-    while (at < end && (long) LONGS.get(part, at) != hash) {
-      at += recordBytes(part, at);
-    }
-    return at;
-  }
-
-  private byte[] partOf(int bucket) {
+  private Bucket bucketAt(int bucket) {
     int index = bucket / PART_BUCKETS;
     if (parts[index] == null) {
       int held = Math.min(PART_BUCKETS, buckets - index * PART_BUCKETS);
       parts[index] = new byte[held * BUCKET_BYTES];
-      for (int at = 0; at < parts[index].length; at += BUCKET_BYTES) {
-        SHORTS.set(parts[index], at, (short) FIRST);
+    }
+    return new Bucket(parts[index], bucket % PART_BUCKETS * BUCKET_BYTES);
+  }
+
+  /** A view of the bytes of one bucket; zeros are an empty one. */
+  private final class Bucket {
+    private final byte[] part;
+    private final int start;
+
+    /** Where the record begins that {@link #find} has found. */
+    private int foundAt;
+
+    Bucket(byte[] part, int start) {
+      this.part = part;
+      this.start = start;
+    }
+
+    @Nullable StoredRow get(long hash) {
+      int index = find(hash);
+      return index < 0 ? null : format.read(part, foundAt + HASH_BYTES, versionBytes(index));
+    }
+
+    /** Adds a record whose hash is not here, and removes as many of the first as it takes. */
+    void add(long hash, byte[] versions, int length) {
+      while (freeBytes() < ENTRY_BYTES + HASH_BYTES + length) {
+        remove(0, end() - HASH_BYTES - versionBytes(0));
+      }
+      int entry = entryAt(count());
+      part[entry] = (byte) (hash >>> HASH_BITS);
+      part[entry + 1] = (byte) length;
+      resize(1, HASH_BYTES + length);
+      int at = end() - usedBytes();
+      // In this order: the versions take the place of the eighth byte.
+      LONGS.set(part, at, hash);
+      System.arraycopy(versions, 0, part, at + HASH_BYTES, length);
+    }
+
+    void remove(long hash) {
+      int index = find(hash);
+      if (index >= 0) {
+        remove(index, foundAt);
       }
     }
-    return parts[index];
-  }
 
-  private static int startOf(int bucket) {
-    return bucket % PART_BUCKETS * BUCKET_BYTES;
-  }
+    private void remove(int index, int at) {
+      int length = HASH_BYTES + versionBytes(index);
+      int lowest = end() - usedBytes();
+      System.arraycopy(part, lowest, part, lowest + length, at - lowest);
+      int next = entryAt(index + 1);
+      System.arraycopy(part, next, part, entryAt(index), entryAt(count()) - next);
+      resize(-1, -length);
+    }
 
-  private int bucketOf(long idHash) {
-    return (int) (((idHash & 0xffffffffL) * buckets) >>> Integer.SIZE);
-  }
+    /** Which record has this hash, -1 if none. */
+    private int find(long hash) {
+      foundAt = end();
+      for (int i = 0; i < count(); i++) {
+        foundAt -= HASH_BYTES + versionBytes(i);
+        if (part[entryAt(i)] == (byte) (hash >>> HASH_BITS)
+            && ((long) LONGS.get(part, foundAt) ^ hash) << (Long.SIZE - HASH_BITS) == 0) {
+          return i;
+        }
+      }
+      return -1;
+    }
 
-  private static int usedBytes(byte[] part, int from) {
-    return (short) SHORTS.get(part, from);
-  }
+    int freeBytes() {
+      return end() - usedBytes() - entryAt(count());
+    }
 
-  private static int recordBytes(byte[] part, int at) {
-    return HEADER_BYTES + versionBytes(part, at);
-  }
+    private void resize(int byRecords, int byBytes) {
+      part[start] = (byte) (count() + byRecords);
+      SHORTS.set(part, start + USED_AT, (short) (usedBytes() + byBytes));
+    }
 
-  private static int versionBytes(byte[] part, int at) {
-    return part[at + Long.BYTES] & 0xff;
+    private int count() {
+      return part[start];
+    }
+
+    private int usedBytes() {
+      return (short) SHORTS.get(part, start + USED_AT);
+    }
+
+    private int entryAt(int index) {
+      return start + DIRECTORY_AT + index * ENTRY_BYTES;
+    }
+
+    private int versionBytes(int index) {
+      return part[entryAt(index) + 1] & 0xff;
+    }
+
+    private int end() {
+      return start + BUCKET_BYTES;
+    }
   }
 }

@@ -3,10 +3,12 @@ package io.cartwheel.cluster.replica.rows;
 import static io.cartwheel.cluster.kit.OneShard.key;
 import static io.cartwheel.cluster.kit.OneShard.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -54,6 +56,17 @@ class ColdVersionsTest {
     shard.loop.execute(() -> assertTrue(rows.tryReadVersions(KEY, row -> log.add(text(row)))));
     shard.time.settle();
     assertEquals(List.of("-"), log);
+  }
+
+  @Test
+  void roomForVersionsAlone_isEnough() {
+    RowCache cache = new RowCache(0, 10_000);
+    StoredRow row = shard.onDisk(KEY);
+    byte[] bytes = RowCodec.encode(row);
+    cache.put(KEY, 1, bytes, 0, bytes.length);
+
+    assertNull(cache.get(KEY));
+    assertEquals(new StoredRow(row.row().versionsOnly(), row.mint()), cache.versions(KEY));
   }
 
   @Test

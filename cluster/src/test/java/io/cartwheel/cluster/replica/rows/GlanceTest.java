@@ -89,7 +89,7 @@ class GlanceTest {
   void rowsThatChange_areSeenWhole() throws Exception {
     int keys = 50;
     int changes = 300_000;
-    RowCache cache = new RowCache(40_000);
+    RowCache cache = new RowCache(40_000, 0);
     List<byte[][]> versions = new ArrayList<>();
     for (int k = 0; k < keys; k++) {
       byte[][] ofKey = new byte[64][];
@@ -151,7 +151,7 @@ class GlanceTest {
 
   @Test
   void rowThatIsNotThere_isNotSeen() {
-    assertNull(new RowCache(0).glance(key("k"), Long.MAX_VALUE));
-    assertNull(new RowCache(CACHE_BYTES).glance(key("k"), Long.MAX_VALUE));
+    assertNull(new RowCache(0, 0).glance(key("k"), Long.MAX_VALUE));
+    assertNull(new RowCache(CACHE_BYTES, 0).glance(key("k"), Long.MAX_VALUE));
   }
 }

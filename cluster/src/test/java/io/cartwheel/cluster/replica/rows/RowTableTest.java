@@ -21,7 +21,7 @@ class RowTableTest {
 
   @Test
   void rowThatIsReadStays_othersGo() {
-    RowTable table = new RowTable(new WriteBatch(), MAX_BYTES);
+    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
     for (int i = 1; i <= 5_000; i++) {
       table.keep(OneShard.key("k" + i), StoredRow.ABSENT);
       assertEquals(StoredRow.ABSENT, table.find(OneShard.key("k1")), "after " + i);
@@ -32,7 +32,7 @@ class RowTableTest {
 
   @Test
   void rowTooLarge_isHereUntilItIsCommitted() {
-    RowTable table = new RowTable(new WriteBatch(), MAX_BYTES);
+    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
     table.keep(OneShard.key("k"), StoredRow.ABSENT);
     StoredRow large = shard.overwritten(StoredRow.ABSENT, "x".repeat(2_000));
     table.stage(OneShard.key("k"), large);
@@ -44,7 +44,7 @@ class RowTableTest {
 
   @Test
   void stagedRowsStay_howeverMuchElseIsRead() {
-    RowTable table = new RowTable(new WriteBatch(), MAX_BYTES);
+    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
     for (int i = 0; i < 200; i++) {
       table.stage(OneShard.key("s" + i), StoredRow.ABSENT);
     }
@@ -62,7 +62,7 @@ class RowTableTest {
 
   @Test
   void keyAndElement_areTwoRows() {
-    RowTable table = new RowTable(new WriteBatch(), MAX_BYTES);
+    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
     StoredRow ofKey = shard.overwritten(StoredRow.ABSENT, "key");
     StoredRow ofElement = shard.overwritten(StoredRow.ABSENT, "element");
     ElementId element = new ElementId(new byte[] {'k'}, new byte[] {'e'});
@@ -77,7 +77,7 @@ class RowTableTest {
   void whatIsThere_isWhatCameLast() {
     SplittableRandom random = new SplittableRandom(5);
     for (long maxBytes : new long[] {0, 300, MAX_BYTES, 400_000}) {
-      RowTable table = new RowTable(new WriteBatch(), maxBytes);
+      RowTable table = new RowTable(new WriteBatch(), new RowCache(maxBytes, 0));
       Map<String, StoredRow> last = new HashMap<>();
       int found = 0;
       int known = 0;

@@ -22,7 +22,7 @@ class VersionTableTest {
 
   private void put(VersionTable to, EntryId id, StoredRow row) {
     byte[] bytes = RowCodec.encode(row);
-    to.put(id.hash(), id, bytes, 0, bytes.length);
+    to.put(RecordCache.mix(id.hash()), id, bytes, 0, bytes.length);
   }
 
   private static StoredRow versions(StoredRow row) {
@@ -33,15 +33,16 @@ class VersionTableTest {
   void row_comesBackWithoutItsValues() {
     StoredRow row = shard.overwritten(StoredRow.ABSENT, "value");
     put(table, OneShard.key("k"), row);
-    assertEquals(versions(row), table.get(OneShard.key("k").hash(), OneShard.key("k")));
-    assertNull(table.get(OneShard.key("k").hash(), OneShard.key("other")));
-    assertNull(table.get(OneShard.key("other").hash(), OneShard.key("other")));
+    assertEquals(
+        versions(row), table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("k")));
+    assertNull(table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("other")));
+    assertNull(table.get(RecordCache.mix(OneShard.key("other").hash()), OneShard.key("other")));
   }
 
   @Test
   void absentRow_isKnownToBeAbsent() {
     put(table, OneShard.key("k"), StoredRow.ABSENT);
-    StoredRow known = table.get(OneShard.key("k").hash(), OneShard.key("k"));
+    StoredRow known = table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("k"));
     assertNotNull(known);
     assertTrue(known.isAbsent());
   }
@@ -53,8 +54,9 @@ class VersionTableTest {
     ElementId element = new ElementId(new byte[] {'k'}, new byte[] {'e'});
     put(table, OneShard.key("k"), ofKey);
     put(table, element, ofElement);
-    assertEquals(versions(ofKey), table.get(OneShard.key("k").hash(), OneShard.key("k")));
-    assertNull(table.get(element.hash(), element));
+    assertEquals(
+        versions(ofKey), table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("k")));
+    assertNull(table.get(RecordCache.mix(element.hash()), element));
   }
 
   @Test
@@ -66,29 +68,39 @@ class VersionTableTest {
       row = new StoredRow(row.row().merge(shard.foreign("v")), null);
     }
     put(table, id, row);
-    assertNull(table.get(id.hash(), id));
+    assertNull(table.get(RecordCache.mix(id.hash()), id));
   }
 
   @Test
   void withoutRoom_nothingIsKept() {
     VersionTable none = new VersionTable(0);
     put(none, OneShard.key("k"), shard.overwritten(StoredRow.ABSENT, "value"));
-    assertNull(none.get(OneShard.key("k").hash(), OneShard.key("k")));
+    assertNull(none.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("k")));
   }
 
   @Test
   void usualRow_takesAbout35Bytes() {
-    VersionTable large = new VersionTable(1 << 20);
+    assertEquals(35, (double) (1 << 20) / keptOf(50_000, 1 << 20), 2);
+  }
+
+  @Test
+  void with40BytesForEachRow_nextToNoneIsLost() {
     int rows = 50_000;
-    int found = 0;
+    int lost = rows - keptOf(rows, 40L * rows);
+    assertTrue(lost < rows / 1_000, lost + " lost");
+  }
+
+  private int keptOf(int rows, long tableBytes) {
+    VersionTable large = new VersionTable(tableBytes);
     for (int i = 0; i < rows; i++) {
       put(large, OneShard.key("k" + i), shard.overwritten(StoredRow.ABSENT, "value"));
     }
+    int kept = 0;
     for (int i = 0; i < rows; i++) {
       EntryId id = OneShard.key("k" + i);
-      found += large.get(id.hash(), id) == null ? 0 : 1;
+      kept += large.get(RecordCache.mix(id.hash()), id) == null ? 0 : 1;
     }
-    assertEquals(35, (double) (1 << 20) / found, 2);
+    return kept;
   }
 
   /** Many rows in few buckets: the latest of all is there, and none as it was before. */
@@ -101,7 +113,7 @@ class VersionTableTest {
     for (int i = 0; i < 20_000; i++) {
       String name = "k" + random.nextInt(200);
       EntryId id = OneShard.key(name);
-      StoredRow there = small.get(id.hash(), id);
+      StoredRow there = small.get(RecordCache.mix(id.hash()), id);
       if (there != null) {
         found++;
         assertEquals(versions(last.get(name)), there);
@@ -115,7 +127,7 @@ class VersionTableTest {
       put(small, id, row);
       ByteWriter versions = new ByteWriter();
       new VersionFormat().write(versions, versions(row));
-      assertEquals(versions.size() <= 255, small.get(id.hash(), id) != null);
+      assertEquals(versions.size() <= 255, small.get(RecordCache.mix(id.hash()), id) != null);
     }
     assertTrue(found > 1_000, found + " found");
   }
