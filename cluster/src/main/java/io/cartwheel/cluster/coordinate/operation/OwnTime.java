@@ -36,6 +36,7 @@ final class OwnTime {
   private final long usualNanos;
   private double quickNanos;
   private boolean watched;
+  private boolean hasBeenRead;
   private long latestNanos;
   private long ownNanos;
 
@@ -49,12 +50,17 @@ final class OwnTime {
   }
 
   /**
-   * Own time at this reading of the machine's monotonic clock.
+   * Own time at this reading of the machine's monotonic clock; for one that is older than another
+   * that it was given, as at that one.
    *
    * @param isWhole whether no peer is missing
    */
   long at(long machineNanos, boolean isWhole) {
     long step = machineNanos - latestNanos;
+    if (step < 0 && hasBeenRead) {
+      return ownNanos;
+    }
+    hasBeenRead = true;
     long counted = watched ? Math.min(step, GREATEST_STEP_NANOS) : step;
     boolean slows = isWhole && quickNanos > usualNanos;
     ownNanos += slows ? (long) (counted / patience()) : counted;

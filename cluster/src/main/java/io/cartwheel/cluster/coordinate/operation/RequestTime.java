@@ -32,7 +32,7 @@ public final class RequestTime {
     return nanosAt(machineNanos());
   }
 
-  /** The same for a reading of {@link #machineNanos} that has just been taken. */
+  /** The same for a reading of {@link #machineNanos} that has been taken in this turn. */
   public long nanosAt(long machineNanos) {
     return ownTime.at(machineNanos, shard.ring().isWhole());
   }

@@ -52,6 +52,18 @@ class OwnTimeTest {
     assertEquals(1, time.patience());
   }
 
+  /** A write that is taken up again at the end of a long turn brings the time of its arrival. */
+  @Test
+  void anOlderReading_doesNotSetItBack() {
+    OwnTime time = new OwnTime(USUAL);
+    time.at(0, true);
+    time.watch(true);
+    long own = time.at(5 * STEP, true);
+
+    assertEquals(own, time.at(0, true));
+    assertEquals(own + 1, time.at(5 * STEP + 1, true));
+  }
+
   @Test
   void aSingleSlowPeer_makesNobodyPatient() {
     OwnTime time = new OwnTime(USUAL);
