@@ -12,12 +12,14 @@ package io.cartwheel.resp.server;
  * way at once in it; commands that began before the round belong to another window, and do not
  * count. A command that works on several keys at once counts as that many. A window that nobody has
  * filled does not show what would happen if somebody did: it is cut to twice what was used (RFC
- * 7661).
+ * 7661), but has room for as many as have just been answered within one target. Otherwise a peer
+ * that pauses for a moment would fill it, and hold up all commands for several rounds more.
  *
  * <p>On a machine whose cores are taken by others even a lone command takes long, and a small
  * window would not make it faster, but leave the turns of the loops half empty. So the target is a
  * few times what a command takes when few are under way, within bounds; and once in a while the
- * window is closed to its minimum for one round, to measure that (as BBR does).
+ * window is closed to its minimum for one round, to measure that (as BBR does). But not before
+ * commands have been slow for long: most delays pass by themselves, and sooner without that.
  */
 final class Window {
   /** With fewer answers a round would be decided by chance. */
@@ -29,7 +31,7 @@ final class Window {
   /** The target is this many times what a command takes alone: most of that is waiting. */
   private static final double TARGET_FACTOR = 3;
 
-  /** Between two measurements of the floor at least this many times the greatest target passes. */
+  /** The floor is measured when commands have been slow for this many times the greatest target. */
   private static final int PROBE_TARGETS = 20;
 
   /** A measurement that takes more than this many times the greatest target is given up. */
@@ -53,6 +55,10 @@ final class Window {
   private long probeEndsNanos;
   private long nextProbeNanos;
   private double floorNanos;
+
+  /** About how many were answered within the last target: each counts less as it gets older. */
+  private double recentAnswers;
+
   private long roundBegunNanos;
   private int underWayAtMost;
   private int othersAtMost;
@@ -109,6 +115,8 @@ final class Window {
   }
 
   private void onRound(double meanNanos, long nowNanos) {
+    recentAnswers =
+        answers + recentAnswers * Math.exp((roundBegunNanos - nowNanos) / targetNanos());
     if (othersAtMost < limits.least) {
       floorNanos = floorNanos == 0 ? meanNanos : (floorNanos + meanNanos) / 2;
     }
@@ -116,9 +124,12 @@ final class Window {
       probing = false;
     } else {
       resize(meanNanos / targetNanos());
-      probing = meanNanos > limits.leastTargetNanos / 2.0 && nowNanos >= nextProbeNanos;
+      boolean isSlow = meanNanos > limits.leastTargetNanos / 2.0;
+      probing = isSlow && nowNanos >= nextProbeNanos;
       if (probing) {
         probeEndsNanos = nowNanos + PROBE_AT_MOST_TARGETS * limits.mostTargetNanos;
+      }
+      if (probing || !isSlow) {
         nextProbeNanos = nowNanos + PROBE_TARGETS * limits.mostTargetNanos;
       }
     }
@@ -135,12 +146,14 @@ final class Window {
   }
 
   private void resize(double ratio) {
+    double grown = size + Math.max(1, size * MOST_GROWTH * (1 - ratio));
     if (ratio > 1) {
       size = Math.min(size, underWayAtMost) * Math.max(MOST_CUT, 1 / ratio);
     } else if (wasFull) {
-      size += Math.max(1, size * MOST_GROWTH * (1 - ratio));
+      size = grown;
     } else {
-      size = Math.min(size, 2.0 * underWayAtMost);
+
+      size = Math.max(Math.min(size, 2.0 * underWayAtMost), Math.min(grown, recentAnswers));
     }
     size = Math.max(Math.min(limits.least, limits.most), Math.min(limits.most, size));
   }

@@ -139,6 +139,28 @@ class WindowTest {
     assertEquals(80, window.size());
   }
 
+  /** Few are under way as long as each is answered at once; many when a peer pauses. */
+  @Test
+  void aWindowThatNobodyFills_hasRoomForWhatComesWithinATarget() {
+    Model model = new Model(10, 100_000, 1);
+    double perSecond = model.run(2);
+
+    // A round does not count what had begun before it.
+    assertTrue(model.window.size() > perSecond * 0.025, "" + model.window.size());
+    assertTrue(model.window.size() <= perSecond * 0.050, "" + model.window.size());
+  }
+
+  @Test
+  void aDelayThatPasses_doesNotCloseIt() {
+    Model model = new Model(200, 100_000, 1);
+    model.run(10);
+    model.set(100_000, 40);
+    for (int millis = 0; millis < 2_000; millis += 40) {
+      model.runMillis(1);
+      assertTrue(model.window.size() >= 200, "" + model.window.size());
+    }
+  }
+
   @Test
   void whatBeganBeforeTheRound_countsForNothing() {
     Window window = new Window(LIMITS, 1_000 * MILLI);
