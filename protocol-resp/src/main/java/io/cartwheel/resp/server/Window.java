@@ -12,14 +12,17 @@ package io.cartwheel.resp.server;
  * way at once in it; commands that began before the round belong to another window, and do not
  * count. A command that works on several keys at once counts as that many. A window that nobody has
  * filled does not show what would happen if somebody did: it is cut to twice what was used (RFC
- * 7661), but has room for as many as have just been answered within one target. Otherwise a peer
- * that pauses for a moment would fill it, and hold up all commands for several rounds more.
+ * 7661).
  *
  * <p>On a machine whose cores are taken by others even a lone command takes long, and a small
  * window would not make it faster, but leave the turns of the loops half empty. So the target is a
  * few times what a command takes when few are under way, within bounds; and once in a while the
- * window is closed to its minimum for one round, to measure that (as BBR does). But not before
- * commands have been slow for long: most delays pass by themselves, and sooner without that.
+ * window is closed to its minimum for one round, to measure that (as BBR does).
+ *
+ * <p>Most delays pass within seconds, and come from a peer that has paused or has just started. A
+ * smaller window does not shorten them: it only lets commands pile up outside. So the window keeps
+ * room for as many as have just been answered within the greatest target, and until a delay has
+ * lasted it shrinks only for that target, and is not closed.
  */
 final class Window {
   /** With fewer answers a round would be decided by chance. */
@@ -31,8 +34,8 @@ final class Window {
   /** The target is this many times what a command takes alone: most of that is waiting. */
   private static final double TARGET_FACTOR = 3;
 
-  /** The floor is measured when commands have been slow for this many times the greatest target. */
-  private static final int PROBE_TARGETS = 20;
+  /** A delay has lasted after this many times the greatest target; as much lies between probes. */
+  private static final int LASTING_TARGETS = 20;
 
   /** A measurement that takes more than this many times the greatest target is given up. */
   private static final int PROBE_AT_MOST_TARGETS = 4;
@@ -54,9 +57,13 @@ final class Window {
   private boolean probing;
   private long probeEndsNanos;
   private long nextProbeNanos;
+
+  /** When commands will have been slow for long, unless a round is quick before. */
+  private long slowLastsNanos;
+
   private double floorNanos;
 
-  /** About how many were answered within the last target: each counts less as it gets older. */
+  /** About how many were answered within the greatest target: each counts less as it ages. */
   private double recentAnswers;
 
   private long roundBegunNanos;
@@ -72,6 +79,7 @@ final class Window {
     this.size = Math.min(limits.least, limits.most);
     this.roundBegunNanos = nowNanos;
     this.nextProbeNanos = nowNanos;
+    this.slowLastsNanos = nowNanos;
   }
 
   int size() {
@@ -115,22 +123,23 @@ final class Window {
   }
 
   private void onRound(double meanNanos, long nowNanos) {
-    recentAnswers =
-        answers + recentAnswers * Math.exp((roundBegunNanos - nowNanos) / targetNanos());
+    double age = (double) (nowNanos - roundBegunNanos) / limits.mostTargetNanos;
+    recentAnswers = answers + recentAnswers * Math.exp(-age);
     if (othersAtMost < limits.least) {
       floorNanos = floorNanos == 0 ? meanNanos : (floorNanos + meanNanos) / 2;
     }
+    long lastingNanos = nowNanos + LASTING_TARGETS * limits.mostTargetNanos;
     if (probing) {
       probing = false;
     } else {
-      resize(meanNanos / targetNanos());
       boolean isSlow = meanNanos > limits.leastTargetNanos / 2.0;
-      probing = isSlow && nowNanos >= nextProbeNanos;
+      slowLastsNanos = isSlow ? slowLastsNanos : lastingNanos;
+      boolean hasLasted = nowNanos - slowLastsNanos >= 0;
+      resize(meanNanos, hasLasted ? targetNanos() : limits.mostTargetNanos);
+      probing = hasLasted && nowNanos - nextProbeNanos >= 0;
       if (probing) {
         probeEndsNanos = nowNanos + PROBE_AT_MOST_TARGETS * limits.mostTargetNanos;
-      }
-      if (probing || !isSlow) {
-        nextProbeNanos = nowNanos + PROBE_TARGETS * limits.mostTargetNanos;
+        nextProbeNanos = lastingNanos;
       }
     }
     beginRound(nowNanos);
@@ -145,14 +154,17 @@ final class Window {
     tookNanos = 0;
   }
 
-  private void resize(double ratio) {
-    double grown = size + Math.max(1, size * MOST_GROWTH * (1 - ratio));
-    if (ratio > 1) {
-      size = Math.min(size, underWayAtMost) * Math.max(MOST_CUT, 1 / ratio);
+  /**
+   * @param bearableNanos it shrinks only if commands take longer than this
+   */
+  private void resize(double meanNanos, double bearableNanos) {
+    double ratio = meanNanos / targetNanos();
+    double grown = ratio > 1 ? size : size + Math.max(1, size * MOST_GROWTH * (1 - ratio));
+    if (meanNanos > bearableNanos) {
+      size = Math.min(size, underWayAtMost) * Math.max(MOST_CUT, bearableNanos / meanNanos);
     } else if (wasFull) {
       size = grown;
     } else {
-
       size = Math.max(Math.min(size, 2.0 * underWayAtMost), Math.min(grown, recentAnswers));
     }
     size = Math.max(Math.min(limits.least, limits.most), Math.min(limits.most, size));

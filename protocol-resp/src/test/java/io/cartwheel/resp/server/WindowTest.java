@@ -134,31 +134,43 @@ class WindowTest {
     for (int i = 0; i < 10_000; i++) {
       window.onBegun(1, 40);
       window.onAnswered(1, 1, now, now + MILLI);
-      now += MILLI;
+      now += 10 * MILLI;
     }
     assertEquals(80, window.size());
   }
 
   /** Few are under way as long as each is answered at once; many when a peer pauses. */
   @Test
-  void aWindowThatNobodyFills_hasRoomForWhatComesWithinATarget() {
-    Model model = new Model(10, 100_000, 1);
-    double perSecond = model.run(2);
+  void aWindowThatNobodyFills_hasRoomForWhatComesWithinTheGreatestTarget() {
+    Model model = new Model(3, 100_000, 1);
+    double perSecond = model.run(3);
 
     // A round does not count what had begun before it.
-    assertTrue(model.window.size() > perSecond * 0.025, "" + model.window.size());
-    assertTrue(model.window.size() <= perSecond * 0.050, "" + model.window.size());
+    assertTrue(model.window.size() > perSecond * 0.125, "" + model.window.size());
+    assertTrue(model.window.size() <= perSecond * 0.260, "" + model.window.size());
   }
 
   @Test
   void aDelayThatPasses_doesNotCloseIt() {
     Model model = new Model(200, 100_000, 1);
     model.run(10);
-    model.set(100_000, 40);
-    for (int millis = 0; millis < 2_000; millis += 40) {
+    model.set(100_000, 150);
+    long begunNanos = model.nowNanos;
+    while (model.nowNanos - begunNanos < 3_000 * MILLI) {
       model.runMillis(1);
       assertTrue(model.window.size() >= 200, "" + model.window.size());
     }
+  }
+
+  @Test
+  void aDelayBeyondTheGreatestTarget_shrinksItBeforeItHasLasted() {
+    Model model = new Model(100_000, 100_000, 1);
+    model.run(10);
+    model.set(2_000, 1);
+    model.run(3);
+    model.run(1);
+
+    assertTrue(model.meanMillis() < 300, "" + model.meanMillis());
   }
 
   @Test
