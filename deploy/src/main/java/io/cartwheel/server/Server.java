@@ -30,12 +30,6 @@ final class Server implements AutoCloseable {
   /** As many hex digits as Redis's run_id needs. */
   private static final int RUN_ID_BYTES = 20;
 
-  /**
-   * How many eighths of the heap are for messages of peers and for writes that wait; clients have
-   * {@code clients.max-memory}.
-   */
-  private static final int WAITING_EIGHTHS = 3;
-
   private final NettyNode node;
   private final RespServer resp;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -53,7 +47,8 @@ final class Server implements AutoCloseable {
    *     its loops, or listen on an address
    */
   static Server start(Settings settings, String file) {
-    settings.checkFits(Runtime.getRuntime().maxMemory());
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    settings.checkFits(heapBytes);
     long startMillis = System.currentTimeMillis();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
     OpeningEngine engine = new OpeningEngine(settings, data);
@@ -63,7 +58,7 @@ final class Server implements AutoCloseable {
     try {
       node =
           NettyNode.open(
-              settings.toNodeSettings(Runtime.getRuntime().maxMemory() / 8 * WAITING_EIGHTHS),
+              settings.toNodeSettings(settings.waitingBytes(heapBytes)),
               tables -> engine.get(),
               Commands.updates(),
               new NettyNode.Host(

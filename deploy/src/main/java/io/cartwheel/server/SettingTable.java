@@ -200,7 +200,7 @@ final class SettingTable {
               Long.MAX_VALUE,
               List.of(),
               false,
-              "as much more for rows without their values; 40 bytes a key, and none is read to be overwritten"),
+              "as much more for rows without their values, so that writes seldom read; 40 bytes a key"),
           secret(
               "requirepass",
               "password of clients; needed to serve others than loopback, unless protected-mode is"

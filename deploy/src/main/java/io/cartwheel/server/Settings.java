@@ -146,6 +146,15 @@ final class Settings {
   }
 
   /**
+   * How much peers and writes may make the node keep: three eighths of the heap. What versions get
+   * is taken from that, down to one eighth, so that all shares together fit.
+   */
+  long waitingBytes(long heapBytes) {
+    long eighth = heapBytes / 8;
+    return Math.max(eighth, 3 * eighth - (Long) Setting.value(values, "version-cache-size"));
+  }
+
+  /**
    * @param waitingBytes how much peers and writes may make the node keep on its heap
    */
   NodeSettings toNodeSettings(long waitingBytes) {

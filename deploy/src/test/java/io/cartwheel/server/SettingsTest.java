@@ -214,6 +214,13 @@ class SettingsTest {
   }
 
   @Test
+  void versionCache_isTakenFromWhatMayWait() {
+    assertEquals(300, overrides().waitingBytes(800));
+    assertEquals(250, overrides("version-cache-size=50").waitingBytes(800));
+    assertEquals(100, overrides("version-cache-size=400").waitingBytes(800));
+  }
+
+  @Test
   void file_thatIsMissingBrokenOrOfSomethingElseIsRefusedByName() throws IOException {
     for (String content : List.of("cartwheel {", "redis { port = 1 }", "cartwheel = 3")) {
       Path file = file(content);

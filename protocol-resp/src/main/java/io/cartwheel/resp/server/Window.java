@@ -58,6 +58,8 @@ final class Window {
   private long probeEndsNanos;
   private long nextProbeNanos;
 
+  private boolean wasSlow;
+
   /** When commands will have been slow for long, unless a round is quick before. */
   private long slowLastsNanos;
 
@@ -79,7 +81,6 @@ final class Window {
     this.size = Math.min(limits.least, limits.most);
     this.roundBegunNanos = nowNanos;
     this.nextProbeNanos = nowNanos;
-    this.slowLastsNanos = nowNanos;
   }
 
   int size() {
@@ -133,8 +134,9 @@ final class Window {
       probing = false;
     } else {
       boolean isSlow = meanNanos > limits.leastTargetNanos / 2.0;
-      slowLastsNanos = isSlow ? slowLastsNanos : lastingNanos;
-      boolean hasLasted = nowNanos - slowLastsNanos >= 0;
+      slowLastsNanos = wasSlow ? slowLastsNanos : lastingNanos;
+      wasSlow = isSlow;
+      boolean hasLasted = isSlow && nowNanos - slowLastsNanos >= 0;
       resize(meanNanos, hasLasted ? targetNanos() : limits.mostTargetNanos);
       probing = hasLasted && nowNanos - nextProbeNanos >= 0;
       if (probing) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The window, with a model of what it protects: a queue with a rate, behind a delay. */
 class WindowTest {
@@ -66,6 +68,12 @@ class WindowTest {
         tookNanos += nowNanos - first[0];
         window.onAnswered(1, 1, first[0], nowNanos);
       }
+    }
+
+    /** What is under way is answered at once, and then nothing happens. */
+    void rest(int millis) {
+      underWay.clear();
+      nowNanos += millis * MILLI;
     }
 
     double meanMillis() {
@@ -150,11 +158,13 @@ class WindowTest {
     assertTrue(model.window.size() <= perSecond * 0.260, "" + model.window.size());
   }
 
-  @Test
-  void aDelayThatPasses_doesNotCloseIt() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60_000})
+  void aDelayThatPasses_doesNotCloseIt(int idleMillis) {
     Model model = new Model(200, 100_000, 1);
     model.run(10);
     model.set(100_000, 150);
+    model.rest(idleMillis);
     long begunNanos = model.nowNanos;
     while (model.nowNanos - begunNanos < 3_000 * MILLI) {
       model.runMillis(1);

@@ -62,8 +62,8 @@ record Ended(Outcome outcome, byte[] reply, int answered, int needed, long clock
   }
 
   /**
-   * Whether too few nodes have room for its value, and not merely the one that was asked. That is
-   * the last word: this node goes on coordinating the key, so no other may take the write instead.
+   * Whether too few nodes have room for its value, as far as the one that was asked can tell. That
+   * is the last word, though another may reach more: this one may go on coordinating the key.
    */
   boolean lacksSpaceEverywhere() {
     return outcome == Outcome.NO_SPACE && answered < needed;

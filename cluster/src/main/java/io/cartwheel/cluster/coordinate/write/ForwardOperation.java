@@ -345,17 +345,16 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
           // All are only busy, and will go on.
           startAgainSoon();
         } else {
-          onRefusedByDisk(new Failure.Busy("the storage engine of " + last + " stalls"));
+          onRefusedByDisk(new Failure.Busy("the storage engine of " + last + " stalls"), false);
         }
       }
       case NO_SPACE -> {
-        Failure failure = new Failure.NoSpace(ended.answered(), ended.needed());
-        if (ended.lacksSpaceEverywhere()) {
-          shard.metrics().busy.inc();
-          onHopeless(failure);
+        attempts.onNotExecuted();
+        if (ended.lacksSpaceEverywhere() && attempts.mayTakeEffect()) {
+          giveUp();
         } else {
-          attempts.onNotExecuted();
-          onRefusedByDisk(failure);
+          onRefusedByDisk(
+              new Failure.NoSpace(ended.answered(), ended.needed()), ended.lacksSpaceEverywhere());
         }
       }
       case TOO_MANY_SIBLINGS ->
@@ -376,9 +375,9 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
     }
   }
 
-  /** The last node's engine or disk takes no writes; another node's may. */
-  private void onRefusedByDisk(Failure failure) {
-    if (hasAskedAll() && !attempts.isRetry()) {
+  /** The last node's engine or disk takes no writes; another node's may, unless that is final. */
+  private void onRefusedByDisk(Failure failure, boolean isFinal) {
+    if (isFinal || (hasAskedAll() && !attempts.isRetry())) {
       shard.metrics().busy.inc();
       finish(new Result<>(null, failure));
     } else {
