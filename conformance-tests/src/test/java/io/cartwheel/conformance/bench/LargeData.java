@@ -91,7 +91,7 @@ final class LargeData implements Experiment {
     Deployment usual = new Deployment(1, "everysec").with("storage.rocksdb.direct-reads", isDirect);
     measure(report, usual, 0, List.of("GET", "SET"));
 
-    long versionMegabytes = 1 + (options.keys() * VERSION_BYTES >> 20);
+    long versionMegabytes = 1 + ((options.keys() * VERSION_BYTES) >> 20);
     // The caches may take half of it; the JVM does not count one of its spaces for survivors.
     long heapMegabytes = Math.max(HEAP_MEGABYTES, (ROW_MEGABYTES + versionMegabytes) * 21 / 10);
     report.text("### With room for the versions of all rows");

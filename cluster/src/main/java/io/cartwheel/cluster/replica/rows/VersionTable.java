@@ -113,7 +113,6 @@ final class VersionTable {
   }
 
   private void put(long idHash, long hash, byte[] bytes, int rowAt, int length) {
-
     Bucket one = bucketAt(indexOf(idHash));
     Bucket other = bucketAt(indexOf(idHash >>> Integer.SIZE));
     one.remove(hash);
