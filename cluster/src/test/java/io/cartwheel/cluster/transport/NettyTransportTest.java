@@ -118,6 +118,9 @@ class NettyTransportTest {
     SocketNode b = nodes.start("b");
     SocketNode.dial(a, b);
     SocketNode.awaitLinked(a, b);
+    // A link is announced a moment before its lanes let anything leave.
+    assertTrue(a.send(0, b.name, merge(0, 1)));
+    SocketNode.await("the lane is open", () -> !b.arrived.isEmpty());
     CompletableFuture<Long> atCommit = new CompletableFuture<>();
     NettyEventLoop loop = a.loops.loop(0);
     Counter sent = a.metrics.counter("transport.bytes.sent");
