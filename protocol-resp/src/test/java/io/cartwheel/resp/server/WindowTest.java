@@ -81,6 +81,15 @@ class WindowTest {
     }
   }
 
+  /** A saturated cluster, so many seconds after its rate has fallen. */
+  private static Model slowedDown(int fromPerSecond, int toPerSecond, int seconds) {
+    Model model = new Model(100_000, fromPerSecond, 1);
+    model.run(10);
+    model.set(toPerSecond, 1);
+    model.run(seconds);
+    return model;
+  }
+
   @Test
   void aFastCluster_isKeptBusy_andAnswersSoon() {
     Model model = new Model(100_000, 10_000, 1);
@@ -110,10 +119,7 @@ class WindowTest {
 
   @Test
   void whenTheClusterBecomesSlower_theWindowFollowsBeforeCommandsTimeOut() {
-    Model model = new Model(100_000, 20_000, 1);
-    model.run(10);
-    model.set(1_500, 1);
-    model.run(5);
+    Model model = slowedDown(20_000, 1_500, 5);
     model.run(5);
     assertTrue(model.meanMillis() < 150, "" + model.meanMillis());
     model.set(20_000, 1);
@@ -174,10 +180,7 @@ class WindowTest {
 
   @Test
   void aDelayBeyondTheGreatestTarget_shrinksItBeforeItHasLasted() {
-    Model model = new Model(100_000, 100_000, 1);
-    model.run(10);
-    model.set(2_000, 1);
-    model.run(3);
+    Model model = slowedDown(100_000, 2_000, 3);
     model.run(1);
 
     assertTrue(model.meanMillis() < 300, "" + model.meanMillis());

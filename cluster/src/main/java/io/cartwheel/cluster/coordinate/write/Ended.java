@@ -65,7 +65,7 @@ record Ended(Outcome outcome, byte[] reply, int answered, int needed, long clock
    * Whether too few nodes have room for its value, as far as the one that was asked can tell. That
    * is the last word, though another may reach more: this one may go on coordinating the key.
    */
-  boolean lacksSpaceEverywhere() {
+  boolean tooFewHaveSpace() {
     return outcome == Outcome.NO_SPACE && answered < needed;
   }
 

@@ -350,11 +350,11 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
       }
       case NO_SPACE -> {
         attempts.onNotExecuted();
-        if (ended.lacksSpaceEverywhere() && attempts.mayTakeEffect()) {
+        if (ended.tooFewHaveSpace() && attempts.mayTakeEffect()) {
           giveUp();
         } else {
           onRefusedByDisk(
-              new Failure.NoSpace(ended.answered(), ended.needed()), ended.lacksSpaceEverywhere());
+              new Failure.NoSpace(ended.answered(), ended.needed()), ended.tooFewHaveSpace());
         }
       }
       case TOO_MANY_SIBLINGS ->

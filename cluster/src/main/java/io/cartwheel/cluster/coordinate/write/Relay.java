@@ -77,7 +77,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
     if (reply instanceof Message.Forwarded answer
         && answer.outcome() != Outcome.NOT_SERVING
         && answer.outcome() != Outcome.STALLED
-        && (answer.outcome() != Outcome.NO_SPACE || Ended.of(answer).lacksSpaceEverywhere())
+        && (answer.outcome() != Outcome.NO_SPACE || Ended.of(answer).tooFewHaveSpace())
         && answer.outcome() != Outcome.UNREAD) {
       end();
       pending.end(Ended.of(answer));
