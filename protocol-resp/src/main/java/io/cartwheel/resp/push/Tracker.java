@@ -121,6 +121,11 @@ public final class Tracker {
     }
   }
 
+  /** Whether its client may have kept what it read of this key. */
+  public boolean hasRead(Key key) {
+    return board.trackers().remembers(cache, key);
+  }
+
   /** Whether this connection's own writes go untold. */
   public boolean isNoLoop() {
     TrackingMode now = mode;

@@ -84,6 +84,11 @@ public final class Trackers {
     evicted.forEach(Runnable::run);
   }
 
+  /** Whether a connection is yet to be told of a key's next change. */
+  synchronized boolean remembers(Cache cache, EntryId key) {
+    return keysOf.getOrDefault(cache, Set.of()).contains(key);
+  }
+
   /** A connection is not to be told of what this request changes. */
   synchronized void spare(Cache cache, RequestId request) {
     writers.put(request, cache);

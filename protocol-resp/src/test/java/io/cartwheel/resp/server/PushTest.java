@@ -173,6 +173,18 @@ class PushTest {
   }
 
   @Test
+  void ownWrite_isToldAfterItsReply_alsoIfWordFromAnOwnerComesFirst() throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = tracking(server)) {
+      client.send("GET k\r\nHOLD k\r\n").expect("_\r\n");
+      server.awaitHeld(1);
+      server.notices.listener.onChanged(new Key(new byte[] {'k'}), null);
+      server.answer(0, "done");
+      client.expect("$4\r\ndone\r\n" + INVALIDATED);
+    }
+  }
+
+  @Test
   void ownWrite_isToldWithItsReply_withoutWordFromOwners() throws Exception {
     try (TestServer server = new TestServer();
         RawClient client = tracking(server)) {
