@@ -98,6 +98,10 @@ final class Edits {
     return occasion;
   }
 
+  StoredKey stored() {
+    return stored;
+  }
+
   long count(ElementKind kind) {
     return counts[kind.code()];
   }

@@ -95,7 +95,8 @@ public enum ElementKind {
     return Arrays.copyOfRange(stored, nameAt(), stored.length);
   }
 
-  private int nameAt() {
+  /** Where the name begins in what is stored. */
+  int nameAt() {
     return isScattered() ? 1 + Integer.BYTES : 1;
   }
 

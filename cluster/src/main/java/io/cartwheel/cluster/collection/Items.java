@@ -81,8 +81,12 @@ public final class Items {
 
   /** About how many bytes the element of an item has; at most twice too many. */
   public static long sizeBytes(Item item) {
-    return item.key().length
-        + (isByName(item.key()) ? 1L << (item.tag() & ((1 << SIZE_BITS) - 1)) : 0);
+    return item.key().length + (isByName(item.key()) ? valueBytes(item.tag()) : 0);
+  }
+
+  /** The same without the key, from the tag of an item by name. */
+  static long valueBytes(long tag) {
+    return 1L << (tag & ((1 << SIZE_BITS) - 1));
   }
 
   static boolean isByName(byte[] key) {

@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 
@@ -19,6 +22,9 @@ public final class Ranking {
 
   /** Fewer are searched for one by one. */
   private static final int LEAST_RANGE = 32;
+
+  /** A longer value is not kept beside its item: to find its row is little beside copying it. */
+  private static final int KEPT_VALUE_BYTES = 256;
 
   private final Edits edits;
   private final ElementKind kind;
@@ -73,7 +79,10 @@ public final class Ranking {
 
   /** The elements of a range. */
   public List<Element> range(long from, long to) {
-    List<Item> items = items(from, to);
+    return elementsOfRange(items(from, to), from, to);
+  }
+
+  private List<Element> elementsOfRange(List<Item> items, long from, long to) {
     boolean wantsNeighbours = (from <= 0 || to >= size()) && items.size() < NEIGHBOURS;
     try {
       return elements(items, (wantsNeighbours ? size() : items.size()) >= LEAST_RANGE);
@@ -84,6 +93,53 @@ public final class Ranking {
             .forEach(item -> edits.find(item.key(), true));
       }
       throw missing;
+    }
+  }
+
+  /**
+   * The same, for a caller that does not go on to change them. Of a range that is read again and
+   * again, the values are kept beside the index, and no row is read.
+   */
+  public List<Element> view(long from, long to) {
+    if (!hasRows()) {
+      return range(from, to);
+    }
+    List<LeafRun> runs = runs(from, to);
+    List<Item> lacking = new ArrayList<>();
+    for (LeafRun run : runs) {
+      for (int i = 0; i < run.size(); i++) {
+        if (run.value(i) == null) {
+          lacking.add(run.item(i));
+        }
+      }
+    }
+    Iterator<Element> read = elementsOfRange(lacking, from, to).iterator();
+    List<Element> elements = new ArrayList<>(countOf(from, to));
+    for (LeafRun run : runs) {
+      addAll(run, read, elements);
+    }
+    return elements;
+  }
+
+  /** Takes from {@code read} each element whose value is not kept, and offers it to be. */
+  private void addAll(LeafRun run, Iterator<Element> read, List<Element> into) {
+    byte[][] offered = null;
+    long keptBytes = 0;
+    for (int i = 0; i < run.size(); i++) {
+      byte[] kept = run.value(i);
+      Element element = kept != null ? new Element(run.key(i, kind.nameAt()), kept) : read.next();
+      into.add(element);
+      if (kept != null) {
+        keptBytes += kept.length;
+      } else if (element.expiryMillis() == Sibling.NO_EXPIRY
+          && element.value().length <= KEPT_VALUE_BYTES) {
+        offered = offered == null ? new byte[run.size()][] : offered;
+        offered[i] = element.value();
+      }
+    }
+    edits.occasion().onRead(0, keptBytes);
+    if (offered != null) {
+      edits.stored().keep(run, offered);
     }
   }
 
@@ -110,11 +166,18 @@ public final class Ranking {
         end -= (end - begin) / 2;
       }
     }
-    List<Item> items = items(begin, end);
+    List<LeafRun> runs = runs(begin, end);
+    long[] sizes = new long[countOf(begin, end)];
+    int at = 0;
+    for (LeafRun run : runs) {
+      for (int i = 0; i < run.size(); i++) {
+        sizes[at++] = run.keyBytes(i) + (isByValue ? 0 : Items.valueBytes(run.tag(i)));
+      }
+    }
     long bytes = 0;
     int count = 0;
-    for (; count < items.size() && bytes <= maxBytes; count++) {
-      bytes += Items.sizeBytes(items.get(fromTheEnd ? items.size() - 1 - count : count));
+    for (; count < sizes.length && bytes <= maxBytes; count++) {
+      bytes += sizes[fromTheEnd ? sizes.length - 1 - count : count];
     }
     return count;
   }
@@ -125,6 +188,14 @@ public final class Ranking {
   }
 
   private List<Item> items(long from, long to) {
+    return LeafRun.itemsOf(runs(from, to));
+  }
+
+  private int countOf(long from, long to) {
+    return (int) Math.max(0, Math.min(size(), to) - Math.max(0, from));
+  }
+
+  private List<LeafRun> runs(long from, long to) {
     long begin = Math.max(0, from);
     long end = Math.min(size(), to);
     if (begin >= end) {
@@ -134,9 +205,9 @@ public final class Ranking {
     edits.occasion().onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
     ElementIndex index = edits.index();
     long base = index.rankOf(first);
-    List<Item> items = index.tree().items(base + begin, base + end);
-    edits.occasion().onRead(0, items.size() == 1 ? items.get(0).key().length : 0);
-    return items;
+    List<LeafRun> runs = index.tree().runs(base + begin, base + end);
+    edits.occasion().onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
+    return runs;
   }
 
   /** How many bytes a range has in the index: its names, and a few more for each; O(log n). */
@@ -146,11 +217,15 @@ public final class Ranking {
     return index.tree().keyBytes(base + Math.max(0, from), base + Math.min(size(), to));
   }
 
+  /** Whether its items do not say all. */
+  private boolean hasRows() {
+    return !isByValue && kind != ElementKind.MEMBER;
+  }
+
   private List<Element> elements(List<Item> items, boolean areRange) {
     List<Element> elements = new ArrayList<>(items.size());
-    if (isByValue || kind == ElementKind.MEMBER) {
+    if (!hasRows()) {
       for (Item item : items) {
-
         elements.add(
             isByValue
                 ? Items.ranked(item)

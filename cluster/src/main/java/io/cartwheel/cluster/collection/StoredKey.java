@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
+import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Frontier;
@@ -23,6 +25,9 @@ public interface StoredKey {
 
   /** The same for a page of the index. */
   @Nullable Page page(long number);
+
+  /** Offers the values that the rows of a run show now, as for {@link PageTable#keep}. */
+  default void keep(LeafRun run, byte[] @Nullable [] values) {}
 
   /**
    * The index, which agrees with the rows and has no doubtful items; not to be changed.

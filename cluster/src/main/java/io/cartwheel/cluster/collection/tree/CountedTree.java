@@ -138,11 +138,16 @@ public final class CountedTree {
 
   /** The items from one rank up to another, exclusive. Missing pages are fetched together. */
   public List<Item> items(long from, long to) {
-    List<Item> items = new ArrayList<>();
-    if (from < to && !collect(root, from, to, items)) {
+    return LeafRun.itemsOf(runs(from, to));
+  }
+
+  /** The same, leaf by leaf. */
+  public List<LeafRun> runs(long from, long to) {
+    List<LeafRun> runs = new ArrayList<>();
+    if (from < to && !collect(root, from, to, runs)) {
       throw new NotAtHand();
     }
-    return items;
+    return runs;
   }
 
   /**
@@ -162,11 +167,9 @@ public final class CountedTree {
         + (left == 0 || at == page.size() ? 0 : keyBytesBefore(childOf(page, at), left));
   }
 
-  private boolean collect(Page page, long from, long to, List<Item> into) {
+  private boolean collect(Page page, long from, long to, List<LeafRun> into) {
     if (page.isLeaf()) {
-      for (long i = Math.max(0, from); i < Math.min(to, page.size()); i++) {
-        into.add(page.item((int) i));
-      }
+      into.add(new LeafRun(page, (int) Math.max(0, from), (int) Math.min(to, page.size())));
       return true;
     }
     boolean isWhole = true;
@@ -280,9 +283,9 @@ public final class CountedTree {
   /** Moves the second half of a child into a new one. */
   private void split(Page parent, int at, Page child) {
     int middle = child.size() / 2;
-    byte[] bound = child.key(middle);
+    byte[] bound = child.key(middle, 0);
     if (child.isLeaf()) {
-      bound = Arrays.copyOf(bound, Arrays.mismatch(child.key(middle - 1), bound) + 1);
+      bound = Arrays.copyOf(bound, Arrays.mismatch(child.key(middle - 1, 0), bound) + 1);
     }
     Page right = child.copyAs(nextPage++);
     right.remove(0, middle);

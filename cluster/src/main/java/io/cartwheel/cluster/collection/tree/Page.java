@@ -43,6 +43,11 @@ public final class Page {
   /** About what the objects around its bytes cost. */
   private static final int OVERHEAD_BYTES = 96;
 
+  /** And those around a value that is kept beside an item. */
+  private static final int VALUE_OVERHEAD_BYTES = 24;
+
+  private static final byte[][] NO_VALUES = {};
+
   /** The number of a root, which is not among the {@link Pages}. */
   static final long ROOT = 0;
 
@@ -54,6 +59,14 @@ public final class Page {
 
   /** Where the last search has ended: most are for the same key again, or for its neighbour. */
   private int finger;
+
+  /**
+   * What readers have found beside the items of a leaf; never stored. Null if it has not been read
+   * since it changed, and empty after the first time.
+   */
+  private byte @Nullable [] @Nullable [] values;
+
+  private int valueBytes;
 
   /** These four are those of the {@link PageTable} that it is in. */
   @Nullable Page next;
@@ -117,7 +130,7 @@ public final class Page {
 
   /** About what it takes on the heap. */
   public long sizeBytes() {
-    return OVERHEAD_BYTES + bytes.length + (long) Integer.BYTES * offsets.length;
+    return OVERHEAD_BYTES + valueBytes + bytes.length + (long) Integer.BYTES * offsets.length;
   }
 
   boolean isLeaf() {
@@ -136,12 +149,44 @@ public final class Page {
     return (long) LONGS.get(bytes, offsets[entry] + at);
   }
 
-  byte[] key(int entry) {
-    return Arrays.copyOfRange(bytes, offsets[entry] + keyAt(), offsets[entry + 1]);
+  byte[] key(int entry, int skippedBytes) {
+    return Arrays.copyOfRange(bytes, offsets[entry] + keyAt() + skippedBytes, offsets[entry + 1]);
   }
 
   Item item(int entry) {
-    return new Item(key(entry), time(entry), field(entry, TAG_AT));
+    return new Item(key(entry, 0), time(entry), tag(entry));
+  }
+
+  long tag(int entry) {
+    return field(entry, TAG_AT);
+  }
+
+  byte @Nullable [] value(int entry) {
+    return values == null || entry >= values.length ? null : values[entry];
+  }
+
+  /** As {@link PageTable#keep}. */
+  void keep(int from, byte[] @Nullable [] found) {
+    if (values == null) {
+      values = NO_VALUES;
+      return;
+    }
+    if (values.length == 0) {
+      values = new byte[size()][];
+      valueBytes = Integer.BYTES * size();
+    }
+    for (int i = 0; i < found.length; i++) {
+      byte[] value = found[i];
+      if (value != null && values[from + i] == null) {
+        values[from + i] = value;
+        valueBytes += VALUE_OVERHEAD_BYTES + value.length;
+      }
+    }
+  }
+
+  void forgetValues() {
+    values = null;
+    valueBytes = 0;
   }
 
   long time(int entry) {

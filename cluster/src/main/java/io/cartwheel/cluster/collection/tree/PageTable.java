@@ -62,8 +62,22 @@ public final class PageTable {
     }
   }
 
-  /** One of its pages stays until {@link #onStored}. */
+  /**
+   * Keeps a value beside each item of a run, until its leaf changes or is forgotten. Not if the
+   * leaf is a copy, nor the first time: most of what is read once is not read again.
+   *
+   * @param values null for each that is not to be kept
+   */
+  public void keep(LeafRun run, byte[] @Nullable [] values) {
+    if (get(run.leaf.number()) == run.leaf) {
+      run.leaf.keep(run.from, values);
+      recount(run.leaf);
+    }
+  }
+
+  /** One of its pages is about to change, and stays until {@link #onStored}. */
   public void onChanged(Page page) {
+    page.forgetValues();
     if (!page.isChanged) {
       page.isChanged = true;
       changed = changed.isEmpty() ? new ArrayList<>() : changed;

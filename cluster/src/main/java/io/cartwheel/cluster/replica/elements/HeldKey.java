@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.StoredKey;
+import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.message.Message;
@@ -122,6 +123,11 @@ final class HeldKey implements OwnElements.Held {
   @Override
   public @Nullable Page page(long number) {
     return open.pages.find(number);
+  }
+
+  @Override
+  public void keep(LeafRun run, byte[] @Nullable [] values) {
+    open.pages.keep(run, values);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.collection.tree.Pages;
@@ -127,8 +128,8 @@ final class PageFile implements Pages {
 
   @Override
   public Page edit(Page page) {
-    beforeChange.accept(page);
     atHand.onChanged(page);
+    beforeChange.accept(page);
     return page;
   }
 
@@ -142,6 +143,11 @@ final class PageFile implements Pages {
     atHand.remove(number);
     gone = gone.isEmpty() ? new ArrayList<>() : gone;
     gone.add(number);
+  }
+
+  /** As {@link PageTable#keep}. */
+  void keep(LeafRun run, byte[] @Nullable [] values) {
+    atHand.keep(run, values);
   }
 
   void addChangesTo(WriteBatch batch) {

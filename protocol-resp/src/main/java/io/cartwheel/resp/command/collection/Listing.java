@@ -63,7 +63,7 @@ public record Listing(
 
   /** All of it at once. */
   public Reply whole() {
-    List<Element> elements = ranking.range(from, to);
+    List<Element> elements = ranking.view(from, to);
     List<Reply> items = new ArrayList<>(elements.size() * repliesEach);
     for (int i = 0; i < elements.size(); i++) {
       show.accept(elements.get(isReversed ? elements.size() - 1 - i : i), items);

@@ -59,7 +59,11 @@ public final class FieldReader {
   }
 
   public byte[] bytes() {
-    int size = i32();
+    return raw(i32());
+  }
+
+  /** So many bytes, without a length in front. */
+  byte[] raw(int size) {
     need(size);
     at += size;
     return Arrays.copyOfRange(buffer, at - size, at);

@@ -33,7 +33,11 @@ public final class FieldWriter {
   }
 
   public FieldWriter bytes(byte[] value) {
-    i32(value.length);
+    return i32(value.length).raw(value);
+  }
+
+  /** Without their length. */
+  FieldWriter raw(byte[] value) {
     reserve(value.length);
     System.arraycopy(value, 0, buffer, length, value.length);
     length += value.length;

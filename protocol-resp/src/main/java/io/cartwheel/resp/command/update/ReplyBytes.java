@@ -25,6 +25,9 @@ public final class ReplyBytes {
   /** Comes before a set of keys, and a reply. */
   private static final byte MISSED = '!';
 
+  /** A type and a length. */
+  private static final int HEADER_BYTES = 1 + Integer.BYTES;
+
   private ReplyBytes() {}
 
   /** The reply of a query that has not found the keys at these places. */
@@ -84,45 +87,63 @@ public final class ReplyBytes {
    * @throws IllegalArgumentException if the bytes are not such a reply
    */
   public static Reply decode(byte[] bytes) {
-    if (Arrays.equals(bytes, OK)) {
-      return Reply.OK;
-    }
-    if (bytes.length == 0) {
-      throw new IllegalArgumentException("an empty reply");
-    }
-    byte[] content = Arrays.copyOfRange(bytes, 1, bytes.length);
-    return switch (bytes[0]) {
+    return Arrays.equals(bytes, OK) ? Reply.OK : decode(new FieldReader(bytes), bytes.length);
+  }
+
+  private static Reply decode(FieldReader in, int sizeBytes) {
+    int type = in.u8();
+    byte[] content = in.raw(sizeBytes - 1);
+    return type == '$' ? new Reply.Bulk(content) : decode(type, content);
+  }
+
+  private static Reply decode(int type, byte[] content) {
+    return switch (type) {
       case MISSED -> {
         FieldReader in = new FieldReader(content);
         byte[] unusedKeys = in.bytes();
         yield decode(in.bytes());
       }
-      case '$' -> new Reply.Bulk(content);
+
       case ':' -> Reply.integer(Long.parseLong(new String(content, ISO_8859_1)));
       case '-' -> new Reply.Error(new String(content, ISO_8859_1));
-      case '+' -> new Reply.Simple(new String(content, ISO_8859_1));
+      case '+' -> simple(new String(content, ISO_8859_1));
       case '=' -> new Reply.Verbatim(new String(content, UTF_8));
       case '_' -> content.length == 0 ? Reply.NULL : Reply.NULL_ARRAY;
       case ',' -> new Reply.Double(Double.longBitsToDouble(new FieldReader(content).i64()));
       case '%' -> new Reply.Map(decodeItems(new FieldReader(content)));
       case '~' -> new Reply.Set(decodeItems(new FieldReader(content)));
       case '*' -> new Reply.Array(decodeItems(new FieldReader(content)));
-      default -> throw new IllegalArgumentException("a reply of the type " + bytes[0]);
+      default -> throw new IllegalArgumentException("a reply of the type " + type);
     };
   }
 
+  private static Reply simple(String text) {
+    return text.equals("OK") ? Reply.OK : new Reply.Simple(text);
+  }
+
+  /** Most items are bulks: these are copied once. */
   private static byte[] encodeItems(char tag, List<Reply> items) {
-    FieldWriter out = new FieldWriter(5 + 16 * items.size()).u8(tag).i32(items.size());
+    long sizeBytes = HEADER_BYTES;
     for (Reply item : items) {
-      out.bytes(encode(item));
+      sizeBytes +=
+          HEADER_BYTES + (item instanceof Reply.Bulk bulk ? bulk.bytes().length : Long.BYTES);
+    }
+    FieldWriter out = new FieldWriter(Math.toIntExact(sizeBytes)).u8(tag).i32(items.size());
+    for (Reply item : items) {
+      if (item instanceof Reply.Bulk bulk) {
+        out.i32(1 + bulk.bytes().length).u8('$').raw(bulk.bytes());
+      } else {
+        out.bytes(encode(item));
+      }
     }
     return out.toBytes();
   }
 
   private static List<Reply> decodeItems(FieldReader in) {
-    List<Reply> items = new ArrayList<>();
-    for (int left = in.i32(); left > 0; left--) {
-      items.add(decode(in.bytes()));
+    int count = in.count();
+    List<Reply> items = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      items.add(decode(in, in.i32()));
     }
     in.end();
     return items;
