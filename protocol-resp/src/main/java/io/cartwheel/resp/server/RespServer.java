@@ -17,6 +17,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +35,11 @@ import java.util.concurrent.TimeUnit;
  * them. Safe for use by all threads, except that {@link #close} must not be called on a loop.
  */
 public final class RespServer implements AutoCloseable {
-  private static final int BACKLOG = 511;
+  /** A client that finds no place tries again only after a second. The system may allow fewer. */
+  private static final int BACKLOG = 4_096;
+
+  /** So many are accepted in one turn: a busy loop has only some dozens of turns in a second. */
+  private static final int ACCEPTS_PER_TURN = 256;
 
   /** After so many without an answer a client is dead, in about as long as it was silent before. */
   private static final int KEEPALIVE_PROBES = 3;
@@ -128,6 +134,7 @@ public final class RespServer implements AutoCloseable {
             .group(loops.group())
             .channel(loops.serverChannel())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.RECVBUF_ALLOCATOR, manyPerTurn())
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             // A client that has finished sending still gets its replies.
@@ -155,6 +162,13 @@ public final class RespServer implements AutoCloseable {
       listening.add(bound.channel());
     }
     return (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  /** Left to itself, Netty 4.2's epoll takes each accepted client for a sign that no more wait. */
+  private static RecvByteBufAllocator manyPerTurn() {
+    return new ServerChannelRecvByteBufAllocator()
+        .respectMaybeMoreData(false)
+        .maxMessagesPerRead(ACCEPTS_PER_TURN);
   }
 
   private void accept(SocketChannel channel, NodeServices face) {

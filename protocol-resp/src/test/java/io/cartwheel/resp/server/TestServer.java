@@ -50,8 +50,7 @@ final class TestServer implements AutoCloseable {
   final PartlyFailing faults = new PartlyFailing(coordinator);
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
-  final NettyLoops loops =
-      new NettyLoops(2, Io.named(System.getProperty("cartwheel.io", "auto")), broken::set);
+  final NettyLoops loops;
   final LocalNotices notices = new LocalNotices();
   final RespServer server;
   final InetSocketAddress address;
@@ -66,7 +65,16 @@ final class TestServer implements AutoCloseable {
     config.clientsMaxMemoryBytes = maxMemoryBytes;
   }
 
+  TestServer(Io io) throws IOException {
+    this(ServerLimits.of(1_000), io);
+  }
+
   TestServer(ServerLimits limits) throws IOException {
+    this(limits, Io.named(System.getProperty("cartwheel.io", "auto")));
+  }
+
+  private TestServer(ServerLimits limits, Io io) throws IOException {
+    loops = new NettyLoops(2, io, broken::set);
     server =
         new RespServer(
             new Backend(

@@ -1,0 +1,92 @@
+package io.cartwheel.resp.server;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.transport.loop.Io;
+import io.cartwheel.cluster.transport.loop.NettyEventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Clients come in crowds: when a pool is filled, or when another node has failed. */
+@Timeout(60)
+class AcceptTest {
+  /** Old systems let no more than 128 wait to be accepted. */
+  private static final int CLIENTS = 120;
+
+  /** The turns of a busy loop are long, so what counts is how many it takes. */
+  @ParameterizedTest
+  @EnumSource(Io.class)
+  void crowdThatComesDuringOneTurn_isAcceptedInAFew(Io io) throws Exception {
+    Assumptions.assumeTrue(io.isAvailable());
+    List<RawClient> clients = new ArrayList<>();
+    try (TestServer server = new TestServer(io)) {
+      server.config.maxClients = CLIENTS;
+      List<Turns> loops = server.loops.all().stream().map(Turns::new).toList();
+      loops.forEach(Turns::awaitEnd);
+      for (int i = 0; i < CLIENTS; i++) {
+        clients.add(server.client());
+      }
+      int turns = 0;
+      for (; accepted(server) < CLIENTS; turns++) {
+        loops.forEach(Turns::next);
+      }
+      loops.forEach(Turns::letGo);
+      assertTrue(turns < 10, turns + " turns");
+      for (RawClient client : clients) {
+        client.call("PING").expect("+PONG\r\n");
+      }
+    } finally {
+      for (RawClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  private static long accepted(TestServer server) {
+    return server.server.services().frontMetrics().connectionsReceived.getCount();
+  }
+
+  /** Holds a loop at the end of each turn. */
+  private static final class Turns {
+    private final NettyEventLoop loop;
+    private final Semaphore ended = new Semaphore(0);
+    private final Semaphore mayGoOn = new Semaphore(0);
+    private volatile boolean isFree;
+
+    Turns(NettyEventLoop loop) {
+      this.loop = loop;
+      loop.execute(this::holdAtEnd);
+    }
+
+    private void holdAtEnd() {
+      loop.atTurnEnd(NettyEventLoop.Phase.FLUSH, this::hold);
+    }
+
+    private void hold() {
+      ended.release();
+      mayGoOn.acquireUninterruptibly();
+      if (!isFree) {
+        holdAtEnd();
+      }
+    }
+
+    void awaitEnd() {
+      ended.acquireUninterruptibly();
+    }
+
+    void next() {
+      mayGoOn.release();
+      awaitEnd();
+    }
+
+    void letGo() {
+      isFree = true;
+      mayGoOn.release();
+    }
+  }
+}
