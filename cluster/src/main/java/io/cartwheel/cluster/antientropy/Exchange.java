@@ -4,7 +4,6 @@ import io.cartwheel.cluster.message.Message.CompareRoots;
 import io.cartwheel.cluster.message.Message.RootsCompared;
 import io.cartwheel.cluster.ring.Owners;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,12 +11,15 @@ import java.util.function.Consumer;
 
 /**
  * One exchange with one peer over partitions that both own: compares all their roots, then works
- * through those that differ, a few at a time. It ends at the first error; partitions completed by
- * then still count.
+ * through those that differ, a few at a time, and {@linkplain HintsFirst after their hints}. It
+ * ends at the first error; partitions completed by then still count.
  */
 final class Exchange {
   /** How many partitions are compared row by row at the same time. */
   private static final int PARTITIONS_AT_ONCE = 4;
+
+  /** How often it looks whether the hints of a partition are through. */
+  private static final int HINTS_MILLIS = 20;
 
   /** How it ended. */
   enum End {
@@ -35,15 +37,21 @@ final class Exchange {
    * A partition in this exchange. The generation tells whether its replica may have missed a write
    * meanwhile.
    */
-  private record Part(SharedRows rows, long generation) {}
+  private record Part(SharedRows rows, long generation) {
+    int partition() {
+      return rows.partition();
+    }
+  }
 
   private final Conversation conversation;
   private final RepairPorts ports;
   private final ShardFreshness freshness;
-  private final List<Part> parts = new ArrayList<>();
+  private final HintsFirst hints;
+  private final List<Integer> partitions;
   private final Consumer<End> onEnded;
   private final ArrayDeque<Part> waiting = new ArrayDeque<>();
   private boolean someLeft;
+  private boolean looksAgain;
   private int running;
 
   /**
@@ -57,80 +65,122 @@ final class Exchange {
     this.conversation = conversation;
     this.ports = conversation.ports();
     this.freshness = freshness;
+    this.hints = new HintsFirst(ports, freshness, conversation.peer());
+    this.partitions = partitions;
     this.onEnded = onEnded;
     conversation.whenFailed(() -> onEnded.accept(End.FAILED));
-    for (int partition : partitions) {
-      Owners owners = ports.ring().owners(partition);
-      SharedRows rows =
-          new SharedRows(
-              partition,
-              owners.epoch(),
-              ports.ring().requireTable().partitions(),
-              owners.leastCopiesWith(conversation.peer()),
-              freshness.isEmpty(partition));
-      parts.add(new Part(rows, freshness.generation(partition)));
-    }
   }
 
   void start() {
-    List<Integer> partitions = new ArrayList<>();
-    List<Long> roots = new ArrayList<>();
-    for (Part part : parts) {
-      partitions.add(part.rows.partition());
-      roots.add(ports.root(part.rows.partition(), part.rows.copies()));
-    }
+    compareRoots(partitions, waiting::add);
+  }
+
+  /**
+   * The exchange of these partitions begins now: so it counts, whatever they have missed before.
+   */
+  private void compareRoots(List<Integer> some, Consumer<Part> ifDiffering) {
+    List<Part> parts = some.stream().map(this::partOf).toList();
+    List<Long> roots =
+        parts.stream().map(part -> ports.root(part.partition(), part.rows.copies())).toList();
+    running++;
     conversation.ask(
-        id -> new CompareRoots(id, partitions, roots),
+        id -> new CompareRoots(id, some, roots),
         reply -> {
           if (reply instanceof RootsCompared compared) {
-            onRoots(compared);
+            onRoots(parts, compared, ifDiffering);
+            onOneLess();
           } else {
             conversation.fail();
           }
         });
   }
 
-  private void onRoots(RootsCompared compared) {
+  private Part partOf(int partition) {
+    Owners owners = ports.ring().owners(partition);
+    SharedRows rows =
+        new SharedRows(
+            partition,
+            owners.epoch(),
+            ports.ring().requireTable().partitions(),
+            owners.leastCopiesWith(conversation.peer()),
+            freshness.isEmpty(partition));
+    return new Part(rows, freshness.generation(partition));
+  }
+
+  private void onRoots(List<Part> parts, RootsCompared compared, Consumer<Part> ifDiffering) {
     Set<Integer> differing = new LinkedHashSet<>(compared.differing());
     Set<Integer> unready = new LinkedHashSet<>(compared.unready());
     for (Part part : parts) {
-      if (unready.contains(part.rows.partition())) {
+      if (unready.contains(part.partition())) {
         someLeft = true;
-      } else if (part.rows.full() || differing.contains(part.rows.partition())) {
-        waiting.add(part);
+      } else if (part.rows.full() || differing.contains(part.partition())) {
+        ifDiffering.accept(part);
       } else {
         onExchanged(part);
       }
     }
+  }
+
+  private void onOneLess() {
+    running--;
     next();
   }
 
   private void next() {
-    while (!conversation.isEnded() && running < PARTITIONS_AT_ONCE && !waiting.isEmpty()) {
-      Part part = waiting.poll();
-      running++;
-      new PartitionExchange(
-              conversation,
-              part.rows,
-              isWhole -> {
-                running--;
-                if (isWhole) {
-                  onExchanged(part);
-                } else {
-                  someLeft = true;
-                }
-                next();
-              })
-          .start();
+    hints.look();
+    for (int left = waiting.size(); left > 0 && mayBegin(); left--) {
+      Part part = waiting.remove();
+      if (hints.holdsBack(part.partition())) {
+        waiting.add(part);
+      } else if (wouldCountOnlyIfBegunAnew(part)) {
+        compareRoots(List.of(part.partition()), this::exchange);
+      } else {
+        exchange(part);
+      }
     }
-    if (!conversation.isEnded() && running == 0) {
+    if (mayBegin() && !looksAgain) {
+      looksAgain = true;
+      conversation.afterWaiting(
+          HINTS_MILLIS,
+          () -> {
+            looksAgain = false;
+            next();
+          });
+    } else if (!conversation.isEnded() && running == 0 && waiting.isEmpty()) {
       conversation.end();
       onEnded.accept(someLeft ? End.PARTLY : End.COMPLETE);
     }
   }
 
+  private boolean mayBegin() {
+    return !conversation.isEnded() && running < PARTITIONS_AT_ONCE && !waiting.isEmpty();
+  }
+
+  /** Much may happen while a partition waits; a node that returns is several events in a row. */
+  private boolean wouldCountOnlyIfBegunAnew(Part part) {
+    return part.generation != freshness.generation(part.partition())
+        && part.rows.epoch() == ports.ring().epochOf(part.partition())
+        && freshness.lacks(part.partition(), conversation.peer());
+  }
+
+  private void exchange(Part part) {
+    running++;
+    new PartitionExchange(
+            conversation,
+            part.rows,
+            isWhole -> {
+              if (isWhole) {
+                onExchanged(part);
+              } else {
+                someLeft = true;
+              }
+              onOneLess();
+            })
+        .start();
+  }
+
   private void onExchanged(Part part) {
-    freshness.onExchanged(part.rows.partition(), conversation.peer(), part.generation);
+    freshness.onExchanged(part.partition(), conversation.peer(), part.generation);
   }
 
   /** Ends the exchange early, unless it has ended already. */

@@ -180,7 +180,7 @@ final class PartitionExchange {
               conversation.onProgress();
               if (hasAll) {
                 until = Place.afterKeyOf(key);
-                conversation.afterPause(0, this::nextPage);
+                conversation.afterPause(Conversation.ROWS_PER_PAUSE, this::nextPage);
               } else {
                 conversation.fail();
               }

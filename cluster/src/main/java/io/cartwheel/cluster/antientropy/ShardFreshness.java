@@ -212,6 +212,20 @@ public final class ShardFreshness {
     return !of(partition).exchanged.isWith(peer) && !reports.areHintsForUs(partition);
   }
 
+  /** Whether a peer holds hints of this partition for this node. */
+  boolean awaitsHints(int partition) {
+    return reports.areHintsForUs(partition);
+  }
+
+  /** Of how many partitions of the shard. */
+  int awaitingHints() {
+    int count = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      count += awaitsHints(share.partitionAt(i)) ? 1 : 0;
+    }
+    return count;
+  }
+
   /** Whether the replica has never held all it should, and so needs dead rows too. */
   boolean isEmpty(int partition) {
     return of(partition).empty;

@@ -110,6 +110,31 @@ class ExchangeTest {
     assertTrue(freshness.isCurrent(0));
   }
 
+  /** The replica may have missed a write while the peer finds that the roots differ. */
+  private void missAndDiffer() {
+    shard.loop.execute(() -> freshness.onMissed(0));
+    answer(new RootsCompared(asked(CompareRoots.class).id(), List.of(0), List.of()));
+  }
+
+  @Test
+  void partitionThatMissesAWriteBeforeItsTurn_beginsAnew_andCounts() {
+    begin();
+    missAndDiffer();
+    answer(new RootsCompared(asked(CompareRoots.class).id(), List.of(), List.of()));
+    assertEquals(List.of(Exchange.End.COMPLETE), ends);
+    assertTrue(freshness.isCurrent(0));
+  }
+
+  @Test
+  void partitionThatMissesWritesAllTheTime_isExchangedAllTheSame_butDoesNotCount() {
+    begin();
+    missAndDiffer();
+    missAndDiffer();
+    answer(new ChildrenCompared(asked(CompareChildren.class).id(), List.of(), List.of()));
+    assertEquals(List.of(Exchange.End.COMPLETE), ends);
+    assertFalse(freshness.isCurrent(0));
+  }
+
   @Test
   void partitionThatThePeerCannotCompareYet_isLeftForLater() {
     begin();
