@@ -24,7 +24,7 @@ final class Conversation {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** A slice of background work, as {@code Admission} means it. */
-  static final int ROWS_PER_PAUSE = 48;
+  private static final int ROWS_PER_PAUSE = 48;
 
   private final RepairPorts ports;
   private final RepairSettings settings;
@@ -140,34 +140,23 @@ final class Conversation {
    * @param rows how many have been compared or sent since the last pause: it grows with them
    */
   void afterPause(int rows, Runnable next) {
+    Runnable unlessEnded =
+        () -> {
+          if (!ended) {
+            next.run();
+          }
+        };
     ports.shard().admission().onWork();
     // Well below the silence after which an exchange is given up.
     long pauseMillis =
         Math.min(
             settings.silenceMillis() / 4,
-            (long) ports.shard().admission().pauseMillis() * rows / ROWS_PER_PAUSE);
+            ports.shard().admission().pauseMillis() * (1L + rows / ROWS_PER_PAUSE));
     if (pauseMillis == 0) {
-      ports.loop().execute(unlessEnded(next));
+      ports.loop().execute(unlessEnded);
     } else {
-      ports.loop().schedule(pauseMillis, unlessEnded(next));
+      ports.loop().schedule(pauseMillis, unlessEnded);
     }
-  }
-
-  /**
-   * Runs {@code next} after a while in which the exchange waits of its own accord, unless it has
-   * ended by then.
-   */
-  void afterWaiting(long millis, Runnable next) {
-    onProgress();
-    ports.loop().schedule(millis, unlessEnded(next));
-  }
-
-  private Runnable unlessEnded(Runnable task) {
-    return () -> {
-      if (!ended) {
-        task.run();
-      }
-    };
   }
 
   /** Whether a row that a peer read at this hybrid time, in milliseconds, may still be stored. */

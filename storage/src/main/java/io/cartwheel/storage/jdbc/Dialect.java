@@ -41,6 +41,25 @@ enum Dialect {
           "1",
           "innodb_flush_log_at_trx_commit");
     }
+
+    /** The server would hang up while the row is being sent, which looks like an outage. */
+    @Override
+    void requireTakes(Connection connection, long rowBytes) throws SQLException {
+      if (rowBytes < LONG_ROW_BYTES) {
+        return;
+      }
+      try (Statement statement = connection.createStatement();
+          ResultSet most = statement.executeQuery("SELECT @@max_allowed_packet")) {
+        if (most.next() && rowBytes > most.getLong(1)) {
+          throw new DatabaseFailure(
+              "a row has "
+                  + rowBytes
+                  + " bytes, and the server's max_allowed_packet is "
+                  + most.getLong(1)
+                  + "; set it higher");
+        }
+      }
+    }
   },
 
   POSTGRESQL(
@@ -113,6 +132,9 @@ enum Dialect {
   /** So long may it be silent; statements are small enough to take much less. */
   static final int ANSWER_MILLIS = 5_000;
 
+  /** For a shorter row it is not worth asking whether the server takes it. */
+  private static final int LONG_ROW_BYTES = 1 << 20;
+
   private final String driver;
   private final String keyType;
   private final String valueType;
@@ -155,6 +177,13 @@ enum Dialect {
    * @throws DatabaseFailure saying what to set where it is not
    */
   abstract void requireDurable(Connection connection) throws SQLException;
+
+  /**
+   * Whether the server takes a row so long.
+   *
+   * @throws DatabaseFailure saying what to set where it does not
+   */
+  void requireTakes(Connection connection, long rowBytes) throws SQLException {}
 
   private static void require(Connection connection, String query, String value, String setting)
       throws SQLException {

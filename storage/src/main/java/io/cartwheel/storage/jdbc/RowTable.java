@@ -21,10 +21,12 @@ final class RowTable {
   private static final int DELETED_ROWS = 5_000;
 
   private final String name;
+  private final Dialect dialect;
   private final String upsert;
 
   RowTable(String name, Dialect dialect) {
     this.name = name;
+    this.dialect = dialect;
     this.upsert = dialect.upsert(name);
   }
 
@@ -55,6 +57,7 @@ final class RowTable {
           deleted.add(IndexKey.of(key));
           continue;
         }
+        dialect.requireTakes(connection, (long) key.length + value.length);
         put.setBytes(1, IndexKey.of(key));
         if (IndexKey.isLong(key)) {
           put.setBytes(2, key);

@@ -40,13 +40,11 @@ class MariaDbEngineTest extends ServerContract {
       List<Operation> tooLong = List.of(new Operation(ROWS, bytes("l"), new byte[17_000_000]));
       StorageException failure =
           assertThrows(StorageException.class, () -> engine.load(ROWS, tooLong));
-      // If the server hangs up while the row is being sent, its reason is lost; a node then sends
-      // it again.
-      for (int again = 0; again < 5 && failure instanceof UnavailableException; again++) {
-        failure = assertThrows(StorageException.class, () -> engine.load(ROWS, tooLong));
-      }
       assertFalse(failure instanceof UnavailableException, failure.getMessage());
-      assertTrue(failure.getMessage().contains("max_allowed_packet"), failure.getMessage());
+      // Not the server's words: it hangs up on such a row, and then its reason may be lost.
+      assertTrue(
+          failure.getMessage().contains("max_allowed_packet is 16777216; set it higher"),
+          failure.getMessage());
     }
   }
 
