@@ -121,9 +121,12 @@ public final class Tracker {
     }
   }
 
-  /** Whether its client may have kept what it read of this key. */
-  public boolean hasRead(Key key) {
-    return board.trackers().remembers(cache, key);
+  /** Whether the next change of this key will be told. */
+  public boolean watches(Key key) {
+    TrackingMode now = mode;
+    return now != null && now.choice() == Choice.BCAST
+        ? now.follows(key)
+        : board.trackers().remembers(cache, key);
   }
 
   /** Whether this connection's own writes go untold. */
