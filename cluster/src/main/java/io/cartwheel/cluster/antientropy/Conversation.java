@@ -24,7 +24,7 @@ final class Conversation {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** A slice of background work, as {@code Admission} means it. */
-  private static final int ROWS_PER_PAUSE = 48;
+  static final int ROWS_PER_PAUSE = 48;
 
   private final RepairPorts ports;
   private final RepairSettings settings;
@@ -151,7 +151,7 @@ final class Conversation {
     long pauseMillis =
         Math.min(
             settings.silenceMillis() / 4,
-            ports.shard().admission().pauseMillis() * (1L + rows / ROWS_PER_PAUSE));
+            (long) ports.shard().admission().pauseMillis() * rows / ROWS_PER_PAUSE);
     if (pauseMillis == 0) {
       ports.loop().execute(unlessEnded);
     } else {

@@ -8,22 +8,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * One exchange with one peer over partitions that both own: compares all their roots, then works
- * through those that differ, a few at a time, and {@linkplain HintsFirst after their hints}. It
- * ends at the first error; partitions completed by then still count.
+ * through those that differ, a few at a time. It ends at the first error; partitions completed by
+ * then still count.
  */
 final class Exchange {
   /** How many partitions are compared row by row at the same time. */
   private static final int PARTITIONS_AT_ONCE = 4;
 
-  /** How often it looks whether the hints of a partition are through. */
-  private static final int HINTS_MILLIS = 20;
-
   /** How it ended. */
   enum End {
-    /** All partitions have been exchanged. */
+    /** All partitions have been exchanged, but for those that were put off. */
     COMPLETE,
     /**
      * Some partitions are left: the peer cannot compare their trees yet, or a row found no room.
@@ -46,26 +44,28 @@ final class Exchange {
   private final Conversation conversation;
   private final RepairPorts ports;
   private final ShardFreshness freshness;
-  private final HintsFirst hints;
+  private final IntPredicate putsOff;
   private final List<Integer> partitions;
   private final Consumer<End> onEnded;
   private final ArrayDeque<Part> waiting = new ArrayDeque<>();
   private boolean someLeft;
-  private boolean looksAgain;
+
   private int running;
 
   /**
    * @param partitions those that both nodes own and whose trees are ready here
+   * @param putsOff asked when a partition's turn has come; if so, the caller sees to it later
    */
   Exchange(
       Conversation conversation,
       ShardFreshness freshness,
       List<Integer> partitions,
+      IntPredicate putsOff,
       Consumer<End> onEnded) {
     this.conversation = conversation;
     this.ports = conversation.ports();
     this.freshness = freshness;
-    this.hints = new HintsFirst(ports, freshness, conversation.peer());
+    this.putsOff = putsOff;
     this.partitions = partitions;
     this.onEnded = onEnded;
     conversation.whenFailed(() -> onEnded.accept(End.FAILED));
@@ -127,33 +127,21 @@ final class Exchange {
   }
 
   private void next() {
-    hints.look();
-    for (int left = waiting.size(); left > 0 && mayBegin(); left--) {
+    while (!conversation.isEnded() && running < PARTITIONS_AT_ONCE && !waiting.isEmpty()) {
       Part part = waiting.remove();
-      if (hints.holdsBack(part.partition())) {
-        waiting.add(part);
-      } else if (wouldCountOnlyIfBegunAnew(part)) {
+      if (putsOff.test(part.partition())) {
+        continue;
+      }
+      if (wouldCountOnlyIfBegunAnew(part)) {
         compareRoots(List.of(part.partition()), this::exchange);
       } else {
         exchange(part);
       }
     }
-    if (mayBegin() && !looksAgain) {
-      looksAgain = true;
-      conversation.afterWaiting(
-          HINTS_MILLIS,
-          () -> {
-            looksAgain = false;
-            next();
-          });
-    } else if (!conversation.isEnded() && running == 0 && waiting.isEmpty()) {
+    if (!conversation.isEnded() && running == 0) {
       conversation.end();
       onEnded.accept(someLeft ? End.PARTLY : End.COMPLETE);
     }
-  }
-
-  private boolean mayBegin() {
-    return !conversation.isEnded() && running < PARTITIONS_AT_ONCE && !waiting.isEmpty();
   }
 
   /** Much may happen while a partition waits; a node that returns is several events in a row. */

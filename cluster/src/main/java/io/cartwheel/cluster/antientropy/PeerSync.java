@@ -3,7 +3,8 @@ package io.cartwheel.cluster.antientropy;
 /**
  * The state of one shard's exchanges with one peer. Immutable.
  *
- * @param due whether an exchange of all shared partitions is to begin as soon as possible
+ * @param due whether an exchange of all shared partitions is to begin, or to go on, as soon as
+ *     possible
  * @param running whether an exchange is under way
  * @param completedMillis wall-clock time at which the last exchange of all shared partitions was
  *     completed; 0 for never

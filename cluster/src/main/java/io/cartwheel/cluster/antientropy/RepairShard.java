@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
  * peers. On the shard's loop only, unless a method says otherwise.
  *
  * <p>An exchange with a peer begins when some replica cannot be current without it (after a start,
- * a reconnect, a write that passed it over), and every {@code antientropy.interval} in any case.
- * After a failure it is retried, with a longer delay each time. While this node's disk is low on
- * space it begins none, because it would have to store what it lacks; peers still compare their
- * rows with it.
+ * a reconnect, a write that passed it over), and every {@code antientropy.interval} in any case;
+ * but {@linkplain HintsFirst hints come first}. After a failure it is retried, with a longer delay
+ * each time. While this node's disk is low on space it begins none, because it would have to store
+ * what it lacks; peers still compare their rows with it.
  */
 public final class RepairShard implements Part {
   private static final Logger log = LoggerFactory.getLogger(RepairShard.class);
@@ -35,7 +35,14 @@ public final class RepairShard implements Part {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private static final class Peer {
+    final HintsFirst hints;
     @Nullable Exchange running;
+
+    /**
+     * Whether a round over all partitions has begun; those that are put off make it several
+     * exchanges.
+     */
+    boolean isInRound;
 
     /** No exchange begins before this time, whatever happens. */
     long notBeforeNanos;
@@ -45,6 +52,10 @@ public final class RepairShard implements Part {
 
     int backoffMillis = LEAST_GAP_MILLIS;
     PeerSync sync = PeerSync.NONE;
+
+    Peer(HintsFirst hints) {
+      this.hints = hints;
+    }
   }
 
   private final RepairPorts ports;
@@ -87,6 +98,7 @@ public final class RepairShard implements Part {
     peer.backoffMillis = LEAST_GAP_MILLIS;
     peer.notBeforeNanos = now();
     if (reachable) {
+      peer.hints.onMet(now());
       makeDue(peer);
       publish();
     } else if (peer.running != null) {
@@ -97,6 +109,7 @@ public final class RepairShard implements Part {
   @Override
   public void onHadUsDown(NodeName name) {
     freshness.onMissedWith(name);
+    peer(name).hints.onMet(now());
   }
 
   @Override
@@ -131,7 +144,8 @@ public final class RepairShard implements Part {
     return peers.computeIfAbsent(
         name,
         n -> {
-          Peer fresh = new Peer();
+          Peer fresh =
+              new Peer(new HintsFirst(freshness, ports.replica().hints(ports.index()).table(), n));
           fresh.notBeforeNanos = now();
           makeDue(fresh);
           return fresh;
@@ -163,35 +177,43 @@ public final class RepairShard implements Part {
   }
 
   private void beginIfDue(NodeName name, Peer peer, PartitionTable table, long now) {
+    peer.hints.onTick(now);
     if (peer.running != null || now < peer.notBeforeNanos) {
       return;
     }
     boolean all = now >= peer.dueNanos && ports.replica().trees(ports.index()).areReady();
-    List<Integer> partitions = shared(name, table, all);
+    List<Integer> partitions = shared(name, peer.hints, table, all);
     if (all) {
       peer.dueNanos = now + jittered(settings.intervalMillis());
       peer.sync = peer.sync.withDue(false);
+      peer.isInRound = true;
     }
     if (!partitions.isEmpty()) {
-      begin(name, peer, partitions, all);
-    } else if (all) {
-      peer.sync = peer.sync.withCompleted(ports.clock().wallMillis());
+      begin(name, peer, partitions);
+    } else if (peer.isInRound && !peer.hints.isAnyPutOff()) {
+      endRound(peer);
       publish();
     }
   }
 
+  private void endRound(Peer peer) {
+    peer.isInRound = false;
+    peer.sync = peer.sync.withCompleted(ports.clock().wallMillis());
+  }
+
   /**
    * The partitions that both nodes own and whose trees are ready: all of them, or only those that
-   * lack an exchange with this peer.
+   * lack an exchange with this peer or were put off; not those that are put off now.
    */
-  private List<Integer> shared(NodeName name, PartitionTable table, boolean all) {
+  private List<Integer> shared(NodeName name, HintsFirst hints, PartitionTable table, boolean all) {
     List<Integer> partitions = new ArrayList<>();
     Share share = ports.shard().share();
     for (int place = 0; place < share.size(table.partitions()); place++) {
       int p = share.partitionAt(place);
-      if ((all || freshness.lacks(p, name))
+      if ((hints.takeUp(p) || all || freshness.lacks(p, name))
           && ports.replica().roots().isReady(p)
-          && ports.ring().owners(p).leastCopiesWith(name) > 0) {
+          && ports.ring().owners(p).leastCopiesWith(name) > 0
+          && !hints.putsOff(p)) {
         partitions.add(p);
       }
     }
@@ -202,31 +224,32 @@ public final class RepairShard implements Part {
     return partitions;
   }
 
-  private void begin(NodeName name, Peer peer, List<Integer> partitions, boolean all) {
+  private void begin(NodeName name, Peer peer, List<Integer> partitions) {
     Conversation conversation = new Conversation(ports, settings, metrics, name);
     peer.running =
         new Exchange(
             conversation,
             freshness,
             partitions,
+            peer.hints::putsOff,
             end -> {
               peer.running = null;
               peer.sync = peer.sync.withRows(conversation.taken(), conversation.given());
-              onEnded(name, peer, end, all);
+              onEnded(name, peer, end);
             });
     peer.sync = peer.sync.withRunning(true);
     publish();
     peer.running.start();
   }
 
-  private void onEnded(NodeName name, Peer peer, Exchange.End end, boolean all) {
+  private void onEnded(NodeName name, Peer peer, Exchange.End end) {
     boolean complete = end == Exchange.End.COMPLETE;
     peer.sync = peer.sync.withRunning(false);
     if (complete) {
       metrics.exchanges.inc();
       peer.backoffMillis = LEAST_GAP_MILLIS;
-      if (all) {
-        peer.sync = peer.sync.withCompleted(ports.clock().wallMillis());
+      if (peer.isInRound && !peer.hints.isAnyPutOff()) {
+        endRound(peer);
       }
     } else {
       if (end == Exchange.End.FAILED) {
@@ -234,7 +257,8 @@ public final class RepairShard implements Part {
         peer.sync = peer.sync.withFailure();
         log.debug("an exchange with {} has failed", name);
       }
-      if (all) {
+      if (peer.isInRound) {
+        peer.isInRound = false;
         makeDue(peer);
       }
     }
@@ -253,7 +277,8 @@ public final class RepairShard implements Part {
 
   private void publish() {
     SortedMap<NodeName, PeerSync> syncs = new TreeMap<>();
-    peers.forEach((name, peer) -> syncs.put(name, peer.sync));
+    peers.forEach(
+        (name, peer) -> syncs.put(name, peer.isInRound ? peer.sync.withDue(true) : peer.sync));
     published = Collections.unmodifiableSortedMap(syncs);
   }
 

@@ -87,7 +87,8 @@ class ExchangeTest {
   }
 
   private void begin() {
-    shard.loop.execute(() -> new Exchange(conversation, freshness, List.of(0), ends::add).start());
+    shard.loop.execute(
+        () -> new Exchange(conversation, freshness, List.of(0), any -> false, ends::add).start());
     shard.time.settle();
   }
 
