@@ -64,17 +64,8 @@ final class Handover {
   boolean mayGo() {
     return !isPaused.getAsBoolean()
         && ports.ring().table() != null
-        && !isRemoved()
+        && !ports.ring().isSelfRemoved()
         && ports.ring().isReachable(target);
-  }
-
-  /**
-   * What a removed node has may be long deleted. A new one of its name has rows only if a member
-   * with an old table took it for the other, and may have acknowledged them.
-   */
-  private boolean isRemoved() {
-    NodeName self = ports.shard().self();
-    return ports.ring().isGone(self) && !ports.ring().isWaiting(self);
   }
 
   /** Whether the target should still get this row; if not, gives it up. */

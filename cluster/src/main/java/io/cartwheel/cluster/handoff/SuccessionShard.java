@@ -115,8 +115,10 @@ public final class SuccessionShard implements Part {
   private void look() {
     PartitionTable now = table;
     boolean isBusy = false;
-    if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
+    if (now != null && !ring().isSelfRemoved() && ports.hintTable().isLoaded()) {
       checkRows(now);
+    }
+    if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
       if (giving == null) {
         isBusy = begin(now);
       } else {

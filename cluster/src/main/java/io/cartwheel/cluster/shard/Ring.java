@@ -65,6 +65,15 @@ public interface Ring {
   /** Whether the node of this name is such a new one, with a directory of its own. */
   boolean isWaiting(NodeName node);
 
+  /**
+   * Whether this very node is gone for good: what it has may be long deleted. A new one of its name
+   * has rows only if a member with an old table took it for the other, and may have acknowledged
+   * them.
+   */
+  default boolean isSelfRemoved() {
+    return isGone(self()) && !isWaiting(self());
+  }
+
   /** Whether an administrator has said that the node is to leave, or is gone. */
   boolean isToGo(NodeName node);
 
