@@ -155,6 +155,19 @@ public final class RequestShard {
     return owners.coordinatorAfter(null, mayCoordinate) == null ? isReachable : mayCoordinate;
   }
 
+  /** Whether this was only a moment ago, by the monotonic clock: a request can outwait that. */
+  public boolean isMomentAgo(long machineNanos) {
+    return machineNanos > time.machineNanos() - settings.requestTimeoutNanos() / 2;
+  }
+
+  /**
+   * Whether this node has only just started, or ceased to be alone, and misses some members: links
+   * come one by one, so that says nothing about them yet.
+   */
+  public boolean isConnecting() {
+    return !ring().isWhole() && isMomentAgo(ring().metNanos());
+  }
+
   /**
    * Whether what was read from peers may still be stored: this shard may have been held up since.
    *

@@ -38,6 +38,7 @@ public final class Asking {
   private final State[] states;
   private final boolean[] current;
   private final long[] askedAtNanos;
+  private boolean holdsFallbacks;
 
   /** All candidates are owners. */
   public Asking(List<NodeName> candidates, int needed, Predicate<NodeName> believedCurrent) {
@@ -72,6 +73,13 @@ public final class Asking {
     return candidates;
   }
 
+  /**
+   * Says whether fallbacks are not to be asked yet, because more owners may be about to connect.
+   */
+  void holdFallbacks(boolean holds) {
+    holdsFallbacks = holds;
+  }
+
   /** The next node to ask, or null if enough have answered or are awaited, or nobody is left. */
   public @Nullable NodeName next(Predicate<NodeName> reachable) {
     boolean onlyCurrent = onlyCurrentCount(reachable);
@@ -81,7 +89,7 @@ public final class Asking {
       return owner;
     }
     NodeName unreachable = null;
-    for (int i = 0; i < states.length; i++) {
+    for (int i = 0; i < (holdsFallbacks ? owners : states.length); i++) {
       if (states[i] == State.UNASKED && (current[i] || !onlyCurrent)) {
         if (reachable.test(candidates.get(i))) {
           return candidates.get(i);

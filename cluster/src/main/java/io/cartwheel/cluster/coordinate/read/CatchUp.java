@@ -98,6 +98,7 @@ public final class CatchUp extends Operation implements Calls.TimedAnswer {
   }
 
   private void step() {
+    asking.holdFallbacks(shard.isConnecting());
     for (NodeName node = asking.next(reachable()); node != null; node = asking.next(reachable())) {
       asking.onAsked(node, shard.time().nanos());
       if (node.equals(shard.self())) {

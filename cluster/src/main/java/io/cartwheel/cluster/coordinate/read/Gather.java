@@ -130,6 +130,7 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
 
   /** Begins, or goes on: asks whoever must be asked now, and ends if enough have answered. */
   public void step() {
+    asking.holdFallbacks(plan.isPatient && shard.isConnecting());
     for (NodeName node = next(); node != null; node = next()) {
       ask(node);
     }

@@ -33,8 +33,8 @@ final class Handback {
 
   /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
   private static boolean isReturning(RequestShard shard, int partition) {
-    long backNanos = Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition));
-    return backNanos > shard.time().machineNanos() - shard.settings().requestTimeoutNanos() / 2;
+    return shard.isMomentAgo(
+        Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition)));
   }
 
   /**
