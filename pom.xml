@@ -68,6 +68,8 @@
     <spotless.version>2.44.3</spotless.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <surefire.version>3.6.1</surefire.version>
+    <!-- Most tests are over before the optimizing compiler has paid for the core that it takes. -->
+    <test.compiler.tier>1</test.compiler.tier>
   </properties>
 
   <dependencyManagement>
@@ -140,7 +142,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- What MVStore asserts is not what it throws where a user runs it. -->
-            <argLine>-Xmx768m -XX:+UseSerialGC -da:org.h2...</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} -da:org.h2...</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
