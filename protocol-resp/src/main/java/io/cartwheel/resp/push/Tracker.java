@@ -124,7 +124,7 @@ public final class Tracker {
   /** Whether the next change of this key will be told. */
   public boolean watches(Key key) {
     TrackingMode now = mode;
-    return now != null && now.choice() == Choice.BCAST
+    return (now != null && now.choice() == Choice.BCAST)
         ? now.follows(key)
         : board.trackers().remembers(cache, key);
   }

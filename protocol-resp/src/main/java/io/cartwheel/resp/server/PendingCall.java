@@ -259,6 +259,18 @@ final class PendingCall extends CommandOrder.Ticket
     return argv;
   }
 
+  /**
+   * Whether it writes a key that its connection tracks. Word from an owner may then overtake its
+   * reply, which in Redis comes first. One that blocks does not count: invalidations must not wait
+   * that long.
+   */
+  boolean invalidatesOwn() {
+    Tracker tracker = client().tracker();
+    return tracker.mode() != null
+        && !mayBlock()
+        && keysIf("write").stream().anyMatch(tracker::watches);
+  }
+
   /** Its keys if it has this flag; for EXEC, those of such commands. */
   List<Key> keysIf(String flag) {
     return spec().has(flag)

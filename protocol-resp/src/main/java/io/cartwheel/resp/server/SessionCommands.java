@@ -203,7 +203,7 @@ final class SessionCommands {
       share.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
-    if (call.causesPushes() || TrackedCalls.invalidatesOwn(call)) {
+    if (call.causesPushes() || call.invalidatesOwn()) {
       replies.holdPushes(call);
     }
     executing = call;

@@ -49,18 +49,6 @@ final class TrackedCalls {
         () -> client.run(done));
   }
 
-  /**
-   * Whether a command writes a key that its connection tracks. Word from an owner may then overtake
-   * its reply, which in Redis comes first. One that blocks does not count: invalidations must not
-   * wait that long.
-   */
-  static boolean invalidatesOwn(PendingCall call) {
-    Tracker tracker = call.client().tracker();
-    return tracker.mode() != null
-        && !call.mayBlock()
-        && call.keysIf("write").stream().anyMatch(tracker::watches);
-  }
-
   /** The same plan, whose writes are known as this connection's. From any thread. */
   static Plan signed(Plan plan, Tracker tracker) {
     if (plan instanceof Plan.Write write) {
