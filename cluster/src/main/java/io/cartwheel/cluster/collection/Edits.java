@@ -240,17 +240,19 @@ final class Edits {
   /** The index with all changes. */
   ElementIndex index() {
     if (!unindexed.isEmpty()) {
-      if (unindexed.size() > 1) {
+      if (unindexed.size() > RowChange.TOGETHER) {
         requirePages();
       }
       if (!isIndexOwn) {
         index = index.in(Pages.over(stored::page));
         isIndexOwn = true;
       }
-      for (Known known : unindexed) {
-        index.onChanged(known.id.element(), known.indexed, known.row);
-        known.indexed = known.row;
+      for (int from = 0; from < unindexed.size(); from += RowChange.TOGETHER) {
+        if (!index.tryFollow(unindexedFrom(from))) {
+          throw new NotAtHand();
+        }
       }
+      unindexed.forEach(known -> known.indexed = known.row);
       unindexed.clear();
     }
     return index;
@@ -261,11 +263,23 @@ final class Edits {
    */
   void requirePages() {
     boolean areAtHand = true;
-    for (Known known : unindexed) {
-      areAtHand &= index.isAtHand(known.id.element(), known.indexed, known.row);
+    for (int from = 0;
+        from < unindexed.size() && !index.tree().isOnePage();
+        from += RowChange.TOGETHER) {
+      areAtHand &= index.canFollow(unindexedFrom(from));
     }
     if (!areAtHand) {
       throw new NotAtHand();
     }
+  }
+
+  private List<RowChange> unindexedFrom(int from) {
+    int to = Math.min(unindexed.size(), from + RowChange.TOGETHER);
+    List<RowChange> changes = new ArrayList<>(to - from);
+    for (int i = from; i < to; i++) {
+      Known known = unindexed.get(i);
+      changes.add(new RowChange(known.id.element(), known.indexed, known.row));
+    }
+    return changes;
   }
 }

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -129,61 +130,57 @@ public final class ElementIndex {
             Math.min(first + most, tree.rank(Items.byExpiry(nowMillis + 1, Element.NO_VALUE))));
   }
 
-  /** Whether it can follow a row's change at once; if not, pages are being fetched. */
-  boolean isAtHand(byte[] stored, Row before, Row after) {
-    List<Item> fresh = Items.of(stored, after);
-    boolean areFreshAtHand = areAtHand(fresh);
-    return areAtHand(without(Items.of(stored, before), fresh)) && areFreshAtHand;
-  }
-
-  private boolean areAtHand(List<Item> items) {
-    boolean are = true;
-    for (int i = 0; i < items.size(); i++) {
-      are &= tree.isAtHand(items.get(i).key());
+  /** Whether it can follow some changes at once; if not, pages are being fetched. */
+  boolean canFollow(List<RowChange> changes) {
+    if (tree.isOnePage()) {
+      return true;
     }
-    return are;
+    List<byte[]> keys = new ArrayList<>(changes.size());
+    for (RowChange change : changes) {
+      change.fresh.forEach(item -> keys.add(item.key()));
+      change.gone.forEach(item -> keys.add(item.key()));
+    }
+    return tree.areAtHand(keys);
   }
 
   /**
-   * A row has changed.
+   * Rows have changed, each of another element.
    *
-   * @param after sifted by the floor
+   * @return false if pages are being fetched; nothing has changed here then
+   */
+  public boolean tryFollow(List<RowChange> changes) {
+    if (!canFollow(changes)) {
+      return false;
+    }
+    for (RowChange change : changes) {
+      Row after = change.after;
+      for (Item item : change.fresh) {
+        add(item.key(), tree.put(item) ? 1 : 0);
+      }
+      for (int i = 0; i < after.count() && !change.fresh.isEmpty(); i++) {
+        indexed = indexed.join(Frontier.of(after.sibling(i).actor(), after.sibling(i).time()));
+      }
+      rows += (after.isEmpty() ? 0 : 1) - (change.before.isEmpty() ? 0 : 1);
+    }
+    // Once a page has gone, its keys belong to a neighbour that may not be at hand. So removals
+    // come last: one that is led there has nothing to remove.
+    for (RowChange change : changes) {
+      for (Item item : change.gone) {
+        add(item.key(), tree.removeIfAtHand(item.key()) ? -1 : 0);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * The same for one row.
+   *
    * @throws NotAtHand and nothing has changed here
    */
   public void onChanged(byte[] stored, Row before, Row after) {
-    List<Item> fresh = Items.of(stored, after);
-    List<Item> gone = without(Items.of(stored, before), fresh);
-    if (fresh.size() + gone.size() > 1 && !(areAtHand(fresh) && areAtHand(gone))) {
+    if (!tryFollow(List.of(new RowChange(stored, before, after)))) {
       throw new NotAtHand();
     }
-    // Once a page has gone, its keys belong to a neighbour that may not be at hand. So removals
-    // come last, and of several only those that find something.
-    if (gone.size() > 1) {
-      gone.removeIf(old -> !tree.contains(old.key()));
-    }
-    for (int i = 0; i < fresh.size(); i++) {
-      add(fresh.get(i).key(), tree.put(fresh.get(i)) ? 1 : 0);
-    }
-    for (int i = 0; i < gone.size(); i++) {
-      add(gone.get(i).key(), tree.remove(gone.get(i).key()) ? -1 : 0);
-    }
-    for (int i = 0; i < after.count() && !fresh.isEmpty(); i++) {
-      indexed = indexed.join(Frontier.of(after.sibling(i).actor(), after.sibling(i).time()));
-    }
-    rows += (after.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
-  }
-
-  /** Takes out of a list the items whose keys others have. */
-  private static List<Item> without(List<Item> items, List<Item> others) {
-    for (int i = items.size() - 1; i >= 0; i--) {
-      for (int k = 0; k < others.size(); k++) {
-        if (Arrays.equals(items.get(i).key(), others.get(k).key())) {
-          items.remove(i);
-          break;
-        }
-      }
-    }
-    return items;
   }
 
   private void add(byte[] key, int more) {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Place;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Reaper}. Slices are short and the pauses between them long, the longer the more time a slice has
  * taken: so this costs little whatever the rows are, and gives way when the machine is busy. A pass
  * over few rows is short; one over very many takes hours. A partition in which all rows were found
- * {@linkplain RowWalk#isLasting lasting} is left out until another kind is stored there. On the
- * shard's loop only.
+ * {@linkplain RowWalk#isLasting lasting} is left out until another kind is stored there, and so is
+ * the rest of a collection without dead elements. On the shard's loop only.
  */
 final class Sweeper implements RowStore.Listener {
   /**
@@ -180,6 +181,9 @@ final class Sweeper implements RowStore.Listener {
     int sliceOf = partition;
     from = slice.next();
     partition = slice.next() == null ? sliceOf + shard.share().shards() : sliceOf;
+    if (slice.unfinished() != null) {
+      passOverIfLive(slice.unfinished());
+    }
     long pauseMillis =
         1
             + Math.max(
@@ -189,6 +193,16 @@ final class Sweeper implements RowStore.Listener {
         Math.min(MOST_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
     int admittedMillis = shard.admission().pauseMillis();
     shard.loop().schedule(admittedMillis + Math.max(pauseMillis, yieldMillis), this::onChanged);
+  }
+
+  private void passOverIfLive(Key collection) {
+    changing++;
+    elements.isAllLive(
+        collection,
+        isAllLive -> {
+          from = isAllLive ? Place.afterKeyOf(collection) : from;
+          onChanged();
+        });
   }
 
   private void look(RowWalk.Found found, long nowMillis, TreeMap<Integer, Reaping.Rows> toReap) {

@@ -1,67 +1,32 @@
 package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
-import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.ring.ElementId;
-import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageIterator;
-import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What is sent and stored for a large collection follows what changes in it, not its size. */
-class ElementCostsTest {
-  private static final String KEY = "large";
+class ElementCostsTest extends OneCollection {
   private static final int FIELDS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 6_000;
 
-  @TempDir Path directory;
-  private SimulatedCluster cluster;
-  private List<Machine> nodes;
-  private final List<Update> updates = new ArrayList<>();
   private long sentBytes;
-
-  private void start(int size) {
-    cluster = new SimulatedCluster(directory, 1, size, 1);
-    cluster.decoder = bytes -> updates.get(ByteBuffer.wrap(bytes).getInt());
-    cluster.onMessage =
-        message -> sentBytes += message instanceof Control ? 0 : Wire.bytes(message).length;
-    cluster.startAll();
-    cluster.time.advanceMillis(2_000);
-    nodes = cluster.preferenceList(KEY);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
 
   @Test
   void oneField_travelsAlone_andDeleteIsOneWriteWhoseSpaceGoesLater() {
@@ -150,6 +115,35 @@ class ElementCostsTest {
   }
 
   @Test
+  void aLongQueueThatIsEmptied_isNotSweptWhileNothingCanGo() {
+    start(1);
+    for (int i = 0; i < FIELDS; i += 20) {
+      fill(i, i + 20);
+    }
+    int walks = nodes.get(0).disk.walks.get();
+
+    for (int i = 0; i < FIELDS - 20; i += 20) {
+      remove(IntStream.range(i, i + 20).toArray());
+      cluster.time.advanceMillis(40_000 / FIELDS);
+    }
+
+    assertEquals(walks, nodes.get(0).disk.walks.get());
+  }
+
+  @Test
+  void thePassOverAllRows_leavesOutACollectionInWhichAllLives() {
+    start(1);
+    fill(0, FIELDS);
+    cluster.time.advanceMillis(20_000);
+    int walks = nodes.get(0).disk.walks.get();
+
+    cluster.time.advanceMillis(15_000);
+
+    int more = nodes.get(0).disk.walks.get() - walks;
+    assertTrue(more > 0 && more <= 4, more + " walks");
+  }
+
+  @Test
   void aCommandThatThrows_changesNothing_andStopsNoNode() {
     start(3);
     fill(0, 3);
@@ -170,6 +164,8 @@ class ElementCostsTest {
   private void assertSends(long mostBytes, String what, Runnable action) {
     cluster.time.advanceMillis(100);
     sentBytes = 0;
+    cluster.onMessage =
+        message -> sentBytes += message instanceof Control ? 0 : Wire.bytes(message).length;
     action.run();
     System.out.println(
         what + " among " + FIELDS + " fields: " + sentBytes + " bytes between nodes");
@@ -187,87 +183,6 @@ class ElementCostsTest {
     }
     machine.start();
     cluster.time.advanceMillis(2_000);
-  }
-
-  private boolean holds(int node, int field) {
-    EntryId id = ElementId.of(TestUpdates.key(KEY), ElementKind.FIELD.stored(name(field)));
-    return Element.isIn(
-        RowProbe.row(nodes.get(node).disk.get(NodeStore.ROWS, RowProbe.rowKey(id))).row());
-  }
-
-  private int stored(int node, Table table) {
-    int count = 0;
-    try (StorageIterator all = nodes.get(node).disk.iterate(table, null, null)) {
-      while (all.next()) {
-        count++;
-      }
-    }
-    return count;
-  }
-
-  private void fill(int from, int to) {
-    for (int next = from; next < to; next += 1_000) {
-      int first = next;
-      write(
-          key -> {
-            IntStream.range(first, Math.min(to, first + 1_000))
-                .forEach(
-                    i -> key.elements(ElementKind.FIELD).put(new Element(name(i), new byte[20])));
-          });
-    }
-  }
-
-  private void remove(int... fields) {
-    write(
-        key -> {
-          for (int field : fields) {
-            key.elements(ElementKind.FIELD).remove(name(field));
-          }
-        });
-  }
-
-  private long size(int node) {
-    return run(node, Kind.QUERY, key -> key.elements(ElementKind.FIELD).size());
-  }
-
-  private void write(Consumer<Draft> command) {
-    run(
-        0,
-        Kind.READ_MODIFY_WRITE,
-        key -> {
-          command.accept(key);
-          return 0;
-        });
-  }
-
-  private long run(int node, Kind kind, ToLongFunction<Draft> command) {
-    Result<byte[]> result = attempt(node, kind, command);
-    assertNull(result.failure());
-    return ByteBuffer.wrap(result.value()).getLong();
-  }
-
-  private Result<byte[]> attempt(int node, Kind kind, ToLongFunction<Draft> command) {
-    int number = updates.size();
-    updates.add(
-        new Update.OfElements() {
-          @Override
-          public byte[] run(List<Draft> keys, List<Event> events) {
-            return ByteBuffer.allocate(Long.BYTES)
-                .putLong(command.applyAsLong(keys.get(0)))
-                .array();
-          }
-
-          @Override
-          public byte[] encode() {
-            return name(number);
-          }
-        });
-    return cluster.write(
-        nodes.get(node).index, KEY, kind, updates.get(number), VersionVector.EMPTY);
-  }
-
-  private static byte[] name(int number) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
   @Test

@@ -20,6 +20,16 @@ final class Change {
   /** By how much digests change. */
   long digest;
 
+  /** Whether its leaf may have it already, and the branches above that may not. */
+  private boolean isRepeated;
+
+  /** As {@link CountedTree#redo}. */
+  static Change again(byte[] key, @Nullable Item item) {
+    Change change = new Change(key, item);
+    change.isRepeated = true;
+    return change;
+  }
+
   Change(byte[] key, @Nullable Item item) {
     this.key = key;
     this.item = item;
@@ -35,8 +45,8 @@ final class Change {
     digest ^= hash;
   }
 
-  /** Whether it removes what is not there. */
+  /** Whether it removes what is not there, so that no page is concerned. */
   boolean isInVain() {
-    return item == null && count == 0;
+    return item == null && count == 0 && !isRepeated;
   }
 }

@@ -2,9 +2,11 @@ package io.cartwheel.cluster.collection.tree;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class CountedTree {
-  /** A change writes one page of each level again: so they are small. */
+  /** A change may write one page of each level again: so they are small. */
   private static final int PAGE_BYTES = 1 << 10;
 
   /** However long the keys are, a page with fewer is not split, so that the tree stays low. */
@@ -34,6 +36,10 @@ public final class CountedTree {
   private Page root;
   private long digest;
   private long nextPage;
+
+  /** Of no use, but without it the compiler would leave out the looking. */
+  @SuppressWarnings("UnusedVariable")
+  private int seen;
 
   /** An empty one. */
   public CountedTree(Pages pages) {
@@ -65,6 +71,11 @@ public final class CountedTree {
         pages, in.readLong(), in.readVarint(), Page.of(Page.ROOT, in.readBytes()));
   }
 
+  /** Whether the root is all. */
+  public boolean isOnePage() {
+    return root.isLeaf();
+  }
+
   public int rootBytes() {
     return root.bytes().length;
   }
@@ -92,12 +103,56 @@ public final class CountedTree {
     long abandoned = root.isLeaf() ? 0 : nextPage;
     root = Page.emptyRoot(true);
     digest = 0;
+    pages.onCleared();
     return abandoned;
   }
 
   /** Whether the key can be looked up or changed at once; if not, a page is being fetched. */
   public boolean isAtHand(byte[] key) {
     return leafOf(key) != null;
+  }
+
+  /**
+   * The same for some dozens. They descend together, so that the processor waits for all their
+   * pages of a level at once, and has them in its cache afterwards (Chen, Ailamaki, Gibbons and
+   * Mowry, "Improving Hash Join Performance through Prefetching", 2004, section 4).
+   */
+  public boolean areAtHand(List<byte[]> keys) {
+    if (keys.size() == 1) {
+      return isAtHand(keys.get(0));
+    }
+    @Nullable Page[] level = new Page[keys.size()];
+    long[] children = new long[level.length];
+    Arrays.fill(level, root);
+    boolean are = true;
+    for (Page any = root; any != null && !any.isLeaf(); any = lookAt(level)) {
+      for (int i = 0; i < level.length; i++) {
+        Page page = level[i];
+        children[i] = page == null ? Page.ROOT : page.child(page.search(keys.get(i)));
+      }
+      for (int i = 0; i < level.length; i++) {
+        level[i] = children[i] == Page.ROOT ? null : pages.find(children[i]);
+        are &= level[i] != null;
+      }
+    }
+    return are;
+  }
+
+  /** Returns one of them; null if there is none. */
+  private @Nullable Page lookAt(@Nullable Page[] level) {
+    int sum = 0;
+    for (Page page : level) {
+      sum += page == null ? 0 : page.lookAtBeginning();
+    }
+    Page last = null;
+    for (Page page : level) {
+      if (page != null && page != last) {
+        sum += page.lookAtRest();
+        last = page;
+      }
+    }
+    seen = sum;
+    return last;
   }
 
   public boolean contains(byte[] key) {
@@ -220,9 +275,61 @@ public final class CountedTree {
     return apply(new Change(key, null));
   }
 
+  /** The same, but false also if its page is not at hand. */
+  public boolean removeIfAtHand(byte[] key) {
+    try {
+      return remove(key);
+    } catch (NotAtHand page) {
+      return false;
+    }
+  }
+
+  /**
+   * Repeats the last change of a key, in a tree that was {@linkplain #read read} as it was written
+   * last, while its pages may be older: each from any moment since the first change that is
+   * repeated, and since it was last {@linkplain Pages#onReshaped reshaped}. Changes may come in any
+   * order. Until {@link #onRedone} nothing else may be done, nor any page be stored.
+   *
+   * @param item null for a removal
+   */
+  public void redo(byte[] key, @Nullable Item item) {
+    descend(Change.again(key, item));
+  }
+
+  /**
+   * All changes have been repeated: the branches above them learn anew what their children hold.
+   *
+   * @param isEdited whether a page has been edited or added since the tree was read
+   * @throws MalformedException if the items are not those that were there when it was written
+   */
+  public void onRedone(LongPredicate isEdited) {
+    describeChildren(root, isEdited);
+    if (root.digest(0, root.size()) != digest) {
+      throw new MalformedException("its pages and their journal do not give its digest");
+    }
+  }
+
+  private void describeChildren(Page page, LongPredicate isEdited) {
+    for (int i = 0; i < page.size() && !page.isLeaf(); i++) {
+      if (isEdited.test(page.child(i))) {
+        Page child = childOf(page, i);
+        describeChildren(child, isEdited);
+        page.describe(i, child);
+      }
+    }
+  }
+
   private boolean apply(Change change) {
-    apply(root, change);
+    descend(change);
     digest ^= change.digest;
+    if (!change.isInVain()) {
+      pages.onChanged(change.key, change.item);
+    }
+    return change.count != 0;
+  }
+
+  private void descend(Change change) {
+    apply(root, change);
     if (isOverfull(root)) {
       Page child = root.copyAs(nextPage++);
       pages.add(child);
@@ -238,7 +345,6 @@ public final class CountedTree {
         pages.remove(only.number());
       }
     }
-    return change.count != 0;
   }
 
   /** Changes a page, on the way back from the leaf; what it returns may be empty or overfull. */
@@ -259,6 +365,7 @@ public final class CountedTree {
     } else if (child.size() == 0) {
       pages.remove(child.number());
       page.remove(at, at + 1);
+      onReshaped(page);
     } else {
       page.follow(at, child, change);
     }
@@ -267,7 +374,9 @@ public final class CountedTree {
 
   private static void applyToLeaf(Page leaf, int found, @Nullable Item item) {
     if (item == null) {
-      leaf.remove(found, found + 1);
+      if (found >= 0) {
+        leaf.remove(found, found + 1);
+      }
     } else if (found >= 0) {
       leaf.set(found, item);
     } else {
@@ -280,9 +389,9 @@ public final class CountedTree {
     return page.usedBytes() > PAGE_BYTES && page.size() >= LEAST_TO_SPLIT;
   }
 
-  /** Moves the second half of a child into a new one. */
+  /** Moves the second part of a child into a new one. */
   private void split(Page parent, int at, Page child) {
-    int middle = child.size() / 2;
+    int middle = child.splitPoint();
     byte[] bound = child.key(middle, 0);
     if (child.isLeaf()) {
       bound = Arrays.copyOf(bound, Arrays.mismatch(child.key(middle - 1, 0), bound) + 1);
@@ -294,6 +403,14 @@ public final class CountedTree {
     parent.describe(at, child);
     parent.insert(at + 1, bound);
     parent.describe(at + 1, right);
+    onReshaped(child);
+    onReshaped(parent);
+  }
+
+  private void onReshaped(Page page) {
+    if (page != root) {
+      pages.onReshaped(page);
+    }
   }
 
   private Page childOf(Page page, int entry) {

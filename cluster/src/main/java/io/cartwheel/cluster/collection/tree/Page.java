@@ -46,6 +46,11 @@ public final class Page {
   /** And those around a value that is kept beside an item. */
   private static final int VALUE_OVERHEAD_BYTES = 24;
 
+  /** Of the processor's cache. */
+  private static final int LINE_BYTES = 64;
+
+  private static final int LOOKED_AT_BYTES = 1 << 10;
+
   private static final byte[][] NO_VALUES = {};
 
   /** The number of a root, which is not among the {@link Pages}. */
@@ -60,6 +65,11 @@ public final class Page {
   /** Where the last search has ended: most are for the same key again, or for its neighbour. */
   private int finger;
 
+  /** Where the last entry was added, and how far that was from the one before. */
+  private int added = -1;
+
+  private int addedStep;
+
   /**
    * What readers have found beside the items of a leaf; never stored. Null if it has not been read
    * since it changed, and empty after the first time.
@@ -72,7 +82,7 @@ public final class Page {
   @Nullable Page next;
 
   boolean isUsed;
-  boolean isChanged;
+  PageTable.State state = PageTable.State.STORED;
   long countedBytes;
 
   private Page(long number, byte[] bytes, int[] offsets) {
@@ -131,6 +141,20 @@ public final class Page {
   /** About what it takes on the heap. */
   public long sizeBytes() {
     return OVERHEAD_BYTES + valueBytes + bytes.length + (long) Integer.BYTES * offsets.length;
+  }
+
+  /** Has the processor fetch where its arrays begin; the number is of no other use. */
+  int lookAtBeginning() {
+    return bytes[0] + offsets[0];
+  }
+
+  /** The same for all the rest. */
+  int lookAtRest() {
+    int sum = offsets[offsets.length - 1];
+    for (int at = LINE_BYTES; at < Math.min(bytes.length, LOOKED_AT_BYTES); at += LINE_BYTES) {
+      sum += bytes[at];
+    }
+    return sum;
   }
 
   boolean isLeaf() {
@@ -286,12 +310,27 @@ public final class Page {
 
   /** Adds an entry, which is then to be {@link #set} or {@linkplain #describe described}. */
   void insert(int entry, byte[] key) {
+    addedStep = added < 0 ? -1 : entry - added;
+    added = entry;
     splice(entry, entry, keyAt() + key.length);
     INTS.set(bytes, offsets[entry], key.length);
     System.arraycopy(key, 0, bytes, offsets[entry] + keyAt(), key.length);
   }
 
+  /**
+   * The first entry of the second page if it is split, after an entry has been added. Where they
+   * come in their order, as in a queue, the page that gets no more is left full.
+   */
+  int splitPoint() {
+    int middle = size() / 2;
+    if (addedStep == 1 && added >= middle && added < size()) {
+      return added;
+    }
+    return addedStep == 0 && added >= 0 && added < middle ? added + 1 : middle;
+  }
+
   void remove(int from, int to) {
+    added = -1;
     splice(from, to, 0);
   }
 

@@ -11,23 +11,39 @@ import org.jspecify.annotations.Nullable;
  * algorithm. For one thread.
  */
 public final class PageTable {
+  /** Only a stored page may be forgotten. */
+  enum State {
+    STORED,
+    /** It has changed, and is stored some time. */
+    WAITING,
+    /** It has changed, and is stored next time. */
+    DUE
+  }
+
   private static final @Nullable Page[] NONE = new Page[1];
   private static final int LEAST_CHAINS = 16;
 
   private @Nullable Page[] chains = NONE;
-  private List<Page> changed = List.of();
+  private List<Page> due = List.of();
   private int count;
   private int hand;
   private long sizeBytes;
+  private long waitingBytes;
 
   public @Nullable Page get(long number) {
-    for (Page page = chains[chainOf(number)]; page != null; page = page.next) {
-      if (page.number() == number) {
-        page.isUsed = true;
-        return page;
-      }
+    Page page = peek(number);
+    if (page != null) {
+      page.isUsed = true;
     }
-    return null;
+    return page;
+  }
+
+  private @Nullable Page peek(long number) {
+    Page page = chains[chainOf(number)];
+    while (page != null && page.number() != number) {
+      page = page.next;
+    }
+    return page;
   }
 
   /** Takes a page that is in no table, and whose number is not in this one; returns it. */
@@ -55,7 +71,7 @@ public final class PageTable {
         }
         count--;
         sizeBytes -= page.countedBytes;
-        page.isChanged = false;
+        enter(page, State.STORED);
         return;
       }
       before = page;
@@ -75,33 +91,64 @@ public final class PageTable {
     }
   }
 
-  /** One of its pages is about to change, and stays until {@link #onStored}. */
-  public void onChanged(Page page) {
+  /**
+   * One of its pages is about to change, and stays until it has been {@linkplain #onDue due}.
+   *
+   * @return whether it was as it is stored until now
+   */
+  public boolean onChanged(Page page) {
     page.forgetValues();
-    if (!page.isChanged) {
-      page.isChanged = true;
-      changed = changed.isEmpty() ? new ArrayList<>() : changed;
-      changed.add(page);
+    if (page.state != State.STORED) {
+      return false;
+    }
+    enter(page, State.WAITING);
+    return true;
+  }
+
+  /** Whether a page is here, and not as it is stored. */
+  public boolean hasChanged(long number) {
+    Page page = peek(number);
+    return page != null && page.state != State.STORED;
+  }
+
+  /** A page is to be stored next time, if it has changed. */
+  public void onDue(long number) {
+    Page page = peek(number);
+    if (page != null && page.state == State.WAITING) {
+      enter(page, State.DUE);
+      due = due.isEmpty() ? new ArrayList<>() : due;
+      due.add(page);
     }
   }
 
-  /** In the order of their first changes. */
-  public void forEachChanged(Consumer<Page> action) {
-    for (Page page : changed) {
-      if (page.isChanged) {
+  /** In the order in which they became so. */
+  public void forEachDue(Consumer<Page> action) {
+    for (Page page : due) {
+      if (page.state == State.DUE) {
         action.accept(page);
       }
     }
   }
 
-  /** None counts as changed any more. */
+  /** Those that were due are stored as they are. */
   public void onStored() {
-    forEachChanged(
+    forEachDue(
         page -> {
-          page.isChanged = false;
+          enter(page, State.STORED);
           recount(page);
         });
-    changed = List.of();
+    due = List.of();
+  }
+
+  private void enter(Page page, State state) {
+    waitingBytes -= page.state == State.WAITING ? page.countedBytes : 0;
+    waitingBytes += state == State.WAITING ? page.countedBytes : 0;
+    page.state = state;
+  }
+
+  /** How much of {@link #sizeBytes} has changed, and is not due. */
+  public long waitingBytes() {
+    return waitingBytes;
   }
 
   /** About what its pages take; what changed ones have grown by counts once they are stored. */
@@ -115,7 +162,7 @@ public final class PageTable {
     for (long left = 2L * chains.length; left > 0 && sizeBytes > goal; left--) {
       hand = chainOf(hand + 1L);
       for (Page page = chains[hand]; page != null; page = page.next) {
-        if (!page.isUsed && !page.isChanged) {
+        if (!page.isUsed && page.state == State.STORED) {
           remove(page.number());
         }
         page.isUsed = false;
@@ -127,8 +174,10 @@ public final class PageTable {
   }
 
   private void recount(Page page) {
-    sizeBytes += page.sizeBytes() - page.countedBytes;
-    page.countedBytes = page.sizeBytes();
+    long growth = page.sizeBytes() - page.countedBytes;
+    sizeBytes += growth;
+    waitingBytes += page.state == State.WAITING ? growth : 0;
+    page.countedBytes += growth;
   }
 
   private void rechain(int length) {

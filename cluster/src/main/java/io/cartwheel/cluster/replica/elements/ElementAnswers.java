@@ -121,7 +121,9 @@ final class ElementAnswers implements Part {
               answer.accept(
                   new ElementsCompared(
                       asked.id(),
-                      slice.found().stream().map(id -> new ElementPart(id.element(), 0)).toList(),
+                      slice.found().stream()
+                          .map(one -> new ElementPart(one.id().element(), 0))
+                          .toList(),
                       true,
                       slice.until())));
     } else {

@@ -67,6 +67,7 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
    */
   private final RecordCache roots;
 
+  private final PageJournal.Budget journals;
   private Set<HeldKey> changed = new LinkedHashSet<>();
   private final Set<HeldKey> unswept = new LinkedHashSet<>();
   private final Set<HeldKey> sweeping = new LinkedHashSet<>();
@@ -84,6 +85,7 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
     this.partitions = partitions;
     this.cacheBytes = cacheBytes;
     this.roots = new RecordCache(cacheBytes / 2);
+    this.journals = new PageJournal.Budget(cacheBytes / 2);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
@@ -101,7 +103,7 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
   private HeldKey open(Key key) {
     HeldKey held = open.get(key);
     if (held == null) {
-      held = new HeldKey(ports, key, roots, common);
+      held = new HeldKey(ports, key, roots, journals, common);
       young.add(held);
       open.put(key, held);
       count(held);
@@ -128,6 +130,11 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
   /** Finds out whether no element of a key is stored, live or dead. */
   public void isVacant(Key key, Consumer<Boolean> then) {
     open(key).open.read(ElementIndex::isVacant, then);
+  }
+
+  /** Finds out whether something lives in each of a key's stored elements. */
+  public void isAllLive(Key key, Consumer<Boolean> then) {
+    open(key).open.read(index -> index.dead() == 0, then);
   }
 
   /** Takes up what is left to do for a key; for the pass over all rows. */

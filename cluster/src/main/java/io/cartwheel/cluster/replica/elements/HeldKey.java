@@ -61,13 +61,15 @@ final class HeldKey implements OwnElements.Held {
   /** Until then the pass over all rows begins no sweep for a few of them. */
   long restsUntilNanos = Long.MIN_VALUE;
 
-  HeldKey(ElementPorts ports, Key key, RecordCache roots, Common common) {
+  HeldKey(
+      ElementPorts ports, Key key, RecordCache roots, PageJournal.Budget journals, Common common) {
     this.common = common;
     this.open =
         new OpenKey(
             ports,
             key,
             roots,
+            journals,
             new OpenKey.Owner() {
               @Override
               public void onChanged() {

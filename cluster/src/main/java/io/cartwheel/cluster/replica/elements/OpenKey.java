@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.replica.rows.Orphans;
@@ -32,6 +33,17 @@ final class OpenKey {
 
   private static final byte[] NO_ROOT = {};
 
+  /** The bits of a root's first byte. */
+  private static final int HAS_HEAD = 1;
+
+  private static final int HAS_JOURNAL = 2;
+
+  /** So often it is asked whether a key with a journal is still busy. */
+  private static final int REST_MILLIS = 500;
+
+  /** If not, so many bytes of its pages are written each millisecond. */
+  private static final int REST_BYTES = 128 << 10;
+
   /** Who is told what becomes of it. */
   interface Owner {
     /** The next commit must write it, or can go on now. */
@@ -42,7 +54,7 @@ final class OpenKey {
   }
 
   /** A row that the index has not followed yet. */
-  private record Change(Row indexed, StoredRow now) {}
+  private record Change(EntryId id, Row indexed, StoredRow now) {}
 
   final Key key;
   final ElementPorts ports;
@@ -53,6 +65,12 @@ final class OpenKey {
 
   /** Null until it has been read. */
   private @Nullable ElementIndex index;
+
+  /** Set while the index is not to be used yet. */
+  private @Nullable JournalReplay replay;
+
+  private boolean isRestAwaited;
+  private boolean isResting;
 
   /** Whether the key's own row is stored: for so long the floor is kept, even without elements. */
   private boolean hasHead;
@@ -65,6 +83,7 @@ final class OpenKey {
   /** What heads have said that the index has not followed yet. */
   private ElementContext news = ElementContext.NONE;
 
+  private @Nullable Consumer<EntryId> listener;
   private boolean isHeadKnown;
   private boolean isChanged;
   private boolean isSifting;
@@ -76,12 +95,13 @@ final class OpenKey {
   /** Whether one of those who hold it has had to wait. */
   private boolean isRetried;
 
-  OpenKey(ElementPorts ports, Key key, RecordCache roots, Owner owner) {
+  OpenKey(
+      ElementPorts ports, Key key, RecordCache roots, PageJournal.Budget journals, Owner owner) {
     this.roots = roots;
     this.ports = ports;
     this.key = key;
     this.owner = owner;
-    this.pages = new PageFile(ports, key, this::onFetched);
+    this.pages = new PageFile(ports, key, journals, this::onFetched);
     this.fetched = new FetchedRows(ports, this::onFetched);
     ByteReader cached = roots.get(key, ByteReader::new);
     if (cached != null) {
@@ -89,15 +109,25 @@ final class OpenKey {
     }
   }
 
+  /** Tells one listener of each row that is staged; null for none. */
+  void listen(@Nullable Consumer<EntryId> next) {
+    listener = next;
+  }
+
   /** A row of the key has been staged. */
   void onStaged(EntryId id, Row before, StoredRow after) {
     fetched.onStaged(id, after);
+    if (listener != null) {
+      listener.accept(id);
+    }
     if (isCatchingUp) {
       return;
     }
     if (!(id instanceof Key)) {
       changes.merge(
-          id, new Change(before, after), (first, last) -> new Change(first.indexed, last.now));
+          id,
+          new Change(id, before, after),
+          (first, last) -> new Change(id, first.indexed, last.now));
       onChanged();
     } else if (!before.elements().equals(after.row().elements())) {
       news = news.join(after.row().elements());
@@ -127,7 +157,7 @@ final class OpenKey {
           });
     }
     ElementIndex known = index;
-    if (known == null) {
+    if (known == null || replay != null) {
       return false;
     }
     if (!news.isEmpty()) {
@@ -136,20 +166,31 @@ final class OpenKey {
     }
     if (!changes.isEmpty()) {
       isCatchingUp = true;
-      changes.entrySet().removeIf(change -> follow(known, change.getKey(), change.getValue()));
+      List<Change> all = List.copyOf(changes.values());
+      changes = new LinkedHashMap<>();
+      for (int from = 0; from < all.size(); from += RowChange.TOGETHER) {
+        follow(known, all.subList(from, Math.min(all.size(), from + RowChange.TOGETHER)));
+      }
       isCatchingUp = false;
     }
     return changes.isEmpty();
   }
 
-  private boolean follow(ElementIndex known, EntryId id, Change change) {
-    try {
-      known.onChanged(id.element(), change.indexed, change.now.row().siftedBy(known.context()));
-    } catch (NotAtHand page) {
-      return false;
+  private void follow(ElementIndex known, List<Change> some) {
+    ElementContext context = known.context();
+    List<RowChange> rows = new ArrayList<>(some.size());
+    for (Change change : some) {
+      rows.add(
+          new RowChange(change.id.element(), change.indexed, change.now.row().siftedBy(context)));
     }
-    sift(id, change.now, known.context());
-    return true;
+    boolean hasFollowed = known.tryFollow(rows);
+    for (Change change : some) {
+      if (hasFollowed) {
+        sift(change.id, change.now, context);
+      } else {
+        changes.put(change.id, change);
+      }
+    }
   }
 
   /** Removes from an element's present row what is below a floor. */
@@ -210,10 +251,16 @@ final class OpenKey {
   }
 
   private boolean isFetching() {
-    return pages.isFetching() || fetched.isFetching();
+    return replay != null || pages.isFetching() || fetched.isFetching();
   }
 
   private void onFetched() {
+    if (replay != null) {
+      if (!pages.isFetching()) {
+        replay.goOn();
+      }
+      return;
+    }
     if (isChanged && !pages.isFetching()) {
       owner.onChanged();
     }
@@ -247,11 +294,11 @@ final class OpenKey {
 
   /** A busy key is always held; but its pages are needed only by who makes another attempt. */
   boolean mayForgetPages() {
-    return !isRetried && changes.isEmpty() && !isFetching();
+    return !isRetried && !isCatchingUp && changes.isEmpty() && !isFetching();
   }
 
   boolean mayClose() {
-    return holds == 0 && users == 0 && !isChanged && mayForgetPages();
+    return holds == 0 && users == 0 && !isChanged && !pages.hasJournal() && mayForgetPages();
   }
 
   private void onMaybeIdle() {
@@ -274,10 +321,42 @@ final class OpenKey {
       index = new ElementIndex(new CountedTree(pages));
       return;
     }
-    boolean hadHead = in.readBoolean();
+    int flags = in.readVarint(HAS_HEAD | HAS_JOURNAL);
+    boolean hadHead = (flags & HAS_HEAD) != 0;
     hasHead = isHeadKnown ? hasHead : hadHead;
     index = ElementIndex.read(in, pages);
     isMarked = isOrphan(hadHead, index);
+    if ((flags & HAS_JOURNAL) != 0) {
+      pages.beginJournal();
+      replay =
+          new JournalReplay(
+              ports, pages, index.tree(), PageJournal.Range.read(in), this::onReplayed);
+      replay.start();
+    }
+  }
+
+  private void onReplayed() {
+    replay = null;
+    awaitRest();
+    onFetched();
+  }
+
+  /** A key that is no longer busy has its pages written, and needs its journal no more. */
+  private void awaitRest() {
+    if (pages.hasJournal() && !isRestAwaited) {
+      isRestAwaited = true;
+      ports.loop().schedule(isResting ? 1 : REST_MILLIS, this::onMaybeResting);
+    }
+  }
+
+  private void onMaybeResting() {
+    isRestAwaited = false;
+    isResting = pages.hasJournal() && !pages.isBusy();
+    if (isResting) {
+      onChanged();
+    } else {
+      awaitRest();
+    }
   }
 
   private static boolean isOrphan(boolean hasHead, ElementIndex index) {
@@ -287,16 +366,20 @@ final class OpenKey {
   /** Only after it has caught up. */
   void addChangesTo(WriteBatch batch) {
     ElementIndex known = index();
-    pages.addChangesTo(batch);
+    PageJournal.Range journal = pages.addChangesTo(batch, isResting ? REST_BYTES : 0);
     if (isMarked != isOrphan(hasHead, known)) {
       Orphans.mark(batch, key, !isMarked);
     }
 
     byte[] root = NO_ROOT;
-    if (hasHead || !known.isVacant() || known.abandonedPages() > 0) {
+    if (hasHead || !known.isVacant() || known.abandonedPages() > 0 || journal != null) {
       ByteWriter out =
-          new ByteWriter(known.tree().rootBytes() + Byte.MAX_VALUE).writeBoolean(hasHead);
+          new ByteWriter(known.tree().rootBytes() + Byte.MAX_VALUE)
+              .writeVarint((hasHead ? HAS_HEAD : 0) | (journal == null ? 0 : HAS_JOURNAL));
       known.write(out);
+      if (journal != null) {
+        journal.write(out);
+      }
       root = out.toByteArray();
     }
     pages.write(batch, 0, root.length == 0 ? null : root);
@@ -305,8 +388,9 @@ final class OpenKey {
 
   void onCommitted() {
     pages.onCommitted();
+    isResting &= pages.hasJournal() && !pages.isBusy();
+    awaitRest();
     isMarked = index != null && isOrphan(hasHead, index);
-    changes = new LinkedHashMap<>();
     isChanged = false;
     onMaybeIdle();
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -23,14 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pages of one key's index: those at hand, and those that the next commit writes. They are
- * stored under the key's place and their number; number 0 has the rest of the index. On the shard's
- * loop only.
+ * stored under the key's place and their number; number 0 has the rest of the index. A commit
+ * writes all that have changed, unless the key is busy and has a {@link PageJournal}. On the
+ * shard's loop only.
  */
 final class PageFile implements Pages {
+  /** A key whose pages change again so soon after they were written is busy. */
+  private static final long BUSY_NANOS = 100_000_000;
 
   private final ElementPorts ports;
   private final byte[] place;
   private final Runnable onFetched;
+  private final PageJournal.Budget budget;
 
   private final PageTable atHand = new PageTable();
 
@@ -39,11 +45,17 @@ final class PageFile implements Pages {
 
   private final NavigableSet<Long> fetching = new TreeSet<>();
   private Consumer<Page> beforeChange = page -> {};
+  private @Nullable PageJournal journal;
+  private long busyUntilNanos = Long.MIN_VALUE;
+
+  /** Whether a page has changed since the last commit. */
+  private boolean isEdited;
 
   /**
    * @param onFetched run whenever something has come from the disk
    */
-  PageFile(ElementPorts ports, Key key, Runnable onFetched) {
+  PageFile(ElementPorts ports, Key key, PageJournal.Budget budget, Runnable onFetched) {
+    this.budget = budget;
     this.ports = ports;
     this.place = Place.bytesOf(key);
     this.onFetched = onFetched;
@@ -103,14 +115,15 @@ final class PageFile implements Pages {
     } catch (MalformedException damaged) {
       // It never comes.
       fetching.add(number);
-      ports
-          .disk()
-          .fail(
-              new StorageException(
-                  "the data directory is damaged, or of a later format: the index of a collection: "
-                      + damaged.getMessage(),
-                  damaged));
+      ports.disk().fail(failure(damaged));
     }
+  }
+
+  static StorageException failure(MalformedException damaged) {
+    return new StorageException(
+        "the data directory is damaged, or of a later format: the index of a collection: "
+            + damaged.getMessage(),
+        damaged);
   }
 
   int missing() {
@@ -128,7 +141,17 @@ final class PageFile implements Pages {
 
   @Override
   public Page edit(Page page) {
-    atHand.onChanged(page);
+    if (journal == null && !isEdited && isBusy()) {
+      beginJournal();
+    }
+    isEdited = true;
+    if (atHand.onChanged(page)) {
+      if (journal == null) {
+        atHand.onDue(page.number());
+      } else {
+        journal.onFirstChange(page.number());
+      }
+    }
     beforeChange.accept(page);
     return page;
   }
@@ -136,6 +159,45 @@ final class PageFile implements Pages {
   @Override
   public void add(Page page) {
     atHand.onChanged(atHand.add(page));
+    onReshaped(page);
+  }
+
+  @Override
+  public void onReshaped(Page page) {
+    atHand.onDue(page.number());
+  }
+
+  @Override
+  public void onChanged(byte[] key, @Nullable Item item) {
+    if (journal != null) {
+      journal.onChanged(key, item);
+    }
+  }
+
+  @Override
+  public void onCleared() {
+    if (journal != null) {
+      journal.onCleared();
+    }
+  }
+
+  /** Pages that change from now on may wait. */
+  void beginJournal() {
+    journal = new PageJournal(atHand, budget, place.length);
+  }
+
+  boolean hasJournal() {
+    return journal != null;
+  }
+
+  /** As {@link PageJournal#onReplayed}, after {@link #beginJournal}. */
+  void onReplayed(PageJournal.Range records, long sizeBytes) {
+    Objects.requireNonNull(journal).onReplayed(records, sizeBytes);
+  }
+
+  /** As {@link PageTable#hasChanged}. */
+  boolean hasChanged(long number) {
+    return atHand.hasChanged(number);
   }
 
   @Override
@@ -150,9 +212,20 @@ final class PageFile implements Pages {
     atHand.keep(run, values);
   }
 
-  void addChangesTo(WriteBatch batch) {
-    atHand.forEachChanged(page -> write(batch, page.number(), page.bytes()));
+  /**
+   * May be called again, if the batch is not taken.
+   *
+   * @param leastBytes of the pages that might wait, so many are written anyway
+   * @return the records of the journal that are stored then; null for none
+   */
+  PageJournal.@Nullable Range addChangesTo(WriteBatch batch, long leastBytes) {
+    if (journal != null) {
+      journal.shorten(leastBytes);
+      journal.forEachWrite((number, bytes) -> write(batch, number, bytes));
+    }
+    atHand.forEachDue(page -> write(batch, page.number(), page.bytes()));
     gone.forEach(number -> write(batch, number, null));
+    return journal == null ? null : journal.range();
   }
 
   /**
@@ -169,6 +242,18 @@ final class PageFile implements Pages {
   void onCommitted() {
     atHand.onStored();
     gone = List.of();
+    if (journal != null && !journal.onCommitted()) {
+      journal = null;
+    }
+    if (isEdited) {
+      busyUntilNanos = ports.shard().nanos() + BUSY_NANOS;
+      isEdited = false;
+    }
+  }
+
+  /** Whether it has been busy a moment ago. */
+  boolean isBusy() {
+    return ports.shard().nanos() < busyUntilNanos;
   }
 
   long sizeBytes() {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
@@ -57,6 +58,12 @@ final class Peers {
   private boolean asksForSpent;
 
   /**
+   * The floor is raised only if it passes this time: that of the first removal since it last was.
+   * Else each replica would sweep in vain, again and again while a long queue is emptied.
+   */
+  private long removalTime;
+
+  /**
    * @param names none twice, at any node
    */
   Peers(OpenKey open, LongSupplier names) {
@@ -76,6 +83,7 @@ final class Peers {
     changes++;
     if (isOwn) {
       ownWrite = after.sibling(0).versionOnly();
+      removalTime = Element.isIn(after) ? removalTime : Math.min(removalTime, ownWrite.time());
     } else {
       arrivals++;
     }
@@ -162,11 +170,15 @@ final class Peers {
    * get what has overwritten it.
    */
   void lookForSpent(ElementIndex index) {
+    removalTime = index.dead() == 0 ? Long.MAX_VALUE : removalTime;
     if (asksForSpent || ownWrite == null || index.dead() < LEAST_SPENT) {
       return;
     }
-    Frontier candidate =
-        Frontier.of(ownWrite.actor(), Math.min(ownWrite.time(), index.tree().oldestTime() - 1));
+    long time = Math.min(ownWrite.time(), index.tree().oldestTime() - 1);
+    if (time < removalTime) {
+      return;
+    }
+    Frontier candidate = Frontier.of(ownWrite.actor(), time);
     Owners owners = shard.ring().ownersOf(open.key);
     if (index.context().floor().covers(candidate) || owners.ownPlace() < 0 || !owners.isSettled()) {
       return;
@@ -177,6 +189,7 @@ final class Peers {
         owner -> {
           if (missing.remove(owner) && missing.isEmpty()) {
             spent = candidate;
+            removalTime = Long.MAX_VALUE;
           }
         };
     // Like the others, this node counts only with what a crash would leave it.

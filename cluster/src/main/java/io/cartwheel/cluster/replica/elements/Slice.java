@@ -2,10 +2,12 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.Disk;
+import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.function.Predicate;
  *
  * @param until how far they have been looked at
  */
-record Slice(List<EntryId> found, byte[] until) {
+record Slice(List<RowWalk.Found> found, byte[] until) {
   private static final int MAX_ROWS = 1_024;
   private static final int MAX_BYTES = 512 << 10;
 
@@ -37,17 +39,17 @@ record Slice(List<EntryId> found, byte[] until) {
   }
 
   private static Slice walk(StorageIterator range, byte[] to, Predicate<Row> wanted) {
-    List<EntryId> found = new ArrayList<>();
+    List<RowWalk.Found> found = new ArrayList<>();
     long bytes = 0;
     for (int rows = 0; range.next(); rows++) {
       EntryId id = Disk.entryAt(range.key());
       if (rows == MAX_ROWS || bytes >= MAX_BYTES) {
         return new Slice(found, id.element());
       }
-      Row row = Disk.decode(range.value()).row();
-      bytes += Message.KeyedRow.sizeOf(id, row);
-      if (wanted.test(row)) {
-        found.add(id);
+      StoredRow stored = Disk.decode(range.value());
+      bytes += Message.KeyedRow.sizeOf(id, stored.row());
+      if (wanted.test(stored.row())) {
+        found.add(new RowWalk.Found(id, stored));
       }
     }
     return new Slice(found, to);

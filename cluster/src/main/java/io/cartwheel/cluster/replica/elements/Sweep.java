@@ -2,6 +2,8 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Items;
+import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Admission;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.storage.Durability;
@@ -9,7 +11,9 @@ import io.cartwheel.storage.StorageIterator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
@@ -100,16 +104,29 @@ final class Sweep {
       open.read(index -> index, this::end);
       return;
     }
+    Set<EntryId> staged = new HashSet<>();
+    open.listen(staged::add);
     Slice.read(
         open,
         from,
         Items.END,
         row -> !row.siftedBy(context).equals(row),
-        slice -> {
-          deadLeft -= slice.found().size();
-          Sifter.sift(
-              open, slice.found(), context, () -> afterPause(() -> rowsFrom(slice.until())));
-        });
+        slice -> sift(slice, staged));
+  }
+
+  /** Only those rows are read again that may have changed since the walk. */
+  private void sift(Slice slice, Set<EntryId> staged) {
+    open.listen(null);
+    deadLeft -= slice.found().size();
+    List<EntryId> changed = new ArrayList<>();
+    for (RowWalk.Found found : slice.found()) {
+      if (staged.contains(found.id()) || open.ports.rows().isAwaited(found.id())) {
+        changed.add(found.id());
+      } else {
+        open.sift(found.id(), found.row(), context);
+      }
+    }
+    Sifter.sift(open, changed, context, () -> afterPause(() -> rowsFrom(slice.until())));
   }
 
   private void end(ElementIndex index) {

@@ -60,6 +60,7 @@ public final class RowWalk {
    *     the first slice also {@link Orphans}
    * @param isAllLasting whether each row that was looked at {@link #isLasting}
    * @param next where the next slice of the partition begins, null if there is none
+   * @param unfinished the key among whose elements that is, if any
    * @param rows how many were looked at
    * @param bytes of these rows
    */
@@ -68,6 +69,7 @@ public final class RowWalk {
       Map<Key, Row> collections,
       boolean isAllLasting,
       @Nullable Place next,
+      @Nullable Key unfinished,
       int rows,
       long bytes) {}
 
@@ -122,9 +124,16 @@ public final class RowWalk {
       }
       if (rows >= limits.rows() || bytes >= limits.bytes()) {
         Place afterThis = new Place(Arrays.copyOf(key, key.length + 1));
-        return new Slice(List.copyOf(found), collections, isAllLasting, afterThis, rows, bytes);
+        return new Slice(
+            List.copyOf(found),
+            collections,
+            isAllLasting,
+            afterThis,
+            id instanceof Key ? null : Key.of(id),
+            rows,
+            bytes);
       }
     }
-    return new Slice(List.copyOf(found), collections, isAllLasting, null, rows, bytes);
+    return new Slice(List.copyOf(found), collections, isAllLasting, null, null, rows, bytes);
   }
 }

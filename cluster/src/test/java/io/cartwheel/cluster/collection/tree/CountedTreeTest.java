@@ -2,16 +2,23 @@ package io.cartwheel.cluster.collection.tree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -25,7 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CountedTreeTest {
   private final Map<Long, byte[]> disk = new HashMap<>();
-  private final PageTable atHand = new PageTable();
+  private PageTable atHand = new PageTable();
+
+  /** Those that have changed, and are not stored. */
+  private final Set<Long> waiting = new HashSet<>();
+
   private int touched;
   private final Pages pages =
       new Pages() {
@@ -42,12 +53,18 @@ class CountedTreeTest {
         @Override
         public Page edit(Page page) {
           atHand.onChanged(page);
+          waiting.add(page.number());
           return page;
         }
 
         @Override
         public void add(Page page) {
-          edit(atHand.add(page));
+          onReshaped(edit(atHand.add(page)));
+        }
+
+        @Override
+        public void onReshaped(Page page) {
+          atHand.onDue(page.number());
         }
 
         @Override
@@ -111,12 +128,97 @@ class CountedTreeTest {
     assertEquals(501, tree.rank(number(1_001)));
   }
 
-  private void reopen() {
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3})
+  void pagesOfAnyAge_areBroughtUpToTheirRoot_byTheLastChangeOfEachKey(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Map<byte[], Item> journal = new TreeMap<>(Arrays::compareUnsigned);
+    for (int step = 0; step < 12_000; step++) {
+      byte[] key = key(random);
+      // It grows, and shrinks to nothing.
+      if (random.nextInt(100) < (step % 4_000 < 1_800 ? 80 : 5)) {
+        Item item = new Item(key, random.nextInt(1_000), random.nextLong());
+        model.put(key, item);
+        journal.put(key, item);
+        patiently(() -> tree.put(item));
+      } else if (!model.isEmpty()) {
+        byte[] gone = model.floorKey(key) == null ? model.lastKey() : model.floorKey(key);
+        model.remove(gone);
+        journal.put(gone, null);
+        patiently(() -> tree.remove(gone));
+      }
+      waiting.stream().filter(page -> random.nextInt(100) == 0).forEach(atHand::onDue);
+      store();
+      if (random.nextInt(60) == 0) {
+        crashAndRedo(journal, random.nextLong());
+        compare(key(random), random.nextInt(1_000));
+      } else if (random.nextInt(300) == 0) {
+        reopen();
+        journal.clear();
+      }
+    }
+  }
+
+  @Test
+  void aChangeThatIsNotRepeated_isNoticed() {
+    for (int i = 0; i < 1_000; i++) {
+      tree.put(new Item(number(i), 0, 0));
+    }
+    reopen();
+    Item repeated = new Item(number(500), 1, 0);
+    patiently(() -> tree.put(repeated));
+    patiently(() -> tree.put(new Item(number(900), 1, 0)));
+
+    assertThrows(MalformedException.class, () -> crashAndRedo(Map.of(number(500), repeated), 1));
+  }
+
+  @ParameterizedTest(name = "by {0}")
+  @ValueSource(ints = {1, -1})
+  void keysInTheirOrder_leavePagesFull(int step) {
+    for (int i = 0; i < 10_000; i++) {
+      tree.put(new Item(number(10_000 + step * i), 0, 0));
+    }
+    reopen();
+
+    int bytesOfItems = 10_000 * (20 + Integer.BYTES);
+    assertTrue(disk.size() < 1.15 * bytesOfItems / 1_024, disk.size() + " pages");
+  }
+
+  private void crashAndRedo(Map<byte[], Item> journal, long seed) {
+    atHand = new PageTable();
+    waiting.clear();
+    readRoot();
+    List<byte[]> keys = new ArrayList<>(journal.keySet());
+    Collections.shuffle(keys, new Random(seed));
+    for (byte[] key : keys) {
+      patiently(
+          () -> {
+            tree.redo(key, journal.get(key));
+            return null;
+          });
+    }
+    tree.onRedone(atHand::hasChanged);
+  }
+
+  private void readRoot() {
     ByteWriter out = new ByteWriter();
     tree.write(out);
     tree = CountedTree.read(new ByteReader(out.toByteArray()), pages);
-    atHand.forEachChanged(page -> disk.put(page.number(), page.bytes().clone()));
+  }
+
+  private void store() {
+    atHand.forEachDue(
+        page -> {
+          disk.put(page.number(), page.bytes().clone());
+          waiting.remove(page.number());
+        });
     atHand.onStored();
+  }
+
+  private void reopen() {
+    readRoot();
+    waiting.forEach(atHand::onDue);
+    store();
     atHand.forget(Long.MAX_VALUE);
     assertEquals(0, atHand.sizeBytes());
   }

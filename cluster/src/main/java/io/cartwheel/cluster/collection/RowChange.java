@@ -1,0 +1,45 @@
+package io.cartwheel.cluster.collection;
+
+import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.version.Row;
+import java.util.Arrays;
+import java.util.List;
+
+/** What the change of an element's row means for an {@link ElementIndex}. */
+public final class RowChange {
+  /** So many are best given to an index at once: their pages fit the processor's cache. */
+  public static final int TOGETHER = 32;
+
+  final Row before;
+  final Row after;
+
+  /** The items that the row has now. */
+  final List<Item> fresh;
+
+  /** Those that it had under other keys. */
+  final List<Item> gone;
+
+  /**
+   * @param stored under what the element is
+   * @param after sifted by the floor
+   */
+  public RowChange(byte[] stored, Row before, Row after) {
+    this.before = before;
+    this.after = after;
+    this.fresh = Items.of(stored, after);
+    this.gone = without(Items.of(stored, before), fresh);
+  }
+
+  /** Takes out of a list the items whose keys others have. */
+  private static List<Item> without(List<Item> items, List<Item> others) {
+    for (int i = items.size() - 1; i >= 0; i--) {
+      for (int k = 0; k < others.size(); k++) {
+        if (Arrays.equals(items.get(i).key(), others.get(k).key())) {
+          items.remove(i);
+          break;
+        }
+      }
+    }
+    return items;
+  }
+}

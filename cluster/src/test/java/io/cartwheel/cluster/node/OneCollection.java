@@ -1,0 +1,134 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.replica.RowProbe;
+import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * For tests of one collection in a simulated cluster; nodes are numbered by its preference list.
+ */
+abstract class OneCollection {
+  static final String KEY = "large";
+
+  @TempDir Path directory;
+  SimulatedCluster cluster;
+  List<Machine> nodes;
+  private final List<Update> updates = new ArrayList<>();
+
+  void start(int size) {
+    cluster = new SimulatedCluster(directory, 1, size, 1);
+    cluster.decoder = bytes -> updates.get(ByteBuffer.wrap(bytes).getInt());
+    cluster.startAll();
+    cluster.time.advanceMillis(2_000);
+    nodes = cluster.preferenceList(KEY);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  boolean holds(int node, int field) {
+    EntryId id = ElementId.of(TestUpdates.key(KEY), ElementKind.FIELD.stored(name(field)));
+    return Element.isIn(
+        RowProbe.row(nodes.get(node).disk.get(NodeStore.ROWS, RowProbe.rowKey(id))).row());
+  }
+
+  int stored(int node, Table table) {
+    int count = 0;
+    try (StorageIterator all = nodes.get(node).disk.iterate(table, null, null)) {
+      while (all.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  void fill(int from, int to) {
+    for (int next = from; next < to; next += 1_000) {
+      int first = next;
+      write(
+          key -> {
+            IntStream.range(first, Math.min(to, first + 1_000))
+                .forEach(
+                    i -> key.elements(ElementKind.FIELD).put(new Element(name(i), new byte[20])));
+          });
+    }
+  }
+
+  void remove(int... fields) {
+    write(
+        key -> {
+          for (int field : fields) {
+            key.elements(ElementKind.FIELD).remove(name(field));
+          }
+        });
+  }
+
+  long size(int node) {
+    return run(node, Kind.QUERY, key -> key.elements(ElementKind.FIELD).size());
+  }
+
+  void write(Consumer<Draft> command) {
+    run(
+        0,
+        Kind.READ_MODIFY_WRITE,
+        key -> {
+          command.accept(key);
+          return 0;
+        });
+  }
+
+  long run(int node, Kind kind, ToLongFunction<Draft> command) {
+    Result<byte[]> result = attempt(node, kind, command);
+    assertNull(result.failure());
+    return ByteBuffer.wrap(result.value()).getLong();
+  }
+
+  Result<byte[]> attempt(int node, Kind kind, ToLongFunction<Draft> command) {
+    int number = updates.size();
+    updates.add(
+        new Update.OfElements() {
+          @Override
+          public byte[] run(List<Draft> keys, List<Event> events) {
+            return ByteBuffer.allocate(Long.BYTES)
+                .putLong(command.applyAsLong(keys.get(0)))
+                .array();
+          }
+
+          @Override
+          public byte[] encode() {
+            return name(number);
+          }
+        });
+    return cluster.write(
+        nodes.get(node).index, KEY, kind, updates.get(number), VersionVector.EMPTY);
+  }
+
+  static byte[] name(int number) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+  }
+}
