@@ -60,6 +60,7 @@ final class Generation {
    */
   void apply(WriteBatch batch) {
     TableBuffer[] buffers = buffersOf(batch.tables());
+    boolean isWalked = isWalked();
     WriteBatch.Cursor ahead = batch.cursor();
     WriteBatch.Cursor row = batch.cursor();
     for (int left = batch.size(); left > 0; left -= AHEAD) {
@@ -76,7 +77,7 @@ final class Generation {
         seen += records.look(places[i]);
       }
       for (int i = 0; i < count && row.next(); i++) {
-        sizeBytes += buffers[row.table()].put(row, hashes[i]);
+        sizeBytes += buffers[row.table()].put(row, hashes[i], isWalked);
       }
     }
     logBytes += RecordFormat.HEADER_BYTES + batch.end();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A table of hashes finds the latest row of a key, for {@link #get}. And every row is in a chain
  * by the first twelve bits of its key, for ranges, which is sorted when somebody walks there. Rows
  * come to the front of a chain and never leave it, so whoever holds the front holds a snapshot;
- * only the value of a row changes in place, and not once a snapshot has been taken of its chain:
- * then a new row is put before it.
+ * only the value of a row changes in place, and not while a snapshot may have it: then a new row is
+ * put before it.
  *
  * <p>{@link #put} and {@link #snapshot} are called under one lock, {@link #get} by any thread, a
  * snapshot is walked by any thread. A reader sees that a value changed while it was read, and reads
@@ -105,14 +105,15 @@ final class TableBuffer {
    * Applies an operation.
    *
    * @param hash of its key
+   * @param isWalked false if all snapshots that have been taken are no longer used
    * @return how many bytes the buffer takes more
    */
-  long put(WriteBatch.Cursor row, int hash) {
+  long put(WriteBatch.Cursor row, int hash, boolean isWalked) {
     int chain = prefix(row.bytes(), row.keyFrom(), row.keyBytes());
     long before = records.sizeBytes();
     int slot = slotOf(row, hash);
     int place = (int) slots[slot];
-    if (place != 0 && records.age(place) == ages[chain] && replace(place, row)) {
+    if (place != 0 && (!isWalked || records.age(place) == ages[chain]) && replace(place, row)) {
       return 0;
     }
     contentBytes += row.keyBytes() + Math.max(0, row.valueBytes());

@@ -167,6 +167,21 @@ class LoggedEngineTest {
   }
 
   @Test
+  void aRowIsKeptTwice_onlyWhileAWalkIsOpen() {
+    for (int i = 0; i < 20; i++) {
+      assertTrue(tryPut(0, 1_000));
+      assertEquals(1, count());
+    }
+    assertTrue(engine.gauges().get("log-buffer-used-bytes") < 2_000);
+
+    try (StorageIterator before = engine.iterate(ROWS, null, null)) {
+      assertTrue(tryPut(0, 999));
+      assertTrue(before.next());
+      assertEquals(1_000, before.value().length);
+    }
+  }
+
+  @Test
   void aSnapshotShowsItsMomentWhileRowsMoveToTheEngine() {
     int taken = fill();
     try (StorageIterator before = engine.iterate(ROWS, null, null)) {

@@ -42,7 +42,7 @@ class TableBufferTest {
     for (int step = 1; step <= 10_000; step++) {
       int key = random.nextInt(2_000);
       WriteBatch.Cursor row = put(bytes(key), bytes(step));
-      buffer.put(row, TableBuffer.hash(row));
+      buffer.put(row, TableBuffer.hash(row), true);
       model.put(key, step);
       if (step % 50 == 0) {
         int to = key + random.nextInt(500);
