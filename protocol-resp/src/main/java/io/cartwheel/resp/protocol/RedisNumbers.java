@@ -86,6 +86,10 @@ public final class RedisNumbers {
     if (whole.isPresent()) {
       return OptionalDouble.of((double) whole.getAsLong());
     }
+    double plain = parsePlain(bytes);
+    if (!Double.isNaN(plain)) {
+      return OptionalDouble.of(plain);
+    }
     Matcher number = FLOAT.matcher(new String(bytes, ISO_8859_1));
     if (!number.matches() || bytes[0] <= ' ') {
       return OptionalDouble.empty();
@@ -95,6 +99,28 @@ public final class RedisNumbers {
         (value == 0 || Double.isInfinite(value))
             && mantissa(number).chars().anyMatch(c -> c != '0' && c != '.');
     return isOutOfRange ? OptionalDouble.empty() : OptionalDouble.of(value);
+  }
+
+  /**
+   * A few digits, perhaps with a point among them; else NaN. They and the power of ten are exact,
+   * so their quotient is rounded rightly (Clinger, "How to Read Floating Point Numbers Accurately",
+   * 1990, section 5).
+   */
+  private static double parsePlain(byte[] bytes) {
+    long digits = 0;
+    long divisor = 0;
+    for (int at = 0; at < bytes.length; at++) {
+      int digit = bytes[at] - '0';
+      if (at < SAFE_DIGITS && digit >= 0 && digit <= 9) {
+        digits = digits * 10 + digit;
+        divisor *= 10;
+      } else if (bytes[at] == '.' && divisor == 0 && at > 0) {
+        divisor = 1;
+      } else {
+        return Double.NaN;
+      }
+    }
+    return bytes.length == 0 ? Double.NaN : (double) digits / Math.max(1, divisor);
   }
 
   /**

@@ -33,8 +33,24 @@ class RedisNumbersTest {
   }
 
   @Test
+  void parseDouble_ofPlainDecimals_roundsAsTheLibraryDoes() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 20_000; i++) {
+      String digits = "00" + (random.nextLong() >>> random.nextInt(1, 64));
+      int point = random.nextInt(3, digits.length() + 1);
+      String text = digits.substring(random.nextInt(3), point) + "." + digits.substring(point);
+
+      assertEquals(
+          Double.parseDouble(text),
+          RedisNumbers.parseDouble(text.getBytes(ISO_8859_1)).orElseThrow(),
+          text);
+    }
+  }
+
+  @Test
   void parseDouble_refusesWhatOnlyJavaReads_andWhatIsOutOfRange() {
-    for (String text : List.of("", " 1", "1 ", "1d", "NaN", "0x", "1e999", "1e-999", "1\0")) {
+    for (String text :
+        List.of("", " 1", "1 ", "1d", ".", "1.2.3", "NaN", "0x", "1e999", "1e-999", "1\0")) {
       assertTrue(RedisNumbers.parseDouble(text.getBytes(ISO_8859_1)).isEmpty(), text);
     }
     assertEquals(29, RedisNumbers.parseDouble("0x1d".getBytes(ISO_8859_1)).orElseThrow());
