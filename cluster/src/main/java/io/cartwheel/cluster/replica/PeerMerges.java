@@ -87,7 +87,10 @@ final class PeerMerges {
 
   /** A peer asks to merge the rows of one write into ours. */
   void onMergeRows(NodeName from, MergeRows asked) {
-    boolean isAnyForeign = asked.rows().stream().anyMatch(row -> ring.isForeign(row.entry()));
+    boolean isAnyForeign = false;
+    for (KeyedRow row : asked.rows()) {
+      isAnyForeign |= ring.isForeign(row.entry());
+    }
     if (admits(from, asked, asked.readTime(), asked.passesOver(), isAnyForeign)) {
       new MergingRows(from, asked).begin();
     }
@@ -192,11 +195,15 @@ final class PeerMerges {
     MergingRows(NodeName from, MergeRows asked) {
       this.from = from;
       this.asked = asked;
-      this.ids = asked.rows().stream().map(KeyedRow::entry).toList();
+      this.ids = new ArrayList<>(asked.rows().size());
     }
 
     void begin() {
-      long bytes = asked.rows().stream().mapToLong(KeyedRow::sizeBytes).sum();
+      long bytes = 0;
+      for (KeyedRow row : asked.rows()) {
+        ids.add(row.entry());
+        bytes += row.sizeBytes();
+      }
       for (int next = 0; next < ids.size(); ) {
         next = rows.expect(ids, next);
       }

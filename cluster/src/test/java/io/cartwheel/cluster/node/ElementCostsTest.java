@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.Write.Kind;
@@ -128,6 +129,33 @@ class ElementCostsTest extends OneCollection {
     }
 
     assertEquals(walks, nodes.get(0).disk.walks.get());
+  }
+
+  @Test
+  void aColdQueue_isReadAheadOfItsPops_byEachReplica() {
+    start(3);
+    write(
+        key -> {
+          for (int i = 0; i < 3_000; i++) {
+            key.elements(ElementKind.ITEM).put(new Element(name(i), new byte[20]));
+          }
+        });
+    cluster.time.advanceMillis(2_000);
+    nodes.forEach(Machine::kill);
+    nodes.forEach(Machine::start);
+    cluster.time.advanceMillis(2_000);
+    int before = nodes.get(2).disk.gets.get();
+
+    for (int i = 0; i < 600; i++) {
+      write(
+          key -> {
+            Elements items = key.elements(ElementKind.ITEM);
+            items.remove(items.byName().at(0).name());
+          });
+    }
+
+    int gets = nodes.get(2).disk.gets.get() - before;
+    assertTrue(gets < 100, gets + " rows and pages were searched for one by one");
   }
 
   @Test

@@ -24,6 +24,9 @@ final class StallingEngine implements StorageEngine {
   /** How many walks have begun. */
   final AtomicInteger walks = new AtomicInteger();
 
+  /** How often a key has been searched for. */
+  final AtomicInteger gets = new AtomicInteger();
+
   StallingEngine(StorageEngine engine) {
     this.engine = engine;
   }
@@ -40,11 +43,13 @@ final class StallingEngine implements StorageEngine {
 
   @Override
   public byte[] get(Table table, byte[] key) {
+    gets.incrementAndGet();
     return engine.get(table, key);
   }
 
   @Override
   public byte[] getIfWarm(Table table, byte[] key) {
+    gets.incrementAndGet();
     return engine.getIfWarm(table, key);
   }
 

@@ -137,6 +137,9 @@ final class ElementRemains {
     }
 
     private String flawOfIndex(ElementIndex anew) {
+      if (pages.keySet().stream().anyMatch(number -> number < 0)) {
+        return "a journal of its pages";
+      }
       Map<Long, byte[]> unused = new TreeMap<>(pages);
       ElementIndex stored = emptyIndex();
       if (unused.remove(0L) != null) {

@@ -248,7 +248,7 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
     Set<HeldKey> committed = changed;
     changed = new LinkedHashSet<>();
     for (HeldKey held : committed) {
-      held.open.onCommitted();
+      held.onCommitted();
       ElementIndex index = held.open.index();
       look(held, index, worthASweep(held, index));
       count(held);

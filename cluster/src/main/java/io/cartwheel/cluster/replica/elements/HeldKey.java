@@ -45,6 +45,7 @@ final class HeldKey implements OwnElements.Held {
   final Sifter sifter;
   final Snapshots snapshots;
   private final Common common;
+  private @Nullable ReadAhead readAhead;
   private boolean isStamping;
   private long departures;
   private long oldestArrival = Long.MAX_VALUE;
@@ -95,6 +96,10 @@ final class HeldKey implements OwnElements.Held {
     }
     if (!(id instanceof Key)) {
       peers.onStaged(after.row(), isStamping);
+      if (!Element.isIn(after.row()) && Element.isIn(before.row())) {
+        readAhead = readAhead == null ? new ReadAhead(open) : readAhead;
+        readAhead.onRemoved(id.element());
+      }
       if (!isStamping) {
         onArrived(before.row(), after.row());
       }
@@ -105,6 +110,13 @@ final class HeldKey implements OwnElements.Held {
       peers.onLetGo();
     }
     return isLetGo;
+  }
+
+  void onCommitted() {
+    open.onCommitted();
+    if (readAhead != null) {
+      readAhead.onCommitted();
+    }
   }
 
   @Override

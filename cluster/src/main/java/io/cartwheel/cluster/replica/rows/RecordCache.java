@@ -254,6 +254,18 @@ public final class RecordCache {
     changes.setRelease(before + 2);
   }
 
+  /** Drops a row, if it is here; nobody inherits it. */
+  void remove(EntryId id) {
+    int slot = find(id, mix(id.hash()));
+    if (slot >= 0) {
+      int before = changes.getPlain();
+      changes.setOpaque(before + 1);
+      VarHandle.storeStoreFence();
+      forget(slot);
+      changes.setRelease(before + 2);
+    }
+  }
+
   private void change(EntryId id, long turn, byte[] from, int at, int length) {
     long hash = mix(id.hash());
     int slot = find(id, hash);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -68,6 +69,11 @@ final class RowCache {
     if (!records.takes(id, length)) {
       versions.put(RecordCache.mix(id.hash()), id, from, at, length);
     }
+  }
+
+  /** Nothing is known of it any more. */
+  void forget(ElementId id) {
+    records.remove(id);
   }
 
   private void keepVersions(byte[] page, int at) {

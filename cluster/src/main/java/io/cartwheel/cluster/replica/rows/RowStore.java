@@ -314,7 +314,10 @@ public final class RowStore {
     if (!takeRoom(bytes)) {
       return false;
     }
-    boolean isAnySynced = ids.stream().anyMatch(id -> durabilityOf(id) == Durability.SYNCED);
+    boolean isAnySynced = false;
+    for (EntryId id : ids) {
+      isAnySynced |= durabilityOf(id) == Durability.SYNCED;
+    }
     Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
     Consumer<List<StoredRow>> body =
         rows -> {

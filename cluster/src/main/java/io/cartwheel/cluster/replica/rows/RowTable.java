@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -187,7 +188,12 @@ final class RowTable {
         changed.at = 0;
       }
       isRowOld |= changed.length > 0;
-      committed.put(changed.id, turn, ABSENT, 0, ABSENT.length);
+      if (changed.id instanceof ElementId element) {
+        // They go by the million, and would push out all that is there.
+        committed.forget(element);
+      } else {
+        committed.put(changed.id, turn, ABSENT, 0, ABSENT.length);
+      }
       return;
     }
     writer.clear();

@@ -21,6 +21,9 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
   /** A filter with fewer deleted rows is not worth the reading. */
   private static final long LEAST_DELETED = 32;
 
+  /** Elements go by the million, and each reading has to pass over all that have gone. */
+  private static final int ELEMENTS_FACTOR = 8;
+
   private final Share share;
   private final int partitions;
   private final RowSurvey survey;
@@ -88,7 +91,7 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
     if (after.isAbsent()) {
       of.deleted++;
       of.rows--;
-      renewIfWorn(partition, of);
+      renewIfWorn(partition, of, id instanceof ElementId ? ELEMENTS_FACTOR : 1);
       return;
     }
     of.rows++;
@@ -107,11 +110,11 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
     filter.add(id.hash());
   }
 
-  private void renewIfWorn(int partition, OfPartition of) {
+  private void renewIfWorn(int partition, OfPartition of, int factor) {
     if (maxBytesOfPartition > 0
         && of.filter != null
         && !of.isRenewed
-        && of.deleted > Math.max(LEAST_DELETED, of.rows)) {
+        && of.deleted > Math.max(LEAST_DELETED, factor * of.rows)) {
       of.isRenewed = true;
       survey.show(partition, List.of(this), () -> of.isRenewed = false);
     }
