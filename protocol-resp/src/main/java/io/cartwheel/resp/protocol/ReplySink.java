@@ -57,6 +57,26 @@ public final class ReplySink {
     bytes[size++] = '\n';
   }
 
+  /** A whole bulk, for which there is {@link #room}. */
+  void bulk(byte[] from, int at, int length) {
+    byte[] to = bytes;
+    to[size] = '$';
+    int end = size + 2;
+    for (int rest = length / 10; rest > 0; rest /= 10) {
+      end++;
+    }
+    for (int digit = end - 1, rest = length; digit > size; digit--, rest /= 10) {
+      to[digit] = (byte) ('0' + rest % 10);
+    }
+    to[end++] = '\r';
+    to[end++] = '\n';
+    System.arraycopy(from, at, to, end, length);
+    end += length;
+    to[end++] = '\r';
+    to[end++] = '\n';
+    size = end;
+  }
+
   /** The byte of a type, a number, and the end of the line. */
   void line(char type, long number) {
     put(type);
@@ -91,7 +111,8 @@ public final class ReplySink {
     } while (rest != 0);
   }
 
-  private void room(int more) {
+  /** Makes sure that so many more bytes fit. */
+  void room(int more) {
     if (bytes.length - size < more) {
       long wanted =
           Math.max((long) size + more, Math.max(2L * bytes.length, usualBytes + FIRST_BYTES));

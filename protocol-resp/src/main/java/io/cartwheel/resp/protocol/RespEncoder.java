@@ -70,6 +70,10 @@ public final class RespEncoder {
 
   private static void items(char type, int count, List<Reply> items, int version, ReplySink sink) {
     sink.line(type, count);
+    if (items instanceof PackedBulks packed) {
+      packed.writeTo(sink);
+      return;
+    }
     for (Reply item : items) {
       write(item, version, sink);
     }

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.PackedBulks;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplySink;
 import io.cartwheel.resp.protocol.RespEncoder;
@@ -118,6 +119,9 @@ final class SessionOutput {
   }
 
   private static long sizeOf(List<Reply> items) {
+    if (items instanceof PackedBulks packed) {
+      return 16L + packed.sizeBytes();
+    }
     long size = 16;
     for (Reply item : items) {
       size += sizeOf(item);
@@ -157,7 +161,7 @@ final class SessionOutput {
       cutSink();
       add(bulk.bytes());
       RespEncoder.endBulk(sink);
-    } else if (reply instanceof Reply.Array array) {
+    } else if (reply instanceof Reply.Array array && !(array.items() instanceof PackedBulks)) {
       RespEncoder.beginArray(array.items().size(), sink);
       for (Reply item : array.items()) {
         encode(item, version);

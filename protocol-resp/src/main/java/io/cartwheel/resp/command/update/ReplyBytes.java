@@ -3,11 +3,14 @@ package io.cartwheel.resp.command.update;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.resp.protocol.PackedBulks;
 import io.cartwheel.resp.protocol.Reply;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the reply of an update travels back to the node that took the command: the type's byte as in
@@ -27,6 +30,9 @@ public final class ReplyBytes {
 
   /** A type and a length. */
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
+
+  /** The bulks of a reply stay where they are, unless it is longer. */
+  private static final int MOST_PACKED_BYTES = 256 << 10;
 
   private ReplyBytes() {}
 
@@ -87,7 +93,40 @@ public final class ReplyBytes {
    * @throws IllegalArgumentException if the bytes are not such a reply
    */
   public static Reply decode(byte[] bytes) {
-    return Arrays.equals(bytes, OK) ? Reply.OK : decode(new FieldReader(bytes), bytes.length);
+    if (Arrays.equals(bytes, OK)) {
+      return Reply.OK;
+    }
+    int type = bytes.length > HEADER_BYTES && bytes.length <= MOST_PACKED_BYTES ? bytes[0] : 0;
+    List<Reply> bulks = type == '*' || type == '%' || type == '~' ? bulksOf(bytes) : null;
+    return bulks != null ? aggregate(type, bulks) : decode(new FieldReader(bytes), bytes.length);
+  }
+
+  /** Null unless these are well-formed items, and all are bulks. */
+  private static @Nullable List<Reply> bulksOf(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    int count = in.getInt(1);
+    if (count <= 0 || count > bytes.length / HEADER_BYTES) {
+      return null;
+    }
+    int[] bounds = new int[2 * count];
+    int at = HEADER_BYTES;
+    for (int i = 0; i < count; i++) {
+      int from = at + HEADER_BYTES;
+      int length = from > bytes.length || bytes[from - 1] != '$' ? -1 : in.getInt(at) - 1;
+      if (length < 0 || length > bytes.length - from) {
+        return null;
+      }
+      at = from + length;
+      bounds[2 * i] = from;
+      bounds[2 * i + 1] = at;
+    }
+    return at == bytes.length ? new PackedBulks(bytes, bounds) : null;
+  }
+
+  private static Reply aggregate(int type, List<Reply> items) {
+    return type == '*'
+        ? new Reply.Array(items)
+        : type == '%' ? new Reply.Map(items) : new Reply.Set(items);
   }
 
   private static Reply decode(FieldReader in, int sizeBytes) {
@@ -110,9 +149,7 @@ public final class ReplyBytes {
       case '=' -> new Reply.Verbatim(new String(content, UTF_8));
       case '_' -> content.length == 0 ? Reply.NULL : Reply.NULL_ARRAY;
       case ',' -> new Reply.Double(Double.longBitsToDouble(new FieldReader(content).i64()));
-      case '%' -> new Reply.Map(decodeItems(new FieldReader(content)));
-      case '~' -> new Reply.Set(decodeItems(new FieldReader(content)));
-      case '*' -> new Reply.Array(decodeItems(new FieldReader(content)));
+      case '*', '%', '~' -> aggregate(type, decodeItems(new FieldReader(content)));
       default -> throw new IllegalArgumentException("a reply of the type " + type);
     };
   }

@@ -43,11 +43,13 @@ import io.cartwheel.resp.command.update.PersistUpdate;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.command.update.Updates;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.RespEncoder;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -203,6 +205,27 @@ class UpdatesTest {
     assertThrows(
         IllegalArgumentException.class, () -> ReplyBytes.encode(new Reply.Push(List.of())));
     assertThrows(IllegalArgumentException.class, () -> ReplyBytes.decode(new byte[] {'?'}));
+  }
+
+  @Test
+  void repliesOfBulksAlone_areEncodedAsIfTheyHadNotTravelled() {
+    List<Reply> bulks =
+        IntStream.of(0, 1, 9, 10, 99, 100, 12_345, 0)
+            .mapToObj(length -> Reply.bulk("x".repeat(length)))
+            .toList();
+    for (Reply reply :
+        List.of(new Reply.Array(bulks), new Reply.Map(bulks), new Reply.Set(bulks))) {
+      byte[] bytes = ReplyBytes.encode(reply);
+      Reply travelled = ReplyBytes.decode(bytes);
+
+      assertArrayEquals(RespEncoder.encode(reply, 2), RespEncoder.encode(travelled, 2));
+      assertArrayEquals(RespEncoder.encode(reply, 3), RespEncoder.encode(travelled, 3));
+      assertArrayEquals(bytes, ReplyBytes.encode(travelled));
+      for (int length : new int[] {bytes.length - 1, bytes.length - 9, bytes.length + 1}) {
+        assertThrows(
+            IllegalArgumentException.class, () -> ReplyBytes.decode(Arrays.copyOf(bytes, length)));
+      }
+    }
   }
 
   @Test
