@@ -1,6 +1,7 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
@@ -51,6 +52,9 @@ public final class InMemoryCoordinator implements Coordinator {
 
   /** How often an update has been run on drafts. */
   public final AtomicLong runsOnDrafts = new AtomicLong();
+
+  /** Says whose turn it is. */
+  public volatile Lines lines = Lines.NONE;
 
   private final TreeMap<Key, StoredRow> rows =
       new TreeMap<>(
@@ -211,7 +215,8 @@ public final class InMemoryCoordinator implements Coordinator {
     long nowMillis = nowMillis();
     for (int runs = 0; runs < MOST_RUNS; runs++) {
       Occasion occasion =
-          new Occasion(new Occasion.Coordinator(minter, clock, place, 64 << 20), id, nowMillis);
+          new Occasion(
+              new Occasion.Coordinator(minter, clock, place, 64 << 20), id, nowMillis, lines);
       try {
         List<Draft> drafts =
             stored.stream().map(one -> new Draft(one, keyspaceOf(one.key()), occasion)).toList();

@@ -87,6 +87,17 @@ class BlockedClientTest {
   }
 
   @Test
+  void shortestTimeout_leavesThoseAheadTimeToTakeOrToGo() throws Exception {
+    other.call("RPUSH", "q", "a").expect(":1\r\n");
+    server.coordinator.lines = (waiter, line, supply) -> false;
+    long begunNanos = System.nanoTime();
+
+    client.call("BLPOP", "q", "empty", "0.001").expect("*-1\r\n");
+
+    assertTrue(System.nanoTime() - begunNanos >= 90_000_000);
+  }
+
+  @Test
   void keyOfAnotherType_isAnErrorOnlyAtFirst() throws Exception {
     block();
     other.send("SET q v\r\nBLPOP q 0\r\n").expect("+OK\r\n");

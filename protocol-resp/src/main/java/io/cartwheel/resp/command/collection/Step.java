@@ -157,8 +157,7 @@ public final class Step {
     if (turn == null) {
       return invocation.isInTransaction() ? inTransaction : Reply.NULL_ARRAY;
     }
-    turn.onBlocked();
-    return new Unfinished.Blocked(timeoutMillis, argv).toReply();
+    return new Unfinished.Blocked(turn.onBlocked(timeoutMillis), argv).toReply();
   }
 
   /** Whether the command has blocked, and tries again. */

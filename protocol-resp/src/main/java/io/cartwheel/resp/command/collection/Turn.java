@@ -20,6 +20,12 @@ final class Turn {
   static final int ALL_KEYS = -1;
 
   /**
+   * Who has to let others go first waits so long at least: they may just be leaving, or there may
+   * be enough for all. An idle Redis is as late with a timeout.
+   */
+  private static final long LEAST_PASSED_MILLIS = 100;
+
+  /**
    * Who tries, and what.
    *
    * @param waiter null for a command that never waits
@@ -77,8 +83,12 @@ final class Turn {
     return !hasFound;
   }
 
-  void onBlocked() {
+  /** The action has found nothing; returns for how long it is to wait, 0 for no limit. */
+  long onBlocked(long timeoutMillis) {
     waits = true;
+    return passed.isEmpty() || timeoutMillis == 0
+        ? timeoutMillis
+        : Math.max(timeoutMillis, LEAST_PASSED_MILLIS);
   }
 
   /** The action has run. */

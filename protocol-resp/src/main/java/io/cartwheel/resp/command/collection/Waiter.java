@@ -61,6 +61,7 @@ final class Waiter {
   /** The reply if the try that is under way finds nothing; null while the wait is not over. */
   private @Nullable Reply lastWord;
 
+  private long timeoutMillis;
   private boolean isTrying;
   private boolean isAnswered;
 
@@ -147,11 +148,10 @@ final class Waiter {
     if (Unfinished.of(reply) instanceof Unfinished.Blocked blocked) {
       part.hasPlace = true;
       command = command.withWords(blocked.argv(), parser);
+      timeoutMillis = Math.max(timeoutMillis, blocked.timeoutMillis());
       if (wait == null && isLast) {
         wait =
-            call.client()
-                .blocking()
-                .begin(blocked.timeoutMillis(), () -> Reply.NULL_ARRAY, this::onWaitOver);
+            call.client().blocking().begin(timeoutMillis, () -> Reply.NULL_ARRAY, this::onWaitOver);
         renewLater(wait);
       }
     } else if (reply != Reply.NULL_ARRAY || isLast) {
