@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * shard's loop only.
  */
 final class JournalReplay {
-  private static final int SLICE_CHANGES = 4_096;
+  private static final int SLICE_CHANGES = 1_024;
 
   private final ElementPorts ports;
   private final PageFile pages;
