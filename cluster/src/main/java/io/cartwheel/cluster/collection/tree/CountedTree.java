@@ -37,10 +37,6 @@ public final class CountedTree {
   private long digest;
   private long nextPage;
 
-  /** Of no use, but without it the compiler would leave out the looking. */
-  @SuppressWarnings("UnusedVariable")
-  private int seen;
-
   /** An empty one. */
   public CountedTree(Pages pages) {
     this(pages, 0, 1, Page.emptyRoot(true));
@@ -112,47 +108,11 @@ public final class CountedTree {
     return leafOf(key) != null;
   }
 
-  /**
-   * The same for some dozens. They descend together, so that the processor waits for all their
-   * pages of a level at once, and has them in its cache afterwards (Chen, Ailamaki, Gibbons and
-   * Mowry, "Improving Hash Join Performance through Prefetching", 2004, section 4).
-   */
+  /** The same for some dozens, whose pages are then in the processor's cache. */
   public boolean areAtHand(List<byte[]> keys) {
-    if (keys.size() == 1) {
-      return isAtHand(keys.get(0));
-    }
-    @Nullable Page[] level = new Page[keys.size()];
-    long[] children = new long[level.length];
-    Arrays.fill(level, root);
-    boolean are = true;
-    for (Page any = root; any != null && !any.isLeaf(); any = lookAt(level)) {
-      for (int i = 0; i < level.length; i++) {
-        Page page = level[i];
-        children[i] = page == null ? Page.ROOT : page.child(page.search(keys.get(i)));
-      }
-      for (int i = 0; i < level.length; i++) {
-        level[i] = children[i] == Page.ROOT ? null : pages.find(children[i]);
-        are &= level[i] != null;
-      }
-    }
-    return are;
-  }
-
-  /** Returns one of them; null if there is none. */
-  private @Nullable Page lookAt(@Nullable Page[] level) {
-    int sum = 0;
-    for (Page page : level) {
-      sum += page == null ? 0 : page.lookAtBeginning();
-    }
-    Page last = null;
-    for (Page page : level) {
-      if (page != null && page != last) {
-        sum += page.lookAtRest();
-        last = page;
-      }
-    }
-    seen = sum;
-    return last;
+    return keys.size() == 1
+        ? isAtHand(keys.get(0))
+        : new Descent(root, pages, keys).reachesLeaves();
   }
 
   public boolean contains(byte[] key) {

@@ -78,6 +78,9 @@ public final class Page {
 
   private int valueBytes;
 
+  /** Of no use, but without it the compiler would leave out the looking of a {@link Descent}. */
+  int seen;
+
   /** These four are those of the {@link PageTable} that it is in. */
   @Nullable Page next;
 

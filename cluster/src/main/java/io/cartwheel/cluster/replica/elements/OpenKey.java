@@ -38,12 +38,6 @@ final class OpenKey {
 
   private static final int HAS_JOURNAL = 2;
 
-  /** So often it is asked whether a key with a journal is still busy. */
-  private static final int REST_MILLIS = 500;
-
-  /** If not, so many bytes of its pages are written each millisecond. */
-  private static final int REST_BYTES = 128 << 10;
-
   /** Who is told what becomes of it. */
   interface Owner {
     /** The next commit must write it, or can go on now. */
@@ -68,9 +62,6 @@ final class OpenKey {
 
   /** Set while the index is not to be used yet. */
   private @Nullable JournalReplay replay;
-
-  private boolean isRestAwaited;
-  private boolean isResting;
 
   /** Whether the key's own row is stored: for so long the floor is kept, even without elements. */
   private boolean hasHead;
@@ -101,7 +92,7 @@ final class OpenKey {
     this.ports = ports;
     this.key = key;
     this.owner = owner;
-    this.pages = new PageFile(ports, key, journals, this::onFetched);
+    this.pages = new PageFile(ports, key, journals, this::onFetched, this::onChanged);
     this.fetched = new FetchedRows(ports, this::onFetched);
     ByteReader cached = roots.get(key, ByteReader::new);
     if (cached != null) {
@@ -337,26 +328,7 @@ final class OpenKey {
 
   private void onReplayed() {
     replay = null;
-    awaitRest();
     onFetched();
-  }
-
-  /** A key that is no longer busy has its pages written, and needs its journal no more. */
-  private void awaitRest() {
-    if (pages.hasJournal() && !isRestAwaited) {
-      isRestAwaited = true;
-      ports.loop().schedule(isResting ? 1 : REST_MILLIS, this::onMaybeResting);
-    }
-  }
-
-  private void onMaybeResting() {
-    isRestAwaited = false;
-    isResting = pages.hasJournal() && !pages.isBusy();
-    if (isResting) {
-      onChanged();
-    } else {
-      awaitRest();
-    }
   }
 
   private static boolean isOrphan(boolean hasHead, ElementIndex index) {
@@ -366,7 +338,7 @@ final class OpenKey {
   /** Only after it has caught up. */
   void addChangesTo(WriteBatch batch) {
     ElementIndex known = index();
-    PageJournal.Range journal = pages.addChangesTo(batch, isResting ? REST_BYTES : 0);
+    PageJournal.Range journal = pages.addChangesTo(batch);
     if (isMarked != isOrphan(hasHead, known)) {
       Orphans.mark(batch, key, !isMarked);
     }
@@ -388,8 +360,7 @@ final class OpenKey {
 
   void onCommitted() {
     pages.onCommitted();
-    isResting &= pages.hasJournal() && !pages.isBusy();
-    awaitRest();
+
     isMarked = index != null && isOrphan(hasHead, index);
     isChanged = false;
     onMaybeIdle();

@@ -33,9 +33,16 @@ final class PageFile implements Pages {
   /** A key whose pages change again so soon after they were written is busy. */
   private static final long BUSY_NANOS = 100_000_000;
 
+  /** So often it is asked whether a key with a journal is still busy. */
+  private static final int REST_MILLIS = 500;
+
+  /** If not, so many bytes of its pages are written each millisecond. */
+  private static final int REST_BYTES = 128 << 10;
+
   private final ElementPorts ports;
   private final byte[] place;
   private final Runnable onFetched;
+  private final Runnable wantsCommit;
   private final PageJournal.Budget budget;
 
   private final PageTable atHand = new PageTable();
@@ -47,14 +54,23 @@ final class PageFile implements Pages {
   private Consumer<Page> beforeChange = page -> {};
   private @Nullable PageJournal journal;
   private long busyUntilNanos = Long.MIN_VALUE;
+  private boolean isRestAwaited;
+  private boolean isResting;
 
   /** Whether a page has changed since the last commit. */
   private boolean isEdited;
 
   /**
    * @param onFetched run whenever something has come from the disk
+   * @param wantsCommit run when it has pages to write, though nothing has changed
    */
-  PageFile(ElementPorts ports, Key key, PageJournal.Budget budget, Runnable onFetched) {
+  PageFile(
+      ElementPorts ports,
+      Key key,
+      PageJournal.Budget budget,
+      Runnable onFetched,
+      Runnable wantsCommit) {
+    this.wantsCommit = wantsCommit;
     this.budget = budget;
     this.ports = ports;
     this.place = Place.bytesOf(key);
@@ -193,6 +209,7 @@ final class PageFile implements Pages {
   /** As {@link PageJournal#onReplayed}, after {@link #beginJournal}. */
   void onReplayed(PageJournal.Range records, long sizeBytes) {
     Objects.requireNonNull(journal).onReplayed(records, sizeBytes);
+    awaitRest();
   }
 
   /** As {@link PageTable#hasChanged}. */
@@ -215,12 +232,11 @@ final class PageFile implements Pages {
   /**
    * May be called again, if the batch is not taken.
    *
-   * @param leastBytes of the pages that might wait, so many are written anyway
    * @return the records of the journal that are stored then; null for none
    */
-  PageJournal.@Nullable Range addChangesTo(WriteBatch batch, long leastBytes) {
+  PageJournal.@Nullable Range addChangesTo(WriteBatch batch) {
     if (journal != null) {
-      journal.shorten(leastBytes);
+      journal.shorten(isResting ? REST_BYTES : 0);
       journal.forEachWrite((number, bytes) -> write(batch, number, bytes));
     }
     atHand.forEachDue(page -> write(batch, page.number(), page.bytes()));
@@ -249,10 +265,29 @@ final class PageFile implements Pages {
       busyUntilNanos = ports.shard().nanos() + BUSY_NANOS;
       isEdited = false;
     }
+    isResting &= journal != null && !isBusy();
+    awaitRest();
   }
 
-  /** Whether it has been busy a moment ago. */
-  boolean isBusy() {
+  /** A key that is no longer busy has its pages written, and needs its journal no more. */
+  private void awaitRest() {
+    if (journal != null && !isRestAwaited) {
+      isRestAwaited = true;
+      ports.loop().schedule(isResting ? 1 : REST_MILLIS, this::onMaybeResting);
+    }
+  }
+
+  private void onMaybeResting() {
+    isRestAwaited = false;
+    isResting = journal != null && !isBusy();
+    if (isResting) {
+      wantsCommit.run();
+    } else {
+      awaitRest();
+    }
+  }
+
+  private boolean isBusy() {
     return ports.shard().nanos() < busyUntilNanos;
   }
 

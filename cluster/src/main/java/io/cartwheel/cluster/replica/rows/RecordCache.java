@@ -247,9 +247,7 @@ public final class RecordCache {
    * @param length how long it is
    */
   public void put(EntryId id, long turn, byte[] from, int at, int length) {
-    int before = changes.getPlain();
-    changes.setOpaque(before + 1);
-    VarHandle.storeStoreFence();
+    int before = beginChange();
     change(id, turn, from, at, length);
     changes.setRelease(before + 2);
   }
@@ -258,12 +256,17 @@ public final class RecordCache {
   void remove(EntryId id) {
     int slot = find(id, mix(id.hash()));
     if (slot >= 0) {
-      int before = changes.getPlain();
-      changes.setOpaque(before + 1);
-      VarHandle.storeStoreFence();
+      int before = beginChange();
       forget(slot);
       changes.setRelease(before + 2);
     }
+  }
+
+  private int beginChange() {
+    int before = changes.getPlain();
+    changes.setOpaque(before + 1);
+    VarHandle.storeStoreFence();
+    return before;
   }
 
   private void change(EntryId id, long turn, byte[] from, int at, int length) {
