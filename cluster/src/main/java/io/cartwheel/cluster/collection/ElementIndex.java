@@ -172,17 +172,6 @@ public final class ElementIndex {
     return true;
   }
 
-  /**
-   * The same for one row.
-   *
-   * @throws NotAtHand and nothing has changed here
-   */
-  public void onChanged(byte[] stored, Row before, Row after) {
-    if (!tryFollow(List.of(new RowChange(stored, before, after)))) {
-      throw new NotAtHand();
-    }
-  }
-
   private void add(byte[] key, int more) {
     if (Items.isByName(key)) {
       counts[key[0]] += more;

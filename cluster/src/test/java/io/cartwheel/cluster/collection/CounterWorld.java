@@ -87,7 +87,8 @@ final class CounterWorld implements Clock {
     public ElementIndex index() {
       ElementIndex index = new ElementIndex(new CountedTree(Pages.over(this::page)));
       index.onHead(head.row().elements());
-      index.onChanged(ElementKind.FIELD.stored(NAME), Row.EMPTY, field.row());
+      index.tryFollow(
+          List.of(new RowChange(ElementKind.FIELD.stored(NAME), Row.EMPTY, field.row())));
       return index;
     }
 

@@ -81,7 +81,7 @@ final class ModelReplica implements StoredKey {
     Tagged before = row(news.id);
     if (news.id instanceof ElementId) {
       Row sifted = after.row().siftedBy(index.context());
-      index.onChanged(news.id.element(), before.stored.row(), sifted);
+      index.tryFollow(List.of(new RowChange(news.id.element(), before.stored.row(), sifted)));
       rows.put(news.id, standing(news.id).with(new StoredRow(sifted, null), news));
       return;
     }

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Head;
+import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.Pages;
@@ -122,7 +123,8 @@ final class ElementRemains {
         return "other values than the first owner";
       }
       ElementIndex anew = emptyIndex();
-      rows.forEach((id, row) -> anew.onChanged(id.element(), Row.EMPTY, row));
+      rows.forEach(
+          (id, row) -> anew.tryFollow(List.of(new RowChange(id.element(), Row.EMPTY, row))));
       if (!Head.agrees(head, anew, run.nowMillis())) {
         return "a head at odds with its elements";
       }

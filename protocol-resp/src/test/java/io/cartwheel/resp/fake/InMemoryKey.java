@@ -1,6 +1,7 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
@@ -11,6 +12,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -64,7 +66,7 @@ final class InMemoryKey implements StoredKey {
     if (id instanceof Key) {
       index.onHead(after.row().elements());
     } else {
-      index.onChanged(id.element(), before, after.row());
+      index.tryFollow(List.of(new RowChange(id.element(), before, after.row())));
     }
   }
 

@@ -22,6 +22,15 @@ import org.jspecify.annotations.Nullable;
  * too.
  */
 public final class Page {
+  /** Only a stored page may be forgotten. */
+  enum State {
+    STORED,
+    /** It has changed, and is stored some time. */
+    WAITING,
+    /** It has changed, and is stored next time. */
+    DUE
+  }
+
   private static final VarHandle INTS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle LONGS =
@@ -85,7 +94,7 @@ public final class Page {
   @Nullable Page next;
 
   boolean isUsed;
-  PageTable.State state = PageTable.State.STORED;
+  State state = State.STORED;
   long countedBytes;
 
   private Page(long number, byte[] bytes, int[] offsets) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection.tree;
 
+import io.cartwheel.cluster.collection.tree.Page.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,15 +12,6 @@ import org.jspecify.annotations.Nullable;
  * algorithm. For one thread.
  */
 public final class PageTable {
-  /** Only a stored page may be forgotten. */
-  enum State {
-    STORED,
-    /** It has changed, and is stored some time. */
-    WAITING,
-    /** It has changed, and is stored next time. */
-    DUE
-  }
-
   private static final @Nullable Page[] NONE = new Page[1];
   private static final int LEAST_CHAINS = 16;
 
