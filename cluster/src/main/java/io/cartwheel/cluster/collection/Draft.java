@@ -83,7 +83,7 @@ public final class Draft {
     this.stored = stored;
     this.keyspace = keyspace;
     this.occasion = occasion;
-    StoredRow found = stored.find(stored.key());
+    StoredRow found = stored.find(stored.key(), StoredKey.Use.READ);
     ElementIndex index = stored.index();
     if (found == null) {
       throw new NotAtHand();
@@ -126,7 +126,7 @@ public final class Draft {
       elements.add(Items.storedOf(expired.get(i)));
       room -= Items.expiringBytes(expired.get(i));
     }
-    edits.getAll(elements, false).forEach(known -> edits.put(known, null));
+    edits.getAll(elements, StoredKey.Use.READ).forEach(known -> edits.put(known, null));
     expiredElements = elements.size();
     endCommand();
   }
@@ -305,6 +305,7 @@ public final class Draft {
 
   /** As {@link StoredKey#snapshot(StoredRow)}; without the changes made here. */
   public long snapshot() {
+    edits.requireValues();
     return stored.snapshot(before);
   }
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Pages;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ final class Edits {
   /** An element that has been read, whether it is there or not. */
   static final class Known {
     private final ElementId id;
-    private final StoredRow stored;
+    private StoredRow stored;
 
     /** With the changes, and without what has been deleted. */
     private Row row;
@@ -111,20 +113,24 @@ final class Edits {
     return ElementIndex.typeOf(counts);
   }
 
-  /** As {@link #get}; null if it is not at hand. See {@link StoredKey#findInRange}. */
-  @Nullable Known find(byte[] element, boolean isInRange) {
+  /** As {@link #get}; null if it is not at hand. */
+  @Nullable Known find(byte[] element, Use use) {
     ElementId id = ElementId.of(stored.key(), element);
     Known known = read.get(id);
-    StoredRow found = known != null ? null : isInRange ? stored.findInRange(id) : stored.find(id);
-    if (known == null && found == null && occasion.mayAssume() && isKnownToBeDead(element)) {
+    if (known != null && (use == Use.OVERWRITE || known.row.isWhole())) {
+      return known;
+    }
+    StoredRow found = stored.find(id, use);
+    if (found == null && occasion.mayAssume() && isKnownToBeDead(element)) {
       occasion.onAssumed();
       found = StoredRow.ABSENT;
     }
-    if (found != null) {
-      occasion.onRead(1, found.row().sizeBytes());
-      known = new Known(id, found, restOf(found.row()));
-      read.put(id, known);
+    if (found == null) {
+      return null;
     }
+    occasion.onRead(1, found.row().sizeBytes());
+    known = new Known(id, found, restOf(found.row()));
+    read.put(id, known);
     return known;
   }
 
@@ -136,9 +142,9 @@ final class Edits {
     return isCleared ? row.discard(row.context()) : row.siftedBy(context);
   }
 
-  /** What is stored under these bytes. */
-  Known get(byte[] element) {
-    Known known = find(element, false);
+  /** What is stored under these bytes; one that is to be overwritten must not be shown before. */
+  Known get(byte[] element, Use use) {
+    Known known = find(element, use);
     if (known == null) {
       throw new NotAtHand();
     }
@@ -146,10 +152,10 @@ final class Edits {
   }
 
   /** The same for several; those that are not at hand are fetched together. */
-  List<Known> getAll(List<byte[]> elements, boolean areRange) {
+  List<Known> getAll(List<byte[]> elements, Use use) {
     List<Known> all = new ArrayList<>(elements.size());
     for (byte[] element : elements) {
-      Known known = find(element, areRange);
+      Known known = find(element, use);
       if (known != null) {
         all.add(known);
       }
@@ -217,6 +223,22 @@ final class Edits {
     }
   }
 
+  /** Makes sure that the old rows of all that is overwritten have their values. */
+  void requireValues() {
+    boolean areAtHand = true;
+    for (Known known : read.values()) {
+      if (!known.stored.row().isWhole()) {
+        StoredRow whole = stored.find(known.id, Use.READ);
+        areAtHand &= whole != null;
+        known.stored = Objects.requireNonNullElse(whole, known.stored);
+        occasion.onRead(0, known.stored.row().sizeBytes());
+      }
+    }
+    if (!areAtHand) {
+      throw new NotAtHand();
+    }
+  }
+
   /** Deletes all elements. */
   void clear() {
     changed.clear();
@@ -264,7 +286,7 @@ final class Edits {
   void requirePages() {
     boolean areAtHand = true;
     for (int from = 0;
-        from < unindexed.size() && !index.tree().isOnePage();
+        from < unindexed.size() && !index.tree().isOnePage() && stored.missesPages();
         from += RowChange.TOGETHER) {
       areAtHand &= index.canFollow(unindexedFrom(from));
     }

@@ -102,6 +102,16 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
     return row.liveCount(0) > 0;
   }
 
+  /** Whether none of its values expires or counts: then no write needs more than their versions. */
+  public static boolean isPlain(Row row) {
+    for (int i = 0; i < row.count(); i++) {
+      if (row.sibling(i).type() == EXPIRING) {
+        return false;
+      }
+    }
+    return !row.hasTally();
+  }
+
   Sibling toSibling(Stamp stamp) {
     return expiryMillis == Sibling.NO_EXPIRY
         ? stamp.element(LASTING, value)

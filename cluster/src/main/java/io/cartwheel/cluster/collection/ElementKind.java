@@ -60,6 +60,16 @@ public enum ElementKind {
     return this == MEMBER || this == FIELD || this == SCORE;
   }
 
+  /**
+   * Whether elements are often written again, and then need not be read if they are {@linkplain
+   * Element#isPlain plain}.
+   *
+   * @param code the first byte of what is stored
+   */
+  public static boolean isOverwrittenByName(byte code) {
+    return code == MEMBER.code || code == FIELD.code;
+  }
+
   /** Whether there is a second order, by value and then by name. No value may begin another. */
   boolean isRanked() {
     return this == SCORE || this == ENTRY || this == PENDING;

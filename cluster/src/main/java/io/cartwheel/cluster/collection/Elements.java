@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.version.Row;
@@ -69,8 +70,17 @@ public final class Elements {
    * one that is on the disk only.
    */
   public void expect(List<byte[]> names) {
+    expect(names, Use.READ);
+  }
+
+  /** The same for those that are only going to be put. */
+  public void expectPuts(List<byte[]> names) {
+    expect(names, Use.OVERWRITE);
+  }
+
+  private void expect(List<byte[]> names, Use use) {
     if (names.size() > 1) {
-      edits.getAll(names.stream().map(kind::stored).toList(), false);
+      edits.getAll(names.stream().map(kind::stored).toList(), use);
     }
   }
 
@@ -78,13 +88,13 @@ public final class Elements {
    * Overwrites all known values of a name. Also to put the same again is a write: it wins over a
    * concurrent remove.
    *
-   * @return what was there, or null
+   * @return whether there was none
    */
-  public @Nullable Element put(Element element) {
-    Edits.Known known = known(element.name());
-    Element before = known.element();
+  public boolean put(Element element) {
+    Edits.Known known = edits.get(kind.stored(element.name()), Use.OVERWRITE);
+    boolean isNew = !Element.isIn(known.row());
     edits.put(known, element);
-    return before;
+    return isNew;
   }
 
   /**
@@ -122,6 +132,6 @@ public final class Elements {
   }
 
   private Edits.Known known(byte[] name) {
-    return edits.get(kind.stored(name));
+    return edits.get(kind.stored(name), Use.READ);
   }
 }

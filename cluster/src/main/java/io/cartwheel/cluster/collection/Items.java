@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * How an element's row appears in the index. The first byte of a key tells the order.
@@ -35,13 +36,21 @@ public final class Items {
 
   private Items() {}
 
-  /** All items of a row, the one by name first; none if nothing lives in it. */
+  /**
+   * All items of a row, the one by name first; none if nothing lives in it.
+   *
+   * @param row only if it is plain and of an unranked kind may it lack its values; the tag is then
+   *     of no use
+   */
   static List<Item> of(byte[] stored, Row row) {
     ElementKind kind = ElementKind.of(stored);
-    Element element = kind == null ? null : Element.of(kind, stored, row);
-    if (kind == null || element == null) {
+    if (kind == null || !Element.isIn(row)) {
       return List.of();
     }
+    if (!kind.isRanked() && Element.isPlain(row)) {
+      return List.of(byName(stored, row));
+    }
+    Element element = Objects.requireNonNull(Element.of(kind, stored, row));
     List<Item> items = new ArrayList<>(2);
     items.add(byName(stored, row));
     if (kind.isRanked()) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
@@ -90,7 +91,7 @@ public final class Ranking {
       if (wantsNeighbours && keyBytes(from - NEIGHBOURS, from + NEIGHBOURS) <= NEIGHBOUR_BYTES) {
         items(from - NEIGHBOURS, from + NEIGHBOURS).stream()
             .filter(item -> Items.sizeBytes(item) <= NEIGHBOUR_BYTES)
-            .forEach(item -> edits.find(item.key(), true));
+            .forEach(item -> edits.find(item.key(), Use.READ_IN_RANGE));
       }
       throw missing;
     }
@@ -235,7 +236,7 @@ public final class Ranking {
     }
     List<byte[]> stored = new ArrayList<>(items.size());
     items.forEach(item -> stored.add(item.key()));
-    for (Edits.Known known : edits.getAll(stored, areRange)) {
+    for (Edits.Known known : edits.getAll(stored, areRange ? Use.READ_IN_RANGE : Use.READ)) {
       elements.add(Objects.requireNonNull(known.element(), "an item without its row"));
     }
     return elements;

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,16 +31,24 @@ public final class RowChange {
     this.gone = without(Items.of(stored, before), fresh);
   }
 
-  /** Takes out of a list the items whose keys others have. */
+  /** The items whose keys no others have. */
   private static List<Item> without(List<Item> items, List<Item> others) {
-    for (int i = items.size() - 1; i >= 0; i--) {
-      for (int k = 0; k < others.size(); k++) {
-        if (Arrays.equals(items.get(i).key(), others.get(k).key())) {
-          items.remove(i);
-          break;
-        }
+    List<Item> rest = List.of();
+    for (int i = 0; i < items.size(); i++) {
+      if (!hasKey(others, items.get(i).key())) {
+        rest = rest.isEmpty() ? new ArrayList<>(items.size()) : rest;
+        rest.add(items.get(i));
       }
     }
-    return items;
+    return rest;
+  }
+
+  private static boolean hasKey(List<Item> items, byte[] key) {
+    for (int i = 0; i < items.size(); i++) {
+      if (Arrays.equals(items.get(i).key(), key)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 public interface StoredKey {
   Key key();
 
-  /** The row of the head or of an element; null if it is not at hand. It is then being fetched. */
-  @Nullable StoredRow find(EntryId id);
-
-  /**
-   * The same for one of many neighbours, which are cheaper to fetch together than to search for.
-   */
-  default @Nullable StoredRow findInRange(EntryId id) {
-    return find(id);
+  /** What a row is wanted for. */
+  enum Use {
+    READ,
+    /** It is one of many neighbours, which are cheaper to fetch together than to search for. */
+    READ_IN_RANGE,
+    /** Its values may be left out. */
+    OVERWRITE
   }
+
+  /** The row of the head or of an element; null if it is not at hand. It is then being fetched. */
+  @Nullable StoredRow find(EntryId id, Use use);
 
   /** The same for a page of the index. */
   @Nullable Page page(long number);
@@ -47,6 +49,14 @@ public interface StoredKey {
   /** How many rows and pages are being fetched. */
   default int missing() {
     return 0;
+  }
+
+  /**
+   * Whether pages have been missing lately. If not, a write does not make sure that its own are at
+   * hand.
+   */
+  default boolean missesPages() {
+    return true;
   }
 
   /** Writes that the floor may pass: all owners have what has replaced them. */

@@ -51,7 +51,7 @@ final class Overwriting {
         own.add(key);
       }
     }
-    if (!rows.tryHold(bytes)) {
+    if (!rows.ofPeers().tryHold(bytes)) {
       shard.send(from, new Message.Overloaded(asked.id()));
       return;
     }
@@ -63,7 +63,8 @@ final class Overwriting {
       Message.NewRow fresh = offered.get(i);
       if (mayTake && stage(fresh, ownership)) {
         staged |= 1L << i;
-        durability = durability == Durability.SYNCED ? durability : rows.durabilityOf(fresh.key());
+        durability =
+            durability == Durability.SYNCED ? durability : rows.ofPeers().durabilityOf(fresh.key());
       } else {
         mergeLater(fresh, ownership.partitionOf(fresh.key()));
       }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message.MergeRows;
 import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.replica.rows.Disk;
+import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -118,7 +119,7 @@ final class PeerMerges {
   }
 
   /** A merge under way: makes the new row from ours, and answers once that is stored. */
-  private final class Merging implements RowStore.Step, Runnable {
+  private final class Merging implements PeerUpdates.Step, Runnable {
     private final NodeName from;
     private final Merge asked;
     private final long bytes;
@@ -132,7 +133,7 @@ final class PeerMerges {
     }
 
     void begin() {
-      if (!rows.tryUpdate(asked.entry(), bytes, this, asked.toDisk(), this)) {
+      if (!rows.ofPeers().tryUpdate(asked.entry(), bytes, this, asked.toDisk(), this)) {
         shard.send(from, new Overloaded(asked.id()));
       }
     }
@@ -188,26 +189,17 @@ final class PeerMerges {
   private final class MergingRows {
     private final NodeName from;
     private final MergeRows asked;
-    private final List<EntryId> ids;
+
     private boolean refused;
     private boolean heldMore;
 
     MergingRows(NodeName from, MergeRows asked) {
       this.from = from;
       this.asked = asked;
-      this.ids = new ArrayList<>(asked.rows().size());
     }
 
     void begin() {
-      long bytes = 0;
-      for (KeyedRow row : asked.rows()) {
-        ids.add(row.entry());
-        bytes += row.sizeBytes();
-      }
-      for (int next = 0; next < ids.size(); ) {
-        next = rows.expect(ids, next);
-      }
-      if (!rows.tryUpdateAll(ids, bytes, this::merge, this::onCommitted)) {
+      if (!rows.ofPeers().tryMerge(asked.rows(), this::merge, this::onCommitted)) {
         shard.send(from, new Overloaded(asked.id()));
       }
     }
@@ -218,7 +210,7 @@ final class PeerMerges {
         Row theirs = asked.rows().get(i).row();
         merged.add(ours.get(i).merge(theirs));
         refused |= lacksSpace(ours.get(i), merged.get(i));
-        heldMore |= !heldBeside(ids.get(i), theirs, ours.get(i).row()).isEmpty();
+        heldMore |= !heldBeside(asked.rows().get(i).entry(), theirs, ours.get(i).row()).isEmpty();
       }
       if (refused) {
         return ours;
@@ -231,7 +223,7 @@ final class PeerMerges {
       if (refused) {
         onNoSpace(from, asked);
       } else {
-        hints.whenTaken(ids, this::answer);
+        hints.whenTaken(asked.rows().stream().map(KeyedRow::entry).toList(), this::answer);
       }
     }
 

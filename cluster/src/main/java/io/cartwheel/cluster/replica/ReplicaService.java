@@ -118,6 +118,7 @@ public final class ReplicaService {
               limits.indexBytes());
       rows.listen(elements);
       rows.maintain(elements);
+      rows.consult(elements);
       shards.add(
           new ShardRows(
               loop,

@@ -74,7 +74,7 @@ final class CounterWorld implements Clock {
     }
 
     @Override
-    public StoredRow find(EntryId id) {
+    public StoredRow find(EntryId id, Use use) {
       return id instanceof Key ? head : field;
     }
 

@@ -57,7 +57,9 @@ final class ModelReplica implements StoredKey {
 
   /** An element's row, unless all of it is below the floor: the head then stands for it. */
   Tagged standing(EntryId id) {
-    return find(id).row().siftedBy(index.context()).isEmpty() ? Tagged.absent(id) : row(id);
+    return find(id, Use.READ).row().siftedBy(index.context()).isEmpty()
+        ? Tagged.absent(id)
+        : row(id);
   }
 
   List<Tagged> rows() {
@@ -70,9 +72,9 @@ final class ModelReplica implements StoredKey {
 
   /** Returns whether the row brings anything new. */
   boolean merge(Tagged theirs) {
-    StoredRow own = find(theirs.id);
+    StoredRow own = find(theirs.id, Use.READ);
     store(own.merge(theirs.stored.row()), theirs);
-    return !own.equals(find(theirs.id));
+    return !own.equals(find(theirs.id, Use.READ));
   }
 
   /** As a node does: doubtful items are sifted, and other rows below the floor stay. */
@@ -99,7 +101,7 @@ final class ModelReplica implements StoredKey {
   }
 
   @Override
-  public StoredRow find(EntryId id) {
+  public StoredRow find(EntryId id, Use use) {
     return row(id).stored;
   }
 

@@ -58,8 +58,7 @@ class DeliveryTest {
 
   private void write(String name, String value) {
     Key key = OneShard.key(name);
-    shard.loop.execute(
-        () -> shard.rows.tryUpdate(key, row -> shard.overwritten(row, value), () -> {}));
+    shard.loop.execute(() -> shard.tryUpdate(key, row -> shard.overwritten(row, value), () -> {}));
     shard.time.advanceMillis(5);
   }
 

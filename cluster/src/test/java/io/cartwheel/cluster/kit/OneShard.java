@@ -5,10 +5,12 @@ import io.cartwheel.cluster.replica.HintBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -199,5 +201,10 @@ public final class OneShard {
   /** What the engine holds for the key. */
   public StoredRow onDisk(Key key) {
     return Disk.decode(engine.get(NodeStore.ROWS, Place.bytesOf(key)));
+  }
+
+  /** Updates a row as a peer would; returns false if that is refused. */
+  public boolean tryUpdate(EntryId id, PeerUpdates.Step step, Runnable stored) {
+    return rows.ofPeers().tryUpdate(id, 0, step, false, stored);
   }
 }

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
@@ -9,55 +8,31 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
-import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.cluster.version.VersionVector;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a collection's time to live where its replicas have not all heard the same. */
-class CollectionExpiryTest {
-  private static final String KEY = "session";
+class CollectionExpiryTest extends OneCollection {
   private static final long LIFE_MILLIS = 5_000;
 
   /** Every node walks over its rows within it. */
   private static final long PASS_MILLIS = 17_000;
 
-  @TempDir Path directory;
-  private SimulatedCluster cluster;
-  private List<Machine> nodes;
-  private final List<Update> updates = new ArrayList<>();
-
   private void start(int size, int n, int quorum) {
-    cluster =
+    start(
         new SimulatedCluster(
             directory,
             1,
             size,
             1,
-            new Keyspaces(List.of(SimulatedCluster.keyspace("", n, quorum, quorum))));
-    cluster.decoder = bytes -> updates.get(bytes[0]);
-    cluster.startAll();
-    cluster.time.advanceMillis(2_000);
-    nodes = cluster.preferenceList(KEY);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
+            new Keyspaces(List.of(SimulatedCluster.keyspace("", n, quorum, quorum)))));
   }
 
   @Test
@@ -181,31 +156,6 @@ class CollectionExpiryTest {
   }
 
   private String read(int node) {
-    return run(node, Kind.QUERY, key -> {});
-  }
-
-  private void write(int node, Consumer<Draft> command) {
-    run(node, Kind.READ_MODIFY_WRITE, command);
-  }
-
-  private String run(int node, Kind kind, Consumer<Draft> command) {
-    byte number = (byte) updates.size();
-    updates.add(
-        new Update.OfElements() {
-          @Override
-          public byte[] run(List<Draft> keys, List<Event> events) {
-            command.accept(keys.get(0));
-            return TestUpdates.bytes(shown(keys.get(0)));
-          }
-
-          @Override
-          public byte[] encode() {
-            return new byte[] {number};
-          }
-        });
-    Result<byte[]> result =
-        cluster.write(nodes.get(node).index, KEY, kind, updates.get(number), VersionVector.EMPTY);
-    assertNull(result.failure());
-    return TestUpdates.text(result.value());
+    return show(node, CollectionExpiryTest::shown);
   }
 }

@@ -220,10 +220,7 @@ class ElementCostsTest extends OneCollection {
     cluster.time.advanceMillis(2_000);
     for (int i = 0; i < 12; i++) {
       Element field = new Element(Arrays.copyOf(name(i), 200_000), new byte[1]);
-      run(
-          1,
-          Kind.READ_MODIFY_WRITE,
-          key -> key.elements(ElementKind.FIELD).put(field) == null ? 1 : 0);
+      run(1, Kind.READ_MODIFY_WRITE, key -> key.elements(ElementKind.FIELD).put(field) ? 1 : 0);
     }
     loseHints(nodes.get(1));
     cluster.onMessage = message -> assertTrue(Wire.bytes(message).length < 1 << 20);

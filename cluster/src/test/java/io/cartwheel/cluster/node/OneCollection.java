@@ -21,7 +21,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +41,20 @@ abstract class OneCollection {
   private final List<Update> updates = new ArrayList<>();
 
   void start(int size) {
-    cluster = new SimulatedCluster(directory, 1, size, 1);
+    start(new SimulatedCluster(directory, 1, size, 1));
+  }
+
+  /** With so much memory for rows, and for all that waits. */
+  void start(int size, long rowCacheBytes, long waitingBytes) {
+    SimulatedCluster small = new SimulatedCluster(directory, 1, size, 1);
+    small.limits =
+        new NodeSettings.Limits(
+            1 << 20, 10, 100, 86_400_000L, 5_000, rowCacheBytes, 0, waitingBytes);
+    start(small);
+  }
+
+  void start(SimulatedCluster unstarted) {
+    cluster = unstarted;
     cluster.decoder = bytes -> updates.get(ByteBuffer.wrap(bytes).getInt());
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
@@ -93,13 +108,30 @@ abstract class OneCollection {
   }
 
   void write(Consumer<Draft> command) {
+    write(0, command);
+  }
+
+  void write(int node, Consumer<Draft> command) {
     run(
-        0,
+        node,
         Kind.READ_MODIFY_WRITE,
         key -> {
           command.accept(key);
           return 0;
         });
+  }
+
+  /** What a query finds. */
+  <T> T show(int node, Function<Draft, T> query) {
+    AtomicReference<T> found = new AtomicReference<>();
+    run(
+        node,
+        Kind.QUERY,
+        key -> {
+          found.set(query.apply(key));
+          return 0;
+        });
+    return found.get();
   }
 
   long run(int node, Kind kind, ToLongFunction<Draft> command) {

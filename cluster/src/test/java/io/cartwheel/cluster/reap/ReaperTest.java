@@ -246,7 +246,7 @@ class ReaperTest {
   }
 
   private void update(String name, UnaryOperator<StoredRow> step) {
-    shard.loop.execute(() -> shard.rows.tryUpdate(key(name), step, () -> {}));
+    shard.loop.execute(() -> shard.tryUpdate(key(name), step::apply, () -> {}));
     shard.time.advanceMillis(20);
   }
 

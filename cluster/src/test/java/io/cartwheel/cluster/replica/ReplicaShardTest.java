@@ -114,7 +114,7 @@ class ReplicaShardTest {
   @Test
   void merge_neverTouchesTheRightToMint() {
     shard.loop.execute(
-        () -> shard.rows.tryUpdate(key("k"), row -> shard.overwritten(row, "own"), () -> {}));
+        () -> shard.tryUpdate(key("k"), row -> shard.overwritten(row, "own"), () -> {}));
     shard.time.settle();
     StoredRow own = shard.onDisk(key("k"));
     run(() -> merge(shard.foreign("theirs")));

@@ -90,7 +90,7 @@ class ScanTest {
     Scan all = new Scan(1, staged.partition(PARTITIONS), 1, START, Place.END, 10);
     fast.loop.execute(
         () -> {
-          fast.rows.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
+          fast.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
           reader.onMessage(SELF, all);
         });
     fast.time.advanceMillis(10);
@@ -105,7 +105,7 @@ class ScanTest {
     List<Integer> shownBefore = new ArrayList<>();
     shard.loop.execute(
         () -> {
-          shard.rows.tryUpdate(
+          shard.tryUpdate(
               synced, row -> shard.overwritten(row, "v"), () -> shownBefore.add(replies.size()));
           ask(all);
         });

@@ -92,7 +92,7 @@ final class InMemoryKey implements StoredKey {
   }
 
   @Override
-  public StoredRow find(EntryId id) {
+  public StoredRow find(EntryId id, Use use) {
     if (id instanceof Key || warm.contains(id)) {
       return rows.getOrDefault(id, StoredRow.ABSENT);
     }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ public final class CountedTree {
 
   /** Whether the key can be looked up or changed at once; if not, a page is being fetched. */
   public boolean isAtHand(byte[] key) {
-    return leafOf(key) != null;
+    return leafOf(key, pages::find) != null;
   }
 
   /** The same for some dozens, whose pages are then in the processor's cache. */
@@ -116,13 +117,19 @@ public final class CountedTree {
   }
 
   public boolean contains(byte[] key) {
-    return required(leafOf(key)).search(key) >= 0;
+    return required(leafOf(key, pages::find)).search(key) >= 0;
   }
 
-  private @Nullable Page leafOf(byte[] key) {
+  /** Whether some of its pages are enough to tell that it does not {@link #contains} the key. */
+  public boolean lacks(byte[] key, LongFunction<@Nullable Page> some) {
+    Page leaf = leafOf(key, some);
+    return leaf != null && leaf.search(key) < 0;
+  }
+
+  private @Nullable Page leafOf(byte[] key, LongFunction<@Nullable Page> source) {
     Page page = root;
     while (page != null && !page.isLeaf()) {
-      page = pages.find(page.child(page.search(key)));
+      page = source.apply(page.child(page.search(key)));
     }
     return page;
   }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.SecondaryIndex;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -31,7 +32,8 @@ import java.util.function.ObjLongConsumer;
  * be read from the disk, the commit waits. Keys that were used last stay open, within a bound on
  * their bytes. On the shard's loop only.
  */
-public final class ElementShard implements OwnElements, RowStore.Listener, SecondaryIndex {
+public final class ElementShard
+    implements OwnElements, RowStore.Listener, RowStore.ElementIndexes, SecondaryIndex {
   /** Fewer dead rows are left to the pass over all rows. */
   private static final int LEAST_SWEPT_AT_ONCE = 256;
 
@@ -217,6 +219,18 @@ public final class ElementShard implements OwnElements, RowStore.Listener, Secon
     if (!isString && id instanceof Key key && after.row().count() > 1) {
       onDue.accept(key, 0);
     }
+  }
+
+  @Override
+  public boolean lack(ElementId id) {
+    HeldKey held = open.get(Key.of(id));
+    return held != null && held.open.lacks(id.element());
+  }
+
+  @Override
+  public boolean keepOldRowOf(ElementId id) {
+    HeldKey held = open.get(Key.of(id));
+    return held != null && !held.snapshots.isEmpty();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.StoredRow;
@@ -40,14 +41,20 @@ final class FetchedRows {
     this.room = new Room(ports.room());
   }
 
-  /** As {@link StoredKey#find}, or {@link StoredKey#findInRange}. */
-  @Nullable StoredRow find(EntryId id, boolean isInRange) {
+  /** As {@link StoredKey#find}. */
+  @Nullable StoredRow find(EntryId id, Use use) {
     StoredRow row = null;
     if (!ports.rows().isAwaited(id)) {
       row = kept.isEmpty() ? null : kept.get(id);
+      if (row == null && use == Use.OVERWRITE) {
+        row = ports.rows().findToOverwrite(id);
+      }
       if (row == null) {
         // Once one is missing, the engine is asked for the others only when they are fetched.
-        row = wanted.isEmpty() && !isInRange ? ports.rows().warm(id) : ports.rows().find(id);
+        row =
+            wanted.isEmpty() && use != Use.READ_IN_RANGE
+                ? ports.rows().warm(id)
+                : ports.rows().find(id);
       }
     }
     if (row == null) {

@@ -125,13 +125,13 @@ final class HeldKey implements OwnElements.Held {
   }
 
   @Override
-  public @Nullable StoredRow find(EntryId id) {
-    return open.fetched.find(id, false);
+  public @Nullable StoredRow find(EntryId id, Use use) {
+    return open.fetched.find(id, use);
   }
 
   @Override
-  public @Nullable StoredRow findInRange(EntryId id) {
-    return open.fetched.find(id, true);
+  public boolean missesPages() {
+    return open.pages.hasMissedLately();
   }
 
   @Override
@@ -244,7 +244,7 @@ final class HeldKey implements OwnElements.Held {
 
   @Override
   public boolean knows(NodeName peer, Message.ElementsChecked answer) {
-    StoredRow head = find(open.key);
+    StoredRow head = find(open.key, Use.READ);
     if (head == null) {
       throw new NotAtHand();
     }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.replica.rows.Orphans;
 import io.cartwheel.cluster.replica.rows.RecordCache;
+import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -211,6 +212,15 @@ final class OpenKey {
       throw new NotAtHand();
     }
     return index;
+  }
+
+  /** As {@link RowStore.ElementIndexes#lack}: where all rows live, the index has them all. */
+  boolean lacks(byte[] element) {
+    return index != null
+        && replay == null
+        && !isCatchingUp
+        && index.dead() == 0
+        && index.tree().lacks(element, pages::peek);
   }
 
   /** Reads the index, as often as it takes, and hands on what was found; at once if that can be. */

@@ -39,6 +39,9 @@ final class PageFile implements Pages {
   /** If not, so many bytes of its pages are written each millisecond. */
   private static final int REST_BYTES = 128 << 10;
 
+  /** After so many edits without a page that was fetched or forgotten, all are taken to be here. */
+  private static final int LATELY_EDITS = 8_192;
+
   private final ElementPorts ports;
   private final byte[] place;
   private final Runnable onFetched;
@@ -59,6 +62,8 @@ final class PageFile implements Pages {
 
   /** Whether a page has changed since the last commit. */
   private boolean isEdited;
+
+  private long editsSinceMiss;
 
   /**
    * @param onFetched run whenever something has come from the disk
@@ -92,6 +97,7 @@ final class PageFile implements Pages {
     if (page != null) {
       return page;
     }
+    editsSinceMiss = 0;
     // A page changes in place, and an engine may hand out the very array that it keeps.
     fetch(
         number,
@@ -142,6 +148,15 @@ final class PageFile implements Pages {
         damaged);
   }
 
+  /** As {@link #find}, but it fetches nothing. */
+  @Nullable Page peek(long number) {
+    return atHand.get(number);
+  }
+
+  boolean hasMissedLately() {
+    return editsSinceMiss < LATELY_EDITS;
+  }
+
   int missing() {
     return fetching.size();
   }
@@ -161,6 +176,7 @@ final class PageFile implements Pages {
       beginJournal();
     }
     isEdited = true;
+    editsSinceMiss++;
     if (atHand.onChanged(page)) {
       if (journal == null) {
         atHand.onDue(page.number());
@@ -297,6 +313,8 @@ final class PageFile implements Pages {
 
   /** As {@link PageTable#forget}. */
   void forget(long bytes) {
+    long before = atHand.sizeBytes();
     atHand.forget(bytes);
+    editsSinceMiss = atHand.sizeBytes() < before ? 0 : editsSinceMiss;
   }
 }

@@ -268,6 +268,7 @@ final class Pull {
             onTaskEnded();
           } else if (!open.ports
               .rows()
+              .ofPeers()
               .tryUpdate(
                   entry,
                   bytes,

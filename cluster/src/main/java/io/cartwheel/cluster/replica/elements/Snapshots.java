@@ -35,6 +35,10 @@ final class Snapshots {
     open.pages.listen(this::beforeChange);
   }
 
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
   /** Whether there is one from before the floor rose to this. */
   boolean isAnyBelow(Frontier floor) {
     return all.values().stream().anyMatch(kept -> !kept.index.context().floor().covers(floor));
@@ -124,18 +128,9 @@ final class Snapshots {
     }
 
     @Override
-    public @Nullable StoredRow find(EntryId id) {
-      return find(id, false);
-    }
-
-    @Override
-    public @Nullable StoredRow findInRange(EntryId id) {
-      return find(id, true);
-    }
-
-    private @Nullable StoredRow find(EntryId id, boolean isInRange) {
+    public @Nullable StoredRow find(EntryId id, Use use) {
       StoredRow old = rows.get(id);
-      return old != null ? old : open.fetched.find(id, isInRange);
+      return old != null ? old : open.fetched.find(id, use);
     }
 
     @Override

@@ -54,7 +54,12 @@ final class RowCache {
   /** The row without its values; null if nothing is known of it. */
   @Nullable StoredRow versions(EntryId id) {
     StoredRow row = records.get(id, RowCodec::decodeVersions);
-    return row != null ? row : versions.get(RecordCache.mix(id.hash()), id);
+    return row != null ? row : dropped(id);
+  }
+
+  /** The same for one that is not among the records; of one that is, it may be out of date. */
+  @Nullable StoredRow dropped(EntryId id) {
+    return versions.get(RecordCache.mix(id.hash()), id);
   }
 
   /** As {@link RecordCache#glance}; from any thread. */
@@ -74,6 +79,7 @@ final class RowCache {
   /** Nothing is known of it any more. */
   void forget(ElementId id) {
     records.remove(id);
+    versions.remove(RecordCache.mix(id.hash()), id);
   }
 
   private void keepVersions(byte[] page, int at) {

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.RowBound;
@@ -42,15 +42,13 @@ public final class RowStore {
   /** So many rows can be {@linkplain #expect expected} at once. */
   public static final int EXPECTED = 64;
 
-  /** Computes what a row becomes; returning the same object means no change. */
-  public interface Step extends UnaryOperator<StoredRow> {
-    /**
-     * Whether it must have the values of a row with these versions. If not, they may have been left
-     * out.
-     */
-    default boolean needsValues(StoredRow versions) {
-      return true;
-    }
+  /** What the indexes of collections know of their elements' rows, and want of them. */
+  public interface ElementIndexes {
+    /** True only for an element that certainly has no row, unless one is staged. */
+    boolean lack(ElementId id);
+
+    /** Whether the values of an element's row are wanted when it is overwritten. */
+    boolean keepOldRowOf(ElementId id);
   }
 
   /** Is told of every staged change, in the step that makes it. */
@@ -66,10 +64,9 @@ public final class RowStore {
     default void onExpected(List<? extends EntryId> ids, int from, int to) {}
   }
 
-  private final Disk disk;
   private final Keyspaces keyspaces;
   private final UnaryOperator<Row> vectorLimit;
-  private final RowLimits limits;
+  private final PeerUpdates ofPeers;
   private final RowLoader loader;
   private final ColdRows cold;
   private final RowTable table;
@@ -78,6 +75,8 @@ public final class RowStore {
 
   /** Which rows certainly do not exist. */
   private Predicate<EntryId> absent = id -> false;
+
+  private @Nullable ElementIndexes indexes;
 
   /**
    * @param vectorLimit cuts a context that has grown too long; applied to every row that is stored
@@ -89,15 +88,16 @@ public final class RowStore {
       Keyspaces keyspaces,
       UnaryOperator<Row> vectorLimit,
       RowLimits limits) {
-    this.disk = disk;
+
     this.keyspaces = keyspaces;
     this.vectorLimit = vectorLimit;
-    this.limits = limits;
+
     this.loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
     this.cold = new ColdRows(limits.waiting(), loader::load, this::warm, disk.metrics());
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache());
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
+    this.ofPeers = new PeerUpdates(this, cold, commit, keyspaces, limits.merges(), disk.metrics());
   }
 
   /**
@@ -132,6 +132,11 @@ public final class RowStore {
    */
   public void consult(Predicate<EntryId> whoIsAbsent) {
     absent = whoIsAbsent;
+  }
+
+  /** Asks them before it reads an element's row. */
+  public void consult(ElementIndexes theirs) {
+    indexes = theirs;
   }
 
   /** Reads many rows at once of which {@code whoIsShort} says that they are short. */
@@ -185,6 +190,23 @@ public final class RowStore {
     }
     StoredRow versions = table.findVersions(id);
     return versions == null && absent.test(id) ? StoredRow.ABSENT : versions;
+  }
+
+  /**
+   * The current row, for a step that overwrites it: its values may have been left out. Null if it
+   * is not known without the engine, or if something queues for it.
+   */
+  public @Nullable StoredRow findToOverwrite(EntryId id) {
+    if (!(id instanceof ElementId element)) {
+      return latestVersions(id);
+    }
+    if (cold.isAwaited(id)) {
+      return null;
+    }
+    StoredRow row = find(id);
+    return row != null || (indexes != null && indexes.keepOldRowOf(element))
+        ? row
+        : table.findDropped(id);
   }
 
   /**
@@ -256,117 +278,13 @@ public final class RowStore {
     cold.submit(ids, rows -> apply(ids, rows, step.apply(rows), durability, stored), false, bound);
   }
 
-  /**
-   * Like {@link #tryUpdate(EntryId, long, Step, boolean, Runnable)}, as durable as its keyspace
-   * asks.
-   */
-  public boolean tryUpdate(EntryId id, UnaryOperator<StoredRow> step, Runnable stored) {
-    return tryUpdate(id, 0, step::apply, false, stored);
+  /** The updates that may be refused. */
+  public PeerUpdates ofPeers() {
+    return ofPeers;
   }
 
-  /**
-   * Like {@link #update} for one row, as durable as its keyspace asks.
-   *
-   * @param bytes that {@code step} holds until it has been committed
-   * @param toDisk whether the row must be on the disk, whatever its keyspace asks
-   * @return false if too many or too large updates are waiting already, or the engine takes no
-   *     writes; nothing is then called
-   */
-  public boolean tryUpdate(EntryId id, long bytes, Step step, boolean toDisk, Runnable stored) {
-    if (!takeRoom(bytes)) {
-      return false;
-    }
-    Durability durability = durabilityOf(id);
-    Consumer<StoredRow> body =
-        row -> {
-          stage(id, row, step.apply(row));
-          if (toDisk && durability != Durability.SYNCED) {
-            commit.thenOnDisk(stored);
-          } else {
-            commit.then(durability, stored);
-          }
-          commit.holdRoom(bytes);
-        };
-    if (!(id instanceof Key) && putOff(() -> cold.submit(id, body, false))) {
-      return true;
-    }
-    StoredRow enough = enoughFor(step, id);
-    if (enough != null) {
-      body.accept(enough);
-      return true;
-    }
-    boolean accepted = cold.submit(id, body, true);
-    if (!accepted) {
-      limits.merges().giveBack(bytes);
-    }
-    return accepted;
-  }
-
-  /**
-   * Like {@link #update}, as durable as the strictest of the rows' keyspaces asks; refuses as
-   * {@link #tryUpdate(EntryId, long, Step, boolean, Runnable)} does.
-   */
-  public boolean tryUpdateAll(
-      List<? extends EntryId> ids,
-      long bytes,
-      UnaryOperator<List<StoredRow>> step,
-      Runnable stored) {
-    if (!takeRoom(bytes)) {
-      return false;
-    }
-    boolean isAnySynced = false;
-    for (EntryId id : ids) {
-      isAnySynced |= durabilityOf(id) == Durability.SYNCED;
-    }
-    Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
-    Consumer<List<StoredRow>> body =
-        rows -> {
-          apply(ids, rows, step.apply(rows), durability, stored);
-          commit.holdRoom(bytes);
-        };
-    boolean accepted = putOff(() -> cold.submit(ids, body, false)) || cold.submit(ids, body, true);
-    if (!accepted) {
-      limits.merges().giveBack(bytes);
-    }
-    return accepted;
-  }
-
-  /**
-   * Takes room, until this turn's commit, for rows of a peer that are about to be {@linkplain
-   * #stage staged}; refuses as {@link #tryUpdate(EntryId, long, Step, boolean, Runnable)} does.
-   */
-  public boolean tryHold(long bytes) {
-    boolean hasRoom = takeRoom(bytes);
-    if (hasRoom) {
-      commit.holdRoom(bytes);
-    }
-    return hasRoom;
-  }
-
-  /** How durable a peer's row of this key has to be before the peer is answered. */
-  public Durability durabilityOf(EntryId id) {
-    boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
-    return isSynced ? Durability.SYNCED : Durability.BUFFERED;
-  }
-
-  private boolean takeRoom(long bytes) {
-    boolean isFull = isStalled() || table.stagedBytes() >= limits.merges().maxBytes();
-    if (isFull || !limits.merges().take(bytes)) {
-      disk.metrics().overloads.inc();
-      return false;
-    }
-    return true;
-  }
-
-  /**
-   * The current row, if a step can be made with what is on the heap of it; else null. The index of
-   * a collection needs the old values of its elements.
-   */
-  private @Nullable StoredRow enoughFor(Step step, EntryId id) {
-    StoredRow versions = latestVersions(id);
-    return versions == null || (id instanceof Key && !step.needsValues(versions))
-        ? versions
-        : find(id);
+  long stagedBytes() {
+    return table.stagedBytes();
   }
 
   /**
@@ -427,7 +345,7 @@ public final class RowStore {
     return commit.isStalledForLong();
   }
 
-  private void apply(
+  void apply(
       List<? extends EntryId> ids,
       List<StoredRow> before,
       List<StoredRow> after,
@@ -475,6 +393,9 @@ public final class RowStore {
     StoredRow atHand = find(id);
     if (atHand != null) {
       return atHand;
+    }
+    if (id instanceof ElementId element && indexes != null && indexes.lack(element)) {
+      return StoredRow.ABSENT;
     }
     StoredRow read = loader.loadIfWarm(id);
     if (read != null) {

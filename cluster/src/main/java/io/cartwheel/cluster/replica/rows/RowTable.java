@@ -130,6 +130,11 @@ final class RowTable {
     return changed != null ? changed.row : committed.versions(id);
   }
 
+  /** As {@link RowCache#dropped}, of a row that {@link #find} has not found. */
+  @Nullable StoredRow findDropped(EntryId id) {
+    return committed.dropped(id);
+  }
+
   /** The row if this turn has changed it, else null. */
   @Nullable StoredRow findStaged(EntryId id) {
     Staged changed = stagedOf(id);

@@ -20,7 +20,7 @@ import java.util.List;
  * <pre>
  * row      0, as {@link RowCodec#writeVersions}
  *          or flags (1 byte), process of the request (1), its sequence (varint),
- *             [MINTED: process (1)], actor (8), counter (varint), time (8)
+ *             [MINTED: process (1)], actor (8), counter (varint), time (8), [TYPED: type (1)]
  * </pre>
  */
 final class VersionFormat {
@@ -31,6 +31,9 @@ final class VersionFormat {
 
   private static final int READ_MODIFY_WRITE = 0x04;
   private static final int DELETED = 0x08;
+
+  /** It is no string. */
+  private static final int TYPED = 0x10;
 
   /** What one byte can name. */
   private static final int MOST_PROCESSES = 256;
@@ -51,12 +54,16 @@ final class VersionFormat {
         USUAL
             | (mint != null ? MINTED : 0)
             | (only.readModifyWrite() ? READ_MODIFY_WRITE : 0)
+            | (only.type() != Sibling.STRING ? TYPED : 0)
             | (only.form() == Sibling.Form.TOMBSTONE ? DELETED : 0));
     out.writeByte(placeOf(request.process())).writeVarint(request.sequence());
     if (mint != null) {
       out.writeByte(placeOf(mint.process()));
     }
     out.writeLong(only.actor()).writeVarint(only.counter()).writeLong(only.time());
+    if (only.type() != Sibling.STRING) {
+      out.writeByte(only.type());
+    }
   }
 
   StoredRow read(byte[] bytes, int from, int length) {
@@ -75,7 +82,7 @@ final class VersionFormat {
             dot,
             time,
             Sibling.NO_EXPIRY,
-            Sibling.STRING,
+            (flags & TYPED) != 0 ? (byte) in.readByte() : Sibling.STRING,
             (flags & DELETED) != 0 ? Sibling.Form.TOMBSTONE : Sibling.Form.OMITTED,
             null,
             request,
@@ -96,7 +103,7 @@ final class VersionFormat {
     return row.context().counterAt(0) == only.counter()
         && row.context().timeAt(0) == only.time()
         && only.expiryMillis() == Sibling.NO_EXPIRY
-        && only.type() == Sibling.STRING
+        && !only.isCollection()
         && only.form() != Sibling.Form.STRIPPED
         && placeOf(only.request().process()) >= 0
         && (mint == null

@@ -2,6 +2,9 @@ package io.cartwheel.cluster.replica.rows;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
@@ -13,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What is known of rows without their values: enough to overwrite one that is no longer on the
- * heap, and a fraction of its size. So a write seldom has to read the engine.
+ * heap, and a fraction of its size. So a write seldom has to read the engine. Of elements it takes
+ * those that are {@linkplain Element#isPlain plain}.
  *
  * <p>A row goes to the emptier of two small buckets, so that all fill evenly and a table that is
  * large enough for all rows loses next to none (Azar, Broder, Karlin and Upfal, "Balanced
@@ -45,6 +49,8 @@ final class VersionTable {
   /** Independent of the hash that places keys. */
   private static final Hasher64 HASHER = Hashing.xxh3_64(1);
 
+  private static final Hasher64 ELEMENT_HASHER = Hashing.xxh3_64(2);
+
   private static final VarHandle SHORTS =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONGS =
@@ -69,10 +75,10 @@ final class VersionTable {
    * @param idHash a hash of the id, whose halves find the buckets
    */
   @Nullable StoredRow get(long idHash, EntryId id) {
-    if (!takes(id.element().length)) {
+    if (!takes(id)) {
       return null;
     }
-    long hash = HASHER.hashBytesToLong(id.key());
+    long hash = hashOf(id);
     StoredRow row = get(indexOf(idHash), hash);
     return row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
   }
@@ -90,8 +96,8 @@ final class VersionTable {
    * @param length how long it is
    */
   void put(long idHash, EntryId id, byte[] bytes, int at, int length) {
-    if (takes(id.element().length)) {
-      put(idHash, HASHER.hashBytesToLong(id.key()), bytes, at, length);
+    if (takes(id)) {
+      put(idHash, hashOf(id), id instanceof ElementId, bytes, at, length);
     }
   }
 
@@ -102,21 +108,47 @@ final class VersionTable {
    */
   void put(
       long idHash, byte[] bytes, int keyAt, int keyBytes, int elementBytes, int at, int length) {
-    if (takes(elementBytes)) {
-      put(idHash, HASHER.hashBytesToLong(bytes, keyAt, keyBytes), bytes, at, length);
+    int elementAt = keyAt + keyBytes;
+    if (takes(bytes, elementAt, elementBytes)) {
+      long hash =
+          HASHER.hashBytesToLong(bytes, keyAt, keyBytes) + hashOf(bytes, elementAt, elementBytes);
+      put(idHash, hash, elementBytes > 0, bytes, at, length);
     }
   }
 
-  /** Not elements: their index needs the old values, and one queue would push out all keys. */
-  private boolean takes(int elementBytes) {
-    return buckets > 0 && elementBytes == 0;
+  /** Nothing is known of a row any more. */
+  void remove(long idHash, EntryId id) {
+    if (takes(id)) {
+      bucketAt(indexOf(idHash)).remove(hashOf(id));
+      bucketAt(indexOf(idHash >>> Integer.SIZE)).remove(hashOf(id));
+    }
   }
 
-  private void put(long idHash, long hash, byte[] bytes, int rowAt, int length) {
+  private boolean takes(EntryId id) {
+    return takes(id.element(), 0, id.element().length);
+  }
+
+  /** Not the elements of queues: one would push out all keys. */
+  private boolean takes(byte[] bytes, int elementAt, int elementBytes) {
+    return buckets > 0 && (elementBytes == 0 || ElementKind.isOverwrittenByName(bytes[elementAt]));
+  }
+
+  private static long hashOf(EntryId id) {
+    return HASHER.hashBytesToLong(id.key()) + hashOf(id.element(), 0, id.element().length);
+  }
+
+  private static long hashOf(byte[] bytes, int elementAt, int elementBytes) {
+    return elementBytes == 0 ? 0 : ELEMENT_HASHER.hashBytesToLong(bytes, elementAt, elementBytes);
+  }
+
+  private void put(long idHash, long hash, boolean isElement, byte[] bytes, int rowAt, int length) {
     Bucket one = bucketAt(indexOf(idHash));
     Bucket other = bucketAt(indexOf(idHash >>> Integer.SIZE));
     one.remove(hash);
     other.remove(hash);
+    if (isElement && !Element.isPlain(RowCodec.decode(bytes, rowAt, length).row())) {
+      return;
+    }
     writer.clear();
     format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
     if (writer.size() <= MOST_VERSION_BYTES) {

@@ -71,7 +71,7 @@ class ColdVersionsTest {
 
   @Test
   void step_getsTheValuesThatItNeeds() {
-    shard.loop.execute(() -> rows.tryUpdate(KEY, row -> seen(row), () -> log.add("stored")));
+    shard.loop.execute(() -> shard.tryUpdate(KEY, row -> seen(row), () -> log.add("stored")));
     shard.time.settle();
     assertEquals(List.of(), log);
     shard.time.advanceMillis(10);
@@ -80,8 +80,8 @@ class ColdVersionsTest {
 
   @Test
   void step_thatNeedsNoValues_isNotHeldUp() {
-    RowStore.Step step =
-        new RowStore.Step() {
+    PeerUpdates.Step step =
+        new PeerUpdates.Step() {
           @Override
           public StoredRow apply(StoredRow row) {
             return seen(row);
@@ -92,7 +92,8 @@ class ColdVersionsTest {
             return false;
           }
         };
-    shard.loop.execute(() -> rows.tryUpdate(KEY, 0, step, false, () -> log.add("stored")));
+    shard.loop.execute(
+        () -> rows.ofPeers().tryUpdate(KEY, 0, step, false, () -> log.add("stored")));
     shard.time.settle();
     assertEquals(List.of("0 bytes", "stored"), log);
   }

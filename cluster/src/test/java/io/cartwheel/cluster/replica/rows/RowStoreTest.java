@@ -121,7 +121,7 @@ class RowStoreTest {
     shard.time.settle();
     shard.loop.execute(
         () ->
-            rows.tryUpdate(
+            shard.tryUpdate(
                 key("k"),
                 row ->
                     new StoredRow(new Row(row.row().context(), row.row().siblings()), row.mint()),
@@ -151,7 +151,7 @@ class RowStoreTest {
     shard.loop.execute(
         () -> {
           write("a", "1");
-          rows.tryUpdate(
+          shard.tryUpdate(
               key("always:b"), row -> shard.overwritten(row, "2"), () -> log.add("stored b"));
           write("c", "3");
         });
@@ -170,7 +170,7 @@ class RowStoreTest {
   void whileTheDiskSyncs_theLoopGoesOnAndNobodySeesWhatIsNotThereYet() {
     shard.loop.execute(
         () ->
-            rows.tryUpdate(
+            shard.tryUpdate(
                 key("always:a"), row -> shard.overwritten(row, "1"), () -> log.add("stored a")));
     shard.time.settle();
     shard.loop.execute(
@@ -192,7 +192,8 @@ class RowStoreTest {
     Key row = key("always:a");
     shard.loop.execute(
         () ->
-            rows.tryUpdate(row, before -> shard.overwritten(before, "1"), () -> log.add("stored")));
+            shard.tryUpdate(
+                row, before -> shard.overwritten(before, "1"), () -> log.add("stored")));
     shard.time.settle();
     shard.loop.execute(
         () -> {
@@ -213,7 +214,7 @@ class RowStoreTest {
   void rowThatWasSyncedByTheWay_isNotSyncedForEver() {
     shard.loop.execute(
         () -> {
-          rows.tryUpdate(key("always:a"), row -> shard.overwritten(row, "1"), () -> {});
+          shard.tryUpdate(key("always:a"), row -> shard.overwritten(row, "1"), () -> {});
           write("hot", "0");
         });
     for (int i = 0; i < 100; i++) {
@@ -229,7 +230,7 @@ class RowStoreTest {
   void diskIsSlow_onceSomethingHasWaitedForIt() {
     OneShard stuck = new OneShard(new SimulatedTime(1), new FakeEngine(), row -> row, task -> {});
     stuck.loop.execute(
-        () -> stuck.rows.tryUpdate(key("always:a"), row -> stuck.overwritten(row, "1"), () -> {}));
+        () -> stuck.tryUpdate(key("always:a"), row -> stuck.overwritten(row, "1"), () -> {}));
     stuck.time.advanceMillis(50);
     assertFalse(stuck.rows.isDiskSlow());
     stuck.time.advanceMillis(100);
@@ -241,7 +242,8 @@ class RowStoreTest {
     for (int i = 0; i < 5; i++) {
       String name = "always:" + i;
       shard.loop.execute(
-          () -> rows.tryUpdate(key(name), row -> shard.overwritten(row, "v"), () -> log.add(name)));
+          () ->
+              shard.tryUpdate(key(name), row -> shard.overwritten(row, "v"), () -> log.add(name)));
       shard.time.settle();
     }
     shard.time.advanceMillis(2 * SYNC_MILLIS);
@@ -254,7 +256,7 @@ class RowStoreTest {
     shard.loop.execute(() -> write("k", "v"));
     shard.time.settle();
     shard.loop.execute(
-        () -> rows.tryUpdate(key("k"), row -> StoredRow.ABSENT, () -> log.add("gone")));
+        () -> shard.tryUpdate(key("k"), row -> StoredRow.ABSENT, () -> log.add("gone")));
     shard.time.settle();
 
     assertTrue(shard.onDisk(key("k")).isAbsent());
@@ -268,7 +270,7 @@ class RowStoreTest {
     List<String> seen = new ArrayList<>();
     limited.loop.execute(
         () -> {
-          limited.rows.tryUpdate(
+          limited.tryUpdate(
               key("k"), row -> limited.overwritten(row, "whole"), () -> seen.add("stored"));
           limited.rows.read(key("k"), row -> seen.add(text(row)));
         });
@@ -278,7 +280,7 @@ class RowStoreTest {
     assertEquals("cut", text(limited.onDisk(key("k"))));
     limited.loop.execute(
         () ->
-            limited.rows.tryUpdate(
+            limited.tryUpdate(
                 key("k"), row -> limited.overwritten(row, "again"), () -> seen.add("stored")));
     limited.time.settle();
     assertEquals(2, limited.engine.writes.size(), "the mint has moved, so the row is written");
@@ -360,7 +362,7 @@ class RowStoreTest {
             assertTrue(rows.tryRead(cold, row -> log.add("read")));
           }
           assertFalse(rows.tryRead(cold, row -> log.add("refused")));
-          assertFalse(rows.tryUpdate(cold, row -> row, () -> log.add("refused")));
+          assertFalse(shard.tryUpdate(cold, row -> row, () -> log.add("refused")));
           assertTrue(rows.tryRead(key("warm"), row -> log.add("warm")));
           rows.read(cold, row -> log.add("own"));
         });

@@ -51,7 +51,7 @@ class RowWalkTest {
     put("a", "v");
     shard.loop.execute(
         () -> {
-          shard.rows.tryUpdate(
+          shard.tryUpdate(
               key("b"), row -> shard.overwritten(row, null, Sibling.NO_EXPIRY), () -> {});
           walk.slice(
               0,
@@ -77,7 +77,7 @@ class RowWalkTest {
 
   private void put(String name, String value) {
     shard.loop.execute(
-        () -> shard.rows.tryUpdate(key(name), row -> shard.overwritten(row, value), () -> {}));
+        () -> shard.tryUpdate(key(name), row -> shard.overwritten(row, value), () -> {}));
     shard.time.advanceMillis(10);
   }
 

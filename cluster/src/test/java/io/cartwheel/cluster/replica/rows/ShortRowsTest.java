@@ -30,8 +30,7 @@ class ShortRowsTest {
   }
 
   private void write(Key key, String value) {
-    shard.loop.execute(
-        () -> shard.rows.tryUpdate(key, row -> shard.overwritten(row, value), () -> {}));
+    shard.loop.execute(() -> shard.tryUpdate(key, row -> shard.overwritten(row, value), () -> {}));
     shard.time.advanceMillis(100);
   }
 

@@ -222,7 +222,7 @@ class StalledEngineTest {
     shard.loop.execute(
         () ->
             accepted[0] =
-                rows.tryUpdate(
+                shard.tryUpdate(
                     key(name),
                     before -> shard.overwritten(before, "v"),
                     () -> log.add("stored " + name)));

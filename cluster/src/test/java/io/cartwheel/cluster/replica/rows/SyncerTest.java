@@ -46,7 +46,7 @@ class SyncerTest {
   @Test
   void always_needsNoFurtherSync() {
     shard.loop.execute(
-        () -> shard.rows.tryUpdate(key("always:k"), row -> shard.overwritten(row, "v"), () -> {}));
+        () -> shard.tryUpdate(key("always:k"), row -> shard.overwritten(row, "v"), () -> {}));
     shard.time.advanceMillis(10_000);
 
     assertEquals(1, shard.engine.syncs);
@@ -56,7 +56,7 @@ class SyncerTest {
   void always_bringsWhatWasBufferedBeforeToTheDisk() {
     write("k");
     shard.loop.execute(
-        () -> shard.rows.tryUpdate(key("always:k"), row -> shard.overwritten(row, "v"), () -> {}));
+        () -> shard.tryUpdate(key("always:k"), row -> shard.overwritten(row, "v"), () -> {}));
     shard.time.advanceMillis(10_000);
     assertEquals(1, shard.engine.syncs, "the second pays no other sync");
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -48,10 +49,10 @@ class VersionTableTest {
   }
 
   @Test
-  void anElement_isNeitherKept_norTakenForItsKey() {
+  void anItemOfAList_isNeitherKept_norTakenForItsKey() {
     StoredRow ofKey = shard.overwritten(StoredRow.ABSENT, "key");
     StoredRow ofElement = shard.overwritten(StoredRow.ABSENT, "element");
-    ElementId element = new ElementId(new byte[] {'k'}, new byte[] {'e'});
+    ElementId element = new ElementId(new byte[] {'k'}, ElementKind.ITEM.stored(new byte[] {'e'}));
     put(table, OneShard.key("k"), ofKey);
     put(table, element, ofElement);
     assertEquals(

@@ -42,7 +42,12 @@ public final class Hashes {
   public static long add(Draft key, List<Element> fields, EncodingLimits limits) {
     Elements elements = key.elements(ElementKind.FIELD);
     if (fields.size() > 1) {
-      elements.expect(fields.stream().map(Element::name).toList());
+      List<byte[]> names = fields.stream().map(Element::name).toList();
+      if (form(key) == HASHTABLE) {
+        elements.expectPuts(names);
+      } else {
+        elements.expect(names);
+      }
     }
     long before = elements.size();
     for (Element field : fields) {

@@ -33,7 +33,7 @@ public final class Sets {
    */
   public static long add(Draft key, List<byte[]> names, EncodingLimits limits) {
     Elements members = key.elements(ElementKind.MEMBER);
-    members.expect(names);
+    members.expectPuts(names);
     long before = members.size();
     for (byte[] name : names) {
       members.put(new Element(name, Element.NO_VALUE));

@@ -58,7 +58,7 @@ public final class SortedSets {
     Elements members = key.elements(ElementKind.SCORE);
     members.expect(added.stream().map(Element::name).toList());
     for (Element member : added) {
-      if (members.put(member) == null) {
+      if (members.put(member)) {
         onAdded(key, member.name(), limits);
       }
     }

@@ -134,7 +134,7 @@ final class Group {
 
   /** A consumer is seen now, and created if need be; this is a group of that key of the step. */
   void onSeen(byte[] consumer, Step step, int key) {
-    if (state.put(consumerElement(name, consumer, step.nowMillis())) == null) {
+    if (state.put(consumerElement(name, consumer, step.nowMillis()))) {
       step.tell(key, KeyEvent.XGROUP_CREATECONSUMER);
     }
   }

@@ -1,0 +1,173 @@
+package io.cartwheel.cluster.replica.rows;
+
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The updates of a {@link RowStore} that bring peers' rows. They are as durable as their keyspaces
+ * ask. Each is refused, and nothing of it is called, if too many or too large ones are waiting
+ * already, or the engine takes no writes. On the shard's loop only.
+ */
+public final class PeerUpdates {
+  /** Computes what a row becomes; returning the same object means no change. */
+  public interface Step extends UnaryOperator<StoredRow> {
+    /**
+     * Whether it must have the values of a row with these versions. If not, they may have been left
+     * out.
+     */
+    default boolean needsValues(StoredRow versions) {
+      return true;
+    }
+  }
+
+  private final RowStore rows;
+  private final ColdRows cold;
+  private final GroupCommit commit;
+  private final Keyspaces keyspaces;
+  private final ByteBudget room;
+  private final StorageMetrics metrics;
+
+  PeerUpdates(
+      RowStore rows,
+      ColdRows cold,
+      GroupCommit commit,
+      Keyspaces keyspaces,
+      ByteBudget room,
+      StorageMetrics metrics) {
+    this.rows = rows;
+    this.cold = cold;
+    this.commit = commit;
+    this.keyspaces = keyspaces;
+    this.room = room;
+    this.metrics = metrics;
+  }
+
+  /**
+   * Like {@link RowStore#update} for one row; returns false if it is refused.
+   *
+   * @param bytes that {@code step} holds until it has been committed
+   * @param toDisk whether the row must be on the disk, whatever its keyspace asks
+   */
+  public boolean tryUpdate(EntryId id, long bytes, Step step, boolean toDisk, Runnable stored) {
+    if (!takeRoom(bytes)) {
+      return false;
+    }
+    Durability durability = durabilityOf(id);
+    Consumer<StoredRow> body =
+        row -> {
+          rows.stage(id, row, step.apply(row));
+          if (toDisk && durability != Durability.SYNCED) {
+            commit.thenOnDisk(stored);
+          } else {
+            commit.then(durability, stored);
+          }
+          commit.holdRoom(bytes);
+        };
+    if (!(id instanceof Key) && commit.putOff(() -> cold.submit(id, body, false))) {
+      return true;
+    }
+    StoredRow known = rows.findToOverwrite(id);
+    boolean isEnough = known != null && (known.row().isWhole() || !step.needsValues(known));
+    return keepsRoom(
+        bytes, isEnough ? cold.submit(id, known, body, true) : cold.submit(id, body, true));
+  }
+
+  /**
+   * Like {@link RowStore#update} for the entries of a peer's rows; returns false if it is refused.
+   *
+   * @param merge gets a row without its values only if the peer's is ahead of it
+   */
+  public boolean tryMerge(
+      List<KeyedRow> theirs, UnaryOperator<List<StoredRow>> merge, Runnable stored) {
+    List<EntryId> ids = new ArrayList<>(theirs.size());
+    long sum = 0;
+    boolean isAnySynced = false;
+    for (KeyedRow row : theirs) {
+      ids.add(row.entry());
+      sum += row.sizeBytes();
+      isAnySynced |= durabilityOf(row.entry()) == Durability.SYNCED;
+    }
+    long bytes = sum;
+    if (!takeRoom(bytes)) {
+      return false;
+    }
+    Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
+    Consumer<List<StoredRow>> body =
+        ours -> {
+          rows.apply(ids, ours, merge.apply(ours), durability, stored);
+          commit.holdRoom(bytes);
+        };
+    if (commit.putOff(() -> cold.submit(ids, body, false))) {
+      return true;
+    }
+    List<StoredRow> ours = enoughFor(theirs, ids);
+    if (ours == null) {
+      return keepsRoom(bytes, cold.submit(ids, body, true));
+    }
+    body.accept(ours);
+    return true;
+  }
+
+  /** Null if one of ours has to be waited for. */
+  private @Nullable List<StoredRow> enoughFor(List<KeyedRow> theirs, List<EntryId> ids) {
+    List<StoredRow> ours = new ArrayList<>(ids.size());
+    for (int i = 0, expected = 0; i < ids.size(); i++) {
+      expected = i == expected ? rows.expect(ids, i) : expected;
+      EntryId id = ids.get(i);
+      StoredRow row = rows.findToOverwrite(id);
+      if (row == null || !(row.row().isWhole() || theirs.get(i).row().isAheadOf(row.row()))) {
+        row = cold.isAwaited(id) ? null : rows.warm(id);
+      }
+      if (row == null) {
+        return null;
+      }
+      ours.add(row);
+    }
+    return ours;
+  }
+
+  /**
+   * Takes room, until this turn's commit, for rows that are about to be {@linkplain RowStore#stage
+   * staged}; returns false if they are refused.
+   */
+  public boolean tryHold(long bytes) {
+    boolean hasRoom = takeRoom(bytes);
+    if (hasRoom) {
+      commit.holdRoom(bytes);
+    }
+    return hasRoom;
+  }
+
+  /** How durable a peer's row of this key has to be before the peer is answered. */
+  public Durability durabilityOf(EntryId id) {
+    boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
+    return isSynced ? Durability.SYNCED : Durability.BUFFERED;
+  }
+
+  private boolean takeRoom(long bytes) {
+    boolean isFull = rows.isStalled() || rows.stagedBytes() >= room.maxBytes();
+    if (isFull || !room.take(bytes)) {
+      metrics.overloads.inc();
+      return false;
+    }
+    return true;
+  }
+
+  private boolean keepsRoom(long bytes, boolean isAccepted) {
+    if (!isAccepted) {
+      room.giveBack(bytes);
+    }
+    return isAccepted;
+  }
+}
