@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.collection;
 
-import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -66,8 +65,6 @@ public final class Draft {
   /** When the collection that was there has expired; 0 if none has. */
   private long expiredMillis;
 
-  private int expiredElements;
-
   /** The writes whose elements are deleted, though later ones stay. */
   private Frontier deleted = Frontier.EMPTY;
 
@@ -108,27 +105,28 @@ public final class Draft {
     } else if (expiredMillis != 0) {
       edits.clear();
     }
-    removeExpired();
+    edits.hideExpired();
+    if (edits.overdue() <= MAX_EXPIRED) {
+      removeExpired();
+    }
+    if (isOverdue() && edits.type() == NONE) {
+      head = null;
+    }
   }
 
   private Reading shown(Row row) {
     return Reading.of(row, keyspace.conflicts() == Keyspace.Conflicts.NEWEST, occasion.nowMillis());
   }
 
-  private void removeExpired() {
-    List<Item> expired = edits.index().expired(occasion.nowMillis(), MAX_EXPIRED);
-    if (expired.isEmpty()) {
-      return;
+  /**
+   * Removes one step's share of the fields that have expired. A new draft has done so if they are
+   * few; if they are many, no command is held up by them, unless it wants fields in an order.
+   */
+  public void removeExpired() {
+    if (isOverdue() && expiredElements() == 0) {
+      edits.removeExpired(MAX_EXPIRED, occasion.coordinator().maxBytes() / 4);
+      endCommand();
     }
-    List<byte[]> elements = new ArrayList<>();
-    long room = occasion.coordinator().maxBytes() / 4;
-    for (int i = 0; i < expired.size() && room > 0; i++) {
-      elements.add(Items.storedOf(expired.get(i)));
-      room -= Items.expiringBytes(expired.get(i));
-    }
-    edits.getAll(elements, StoredKey.Use.READ).forEach(known -> edits.put(known, null));
-    expiredElements = elements.size();
-    endCommand();
   }
 
   public Key key() {
@@ -168,12 +166,12 @@ public final class Draft {
 
   /** How many elements had expired, and have been removed here. */
   public int expiredElements() {
-    return expiredElements;
+    return edits.expired();
   }
 
-  /** Whether more have expired than one step removes: it must then be shown to nobody. */
+  /** Whether more have expired. They are not shown, and {@link Occasion#isOverdue} may follow. */
   public boolean isOverdue() {
-    return expiredElements > 0 && edits.index().nextExpiryMillis() <= occasion.nowMillis();
+    return edits.overdue() > 0;
   }
 
   /** As {@link Sibling#type}, or {@link #NONE}. A key that loses its last element is gone. */
@@ -280,7 +278,9 @@ public final class Draft {
 
   /** Whether there is one head or none, as the elements have it, and nothing has expired. */
   public boolean isSettled() {
-    return expiredElements == 0 && Head.agrees(before.row(), stored.index(), occasion.nowMillis());
+    return expiredElements() == 0
+        && !isOverdue()
+        && Head.agrees(before.row(), stored.index(), occasion.nowMillis());
   }
 
   /** Whether the collection that was there has expired. */
@@ -305,6 +305,9 @@ public final class Draft {
 
   /** As {@link StoredKey#snapshot(StoredRow)}; without the changes made here. */
   public long snapshot() {
+    if (type() == Sibling.HASH) {
+      edits.requireOrders(ElementKind.FIELD);
+    }
     edits.requireValues();
     return stored.snapshot(before);
   }

@@ -2,12 +2,14 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.CountedTree;
+import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.Count;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.Tally;
 import java.util.ArrayList;
@@ -87,6 +89,14 @@ final class Edits {
   private boolean isIndexOwn;
   private boolean isCleared;
 
+  /**
+   * How many fields have expired and are still in the index; they are not counted, and each is
+   * removed when it is found.
+   */
+  private long overdue;
+
+  private int expired;
+
   Edits(StoredKey stored, Occasion occasion, Supplier<Stamp> stamp) {
     this.stored = stored;
     this.occasion = occasion;
@@ -94,6 +104,34 @@ final class Edits {
     this.index = stored.index();
     this.context = index.context();
     Arrays.setAll(counts, code -> index.count(ElementKind.ALL.get(code)));
+  }
+
+  /** Leaves out the fields that have expired; before all else. */
+  void hideExpired() {
+    overdue = index.expired(occasion.nowMillis());
+    counts[ElementKind.FIELD.code()] -= overdue;
+  }
+
+  /** Removes some of these. */
+  void removeExpired(int most, long maxBytes) {
+    List<byte[]> elements = new ArrayList<>();
+    long bytes = 0;
+    for (Item item : index().firstToExpire(Math.min(most, overdue))) {
+      if (bytes < maxBytes) {
+        elements.add(Items.storedOf(item));
+        bytes += Items.expiringBytes(item);
+      }
+    }
+    getAll(elements, Use.READ);
+  }
+
+  long overdue() {
+    return overdue;
+  }
+
+  /** How many have been removed. */
+  int expired() {
+    return expired;
   }
 
   Occasion occasion() {
@@ -131,7 +169,20 @@ final class Edits {
     occasion.onRead(1, found.row().sizeBytes());
     known = new Known(id, found, restOf(found.row()));
     read.put(id, known);
+    if (overdue > 0 && hasExpired(known)) {
+      overdue--;
+      expired++;
+      counts[ElementKind.FIELD.code()]++;
+      put(known, null);
+    }
     return known;
+  }
+
+  private boolean hasExpired(Known known) {
+    Element element = known.element();
+    return element != null
+        && element.expiryMillis() != Sibling.NO_EXPIRY
+        && element.expiryMillis() <= occasion.nowMillis();
   }
 
   private boolean isKnownToBeDead(byte[] element) {
@@ -244,6 +295,7 @@ final class Edits {
     changed.clear();
     unindexed.clear();
     Arrays.fill(counts, 0);
+    overdue = 0;
     index = new ElementIndex(new CountedTree(Pages.over(stored::page)));
     isIndexOwn = true;
     isCleared = true;
@@ -259,8 +311,21 @@ final class Edits {
     return changed;
   }
 
-  /** The index with all changes. */
-  ElementIndex index() {
+  /** The index with all changes, for the orders of one kind. */
+  ElementIndex index(ElementKind kind) {
+    requireOrders(kind);
+    return index();
+  }
+
+  /** Ranks of fields would count those that are {@link #overdue}. */
+  void requireOrders(ElementKind kind) {
+    if (kind == ElementKind.FIELD && overdue > 0) {
+      occasion.onOverdue();
+      throw new NotAtHand();
+    }
+  }
+
+  private ElementIndex index() {
     if (!unindexed.isEmpty()) {
       if (unindexed.size() > RowChange.TOGETHER) {
         requirePages();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An element of a collection, as commands see it. The arrays must not be changed.
  *
- * @param expiryMillis since 1970, or {@link Sibling#NO_EXPIRY}
+ * @param expiryMillis since 1970, or {@link Sibling#NO_EXPIRY}; only a {@link ElementKind#FIELD}
+ *     may have one
  */
 public record Element(byte[] name, byte[] value, long expiryMillis) {
   public static final byte[] NO_VALUE = {};

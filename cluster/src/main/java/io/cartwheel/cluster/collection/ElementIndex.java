@@ -120,14 +120,18 @@ public final class ElementIndex {
         : Items.expiryMillisOf(tree.items(first, first + 1).get(0));
   }
 
-  /** The first items by expiry, if their time has come. */
-  List<Item> expired(long nowMillis, int most) {
+  /** How many elements have expired. */
+  long expired(long nowMillis) {
     long first = rankOf(Integer.MAX_VALUE);
     return first == tree.size()
-        ? List.of()
-        : tree.items(
-            first,
-            Math.min(first + most, tree.rank(Items.byExpiry(nowMillis + 1, Element.NO_VALUE))));
+        ? 0
+        : tree.rank(Items.byExpiry(nowMillis + 1, Element.NO_VALUE)) - first;
+  }
+
+  /** So many of the first items by expiry. */
+  List<Item> firstToExpire(long count) {
+    long first = rankOf(Integer.MAX_VALUE);
+    return tree.items(first, first + count);
   }
 
   /** Whether it can follow some changes at once; if not, pages are being fetched. */

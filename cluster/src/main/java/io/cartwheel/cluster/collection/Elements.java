@@ -39,7 +39,7 @@ public final class Elements {
       return present;
     }
     edits.occasion().onRead(names.size(), 0);
-    CountedTree tree = edits.index().tree();
+    CountedTree tree = edits.index(kind).tree();
     boolean areAtHand = true;
     for (int i = 0; i < names.size(); i++) {
       byte[] stored = kind.stored(names.get(i));

@@ -43,6 +43,7 @@ public final class Occasion {
   private boolean mayAssume;
   private boolean hasAssumed;
   private boolean isAbandoned;
+  private boolean isOverdue;
 
   /** Where nobody waits. */
   public Occasion(Coordinator coordinator, RequestId request, long nowMillis) {
@@ -111,6 +112,18 @@ public final class Occasion {
 
   public boolean hasAssumed() {
     return hasAssumed;
+  }
+
+  void onOverdue() {
+    isOverdue = true;
+  }
+
+  /**
+   * Whether it has been broken off for expired fields: no disk helps, but only other steps that
+   * {@linkplain Draft#removeExpired remove} them.
+   */
+  public boolean isOverdue() {
+    return isOverdue;
   }
 
   /** The request is answered, but nothing of what it has done to its drafts is stored. */

@@ -52,7 +52,7 @@ public final class Ranking {
    *     bytes of a cursor if the kind is scattered. Or any beginning of these
    */
   public long rank(byte[] bound) {
-    ElementIndex index = edits.index();
+    ElementIndex index = edits.index(kind);
     return index.tree().rank(Items.joined(first, bound, Element.NO_VALUE)) - index.rankOf(first);
   }
 
@@ -204,7 +204,7 @@ public final class Ranking {
     }
     // Before their pages are fetched: names may be as long as values.
     edits.occasion().onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
-    ElementIndex index = edits.index();
+    ElementIndex index = edits.index(kind);
     long base = index.rankOf(first);
     List<LeafRun> runs = index.tree().runs(base + begin, base + end);
     edits.occasion().onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
@@ -213,7 +213,7 @@ public final class Ranking {
 
   /** How many bytes a range has in the index: its names, and a few more for each; O(log n). */
   public long keyBytes(long from, long to) {
-    ElementIndex index = edits.index();
+    ElementIndex index = edits.index(kind);
     long base = index.rankOf(first);
     return index.tree().keyBytes(base + Math.max(0, from), base + Math.min(size(), to));
   }

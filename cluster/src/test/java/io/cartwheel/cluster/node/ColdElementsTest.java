@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
@@ -157,10 +156,6 @@ class ColdElementsTest extends OneCollection {
         .map(field -> (int) field.value()[0])
         .distinct()
         .toList();
-  }
-
-  private static Elements fields(Draft key) {
-    return key.elements(ElementKind.FIELD);
   }
 
   private List<Integer> gets() {

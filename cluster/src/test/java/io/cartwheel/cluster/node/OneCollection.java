@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -88,8 +89,7 @@ abstract class OneCollection {
       write(
           key -> {
             IntStream.range(first, Math.min(to, first + 1_000))
-                .forEach(
-                    i -> key.elements(ElementKind.FIELD).put(new Element(name(i), new byte[20])));
+                .forEach(i -> fields(key).put(new Element(name(i), new byte[20])));
           });
     }
   }
@@ -98,13 +98,13 @@ abstract class OneCollection {
     write(
         key -> {
           for (int field : fields) {
-            key.elements(ElementKind.FIELD).remove(name(field));
+            fields(key).remove(name(field));
           }
         });
   }
 
   long size(int node) {
-    return run(node, Kind.QUERY, key -> key.elements(ElementKind.FIELD).size());
+    return run(node, Kind.QUERY, key -> fields(key).size());
   }
 
   void write(Consumer<Draft> command) {
@@ -162,5 +162,9 @@ abstract class OneCollection {
 
   static byte[] name(int number) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+  }
+
+  static Elements fields(Draft key) {
+    return key.elements(ElementKind.FIELD);
   }
 }

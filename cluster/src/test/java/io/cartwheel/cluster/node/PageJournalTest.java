@@ -86,6 +86,8 @@ class PageJournalTest extends OneCollection {
       change(1);
       nodes.get(0).disk.areRowsCold = false;
       nodes.get(0).disk.onWalk = () -> {};
+      change(1);
+      restart();
       assertFields();
     }
   }

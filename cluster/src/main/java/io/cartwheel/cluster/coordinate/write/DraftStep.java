@@ -95,8 +95,11 @@ final class DraftStep {
     } catch (StepTooLarge tooMuch) {
       refuse(write, Ended.refused(Outcome.TOO_LARGE));
     } catch (NotAtHand missing) {
-      wantTheSame = keys.get(0).missing() == missedBefore;
-      return false;
+      if (!occasion.isOverdue()) {
+        wantTheSame = keys.get(0).missing() == missedBefore;
+        return false;
+      }
+      refuse(write, Ended.refused(Outcome.BUSY));
     } finally {
       work += occasion.work();
     }
@@ -121,16 +124,14 @@ final class DraftStep {
       if (draft.isWrittenBy(occasion.request())) {
         return Ended.noQuorum(0, rows[0].needed(write));
       }
-      if (!draft.isSettled() && !(write.update() instanceof Settling)) {
+      if (write.update() instanceof Settling) {
+        draft.removeExpired();
+      } else if (!draft.isSettled()) {
         keys.get(k).onUnsettled();
-        // A page is read from its snapshot.
-        if (draft.isOverdue() && write.update().place() == Update.ANY_PLACE) {
-          return Ended.refused(Outcome.BUSY);
-        }
       }
       if (events != null && draft.expiredElements() > 0 && !write.isQuery()) {
         events.add(new Update.Event(k, Notices.ELEMENTS_EXPIRED));
-        if (draft.type() == Draft.NONE) {
+        if (draft.type() == Draft.NONE && !draft.isOverdue()) {
           events.add(new Update.Event(k, Notices.DELETED));
         }
       }

@@ -441,7 +441,7 @@ public final class ForwardOperation extends Operation implements Calls.TimedAnsw
   }
 
   private void giveUp() {
-    if (refusal == null || attempts.mayTakeEffect()) {
+    if (refusal == null || (attempts.mayTakeEffect() && !request.isQuery())) {
       finishWithoutQuorum(0, needed, attempts.mayTakeEffect());
     } else if (refusal.outcome() == Outcome.BUSY || refusal.outcome() == Outcome.STALLED) {
       shard.metrics().busy.inc();

@@ -158,6 +158,12 @@ final class FieldExpiryCommands {
     if (!wanted.stream().allMatch(field -> options.allowsSetting(fields.get(field.name())))) {
       return Reply.ZERO;
     }
+    // Redis makes the key before it finds that the time has passed.
+    boolean comesAndGoes =
+        fields.size() == 0 && options.expiryMillis().orElse(Long.MAX_VALUE) <= step.nowMillis();
+    if (comesAndGoes) {
+      tell(KeyEvent.NEW);
+    }
     tell(KeyEvent.HSET);
     for (Element field : wanted) {
       if (options.expiryMillis().isEmpty()) {
@@ -169,6 +175,9 @@ final class FieldExpiryCommands {
         put(field, options.expiryMillis().getAsLong());
         tell(KeyEvent.HEXPIRE);
       }
+    }
+    if (comesAndGoes) {
+      tell(KeyEvent.DEL);
     }
     return Reply.ONE;
   }
