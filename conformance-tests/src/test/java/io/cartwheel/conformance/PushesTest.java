@@ -90,6 +90,21 @@ class PushesTest {
     }
   }
 
+  /** As Redis 8 has them. */
+  @Test
+  void aFieldWhoseTimeHasPassed_makesAKeyThatGoesAtOnce(TestCluster cluster) throws Exception {
+    int port = cluster.node(0).port();
+    try (RawClient listener =
+        connect(port, "CONFIG SET notify-keyspace-events KAn", "SUBSCRIBE __keyspace@0__:late")) {
+      connect(port, "HSETEX late EXAT 1 FIELDS 1 f v").close();
+      for (String event : List.of("new", "hset", "hdel", "del")) {
+        assertEquals("message __keyspace@0__:late " + event, next(listener));
+      }
+    } finally {
+      connect(port, "CONFIG SET notify-keyspace-events ").close();
+    }
+  }
+
   @Test
   void keyspaceNotifications_areThoseOfRedis(TestCluster cluster) throws Exception {
     Assumptions.assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");

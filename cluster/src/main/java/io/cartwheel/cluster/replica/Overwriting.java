@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -23,6 +24,7 @@ import java.util.List;
 final class Overwriting {
   private final Shard shard;
   private final RowStore rows;
+  private final PeerUpdates updates;
   private final Hints hints;
   private final Freshness freshness;
   private final Message.Overwrite asked;
@@ -34,6 +36,7 @@ final class Overwriting {
       Shard shard, RowStore rows, Hints hints, Freshness freshness, Message.Overwrite asked) {
     this.shard = shard;
     this.rows = rows;
+    this.updates = new PeerUpdates(rows);
     this.hints = hints;
     this.freshness = freshness;
     this.asked = asked;
@@ -51,7 +54,7 @@ final class Overwriting {
         own.add(key);
       }
     }
-    if (!rows.ofPeers().tryHold(bytes)) {
+    if (!updates.tryHold(bytes)) {
       shard.send(from, new Message.Overloaded(asked.id()));
       return;
     }
@@ -64,7 +67,7 @@ final class Overwriting {
       if (mayTake && stage(fresh, ownership)) {
         staged |= 1L << i;
         durability =
-            durability == Durability.SYNCED ? durability : rows.ofPeers().durabilityOf(fresh.key());
+            durability == Durability.SYNCED ? durability : updates.durabilityOf(fresh.key());
       } else {
         mergeLater(fresh, ownership.partitionOf(fresh.key()));
       }

@@ -32,6 +32,7 @@ final class PeerMerges {
   private final Ring ring;
   private final Disk disk;
   private final RowStore rows;
+  private final PeerUpdates updates;
   private final Hints hints;
   private final Freshness freshness;
   private final long oldestMergeMillis;
@@ -54,6 +55,7 @@ final class PeerMerges {
     this.ring = shard.ring();
     this.disk = disk;
     this.rows = rows;
+    this.updates = new PeerUpdates(rows);
     this.hints = hints;
     this.freshness = freshness;
     this.oldestMergeMillis = oldestMergeMillis;
@@ -133,7 +135,7 @@ final class PeerMerges {
     }
 
     void begin() {
-      if (!rows.ofPeers().tryUpdate(asked.entry(), bytes, this, asked.toDisk(), this)) {
+      if (!updates.tryUpdate(asked.entry(), bytes, this, asked.toDisk(), this)) {
         shard.send(from, new Overloaded(asked.id()));
       }
     }
@@ -199,7 +201,7 @@ final class PeerMerges {
     }
 
     void begin() {
-      if (!rows.ofPeers().tryMerge(asked.rows(), this::merge, this::onCommitted)) {
+      if (!updates.tryMerge(asked.rows(), this::merge, this::onCommitted)) {
         shard.send(from, new Overloaded(asked.id()));
       }
     }

@@ -205,6 +205,6 @@ public final class OneShard {
 
   /** Updates a row as a peer would; returns false if that is refused. */
   public boolean tryUpdate(EntryId id, PeerUpdates.Step step, Runnable stored) {
-    return rows.ofPeers().tryUpdate(id, 0, step, false, stored);
+    return new PeerUpdates(rows).tryUpdate(id, 0, step, false, stored);
   }
 }

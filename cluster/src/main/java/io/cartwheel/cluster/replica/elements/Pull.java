@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.ElementsChecked;
 import io.cartwheel.cluster.message.Message.ElementsCompared;
+import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -266,9 +267,7 @@ final class Pull {
           long bytes = Message.KeyedRow.sizeOf(entry, read.row());
           if (read.row().isEmpty()) {
             onTaskEnded();
-          } else if (!open.ports
-              .rows()
-              .ofPeers()
+          } else if (!new PeerUpdates(open.ports.rows())
               .tryUpdate(
                   entry,
                   bytes,

@@ -5,7 +5,6 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -34,23 +33,14 @@ public final class PeerUpdates {
   private final RowStore rows;
   private final ColdRows cold;
   private final GroupCommit commit;
-  private final Keyspaces keyspaces;
-  private final ByteBudget room;
-  private final StorageMetrics metrics;
 
-  PeerUpdates(
-      RowStore rows,
-      ColdRows cold,
-      GroupCommit commit,
-      Keyspaces keyspaces,
-      ByteBudget room,
-      StorageMetrics metrics) {
+  private final ByteBudget room;
+
+  public PeerUpdates(RowStore rows) {
     this.rows = rows;
-    this.cold = cold;
-    this.commit = commit;
-    this.keyspaces = keyspaces;
-    this.room = room;
-    this.metrics = metrics;
+    this.cold = rows.cold;
+    this.commit = rows.commit;
+    this.room = rows.merges;
   }
 
   /**
@@ -151,14 +141,14 @@ public final class PeerUpdates {
 
   /** How durable a peer's row of this key has to be before the peer is answered. */
   public Durability durabilityOf(EntryId id) {
-    boolean isSynced = keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
+    boolean isSynced = rows.keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 
   private boolean takeRoom(long bytes) {
     boolean isFull = rows.isStalled() || rows.stagedBytes() >= room.maxBytes();
     if (isFull || !room.take(bytes)) {
-      metrics.overloads.inc();
+      rows.metrics.overloads.inc();
       return false;
     }
     return true;

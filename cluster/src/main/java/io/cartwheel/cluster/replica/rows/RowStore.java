@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -64,13 +65,19 @@ public final class RowStore {
     default void onExpected(List<? extends EntryId> ids, int from, int to) {}
   }
 
-  private final Keyspaces keyspaces;
+  // Shared with the updates of peers.
+  final Keyspaces keyspaces;
+  final ColdRows cold;
+  final GroupCommit commit;
+  final ByteBudget merges;
+  final StorageMetrics metrics;
+
   private final UnaryOperator<Row> vectorLimit;
-  private final PeerUpdates ofPeers;
+
   private final RowLoader loader;
-  private final ColdRows cold;
+
   private final RowTable table;
-  private final GroupCommit commit;
+
   private final List<Listener> listeners = new ArrayList<>();
 
   /** Which rows certainly do not exist. */
@@ -97,7 +104,8 @@ public final class RowStore {
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache());
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
-    this.ofPeers = new PeerUpdates(this, cold, commit, keyspaces, limits.merges(), disk.metrics());
+    this.merges = limits.merges();
+    this.metrics = disk.metrics();
   }
 
   /**
@@ -278,11 +286,6 @@ public final class RowStore {
     cold.submit(ids, rows -> apply(ids, rows, step.apply(rows), durability, stored), false, bound);
   }
 
-  /** The updates that may be refused. */
-  public PeerUpdates ofPeers() {
-    return ofPeers;
-  }
-
   long stagedBytes() {
     return table.stagedBytes();
   }
@@ -397,7 +400,10 @@ public final class RowStore {
     if (id instanceof ElementId element && indexes != null && indexes.lack(element)) {
       return StoredRow.ABSENT;
     }
-    StoredRow read = loader.loadIfWarm(id);
+    // A head or a tombstone has no value that could be missing.
+    StoredRow versions = table.findDropped(id);
+    StoredRow read =
+        versions != null && versions.row().isWhole() ? versions : loader.loadIfWarm(id);
     if (read != null) {
       table.keep(id, read);
     }

@@ -19,7 +19,7 @@
  * <tr><td>reads and merges that wait for cold rows: {@code ColdRows}</td>
  *     <td>{@code waiting}; for merges also the room {@code merges}</td><td>Overloaded</td></tr>
  * <tr><td>merges until their commit, even while the engine stalls, and the rows they have staged:
- *     {@code RowStore}</td>
+ *     {@code PeerUpdates}</td>
  *     <td>the room {@code merges}; {@code Stall}'s milliseconds</td><td>Overloaded</td></tr>
  * <tr><td>rows that were read, until the loop takes them</td>
  *     <td>the room {@code loaded}, and one row for each thread that reads; see {@code ShortRows}</td>

@@ -59,6 +59,22 @@ class ColdVersionsTest {
   }
 
   @Test
+  void aRowWithoutValues_isReadFromItsVersions() {
+    shard.loop.execute(() -> overwrite(rows.latestVersions(KEY), null));
+    shard.time.settle();
+    for (int i = 0; i < 300; i++) {
+      Key other = key("other" + i);
+      shard.loop.execute(
+          () -> shard.tryUpdate(other, row -> shard.overwritten(row, "v"), () -> {}));
+      shard.time.settle();
+    }
+    shard.evict(KEY);
+
+    assertNull(rows.find(KEY));
+    assertEquals(shard.onDisk(KEY), rows.warm(KEY));
+  }
+
+  @Test
   void roomForVersionsAlone_isEnough() {
     RowCache cache = new RowCache(0, 10_000);
     StoredRow row = shard.onDisk(KEY);
@@ -93,7 +109,7 @@ class ColdVersionsTest {
           }
         };
     shard.loop.execute(
-        () -> rows.ofPeers().tryUpdate(KEY, 0, step, false, () -> log.add("stored")));
+        () -> new PeerUpdates(rows).tryUpdate(KEY, 0, step, false, () -> log.add("stored")));
     shard.time.settle();
     assertEquals(List.of("0 bytes", "stored"), log);
   }
