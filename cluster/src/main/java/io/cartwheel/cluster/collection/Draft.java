@@ -35,8 +35,8 @@ public final class Draft {
   /** The type of a key that does not exist. */
   public static final byte NONE = 0;
 
-  /** So many expired elements are removed in one step. */
-  public static final int MAX_EXPIRED = 1_024;
+  /** So many expired elements are removed in one step, for which other commands on the key wait. */
+  public static final int MAX_EXPIRED = 256;
 
   /** So many writers of elements are told apart; more while they are younger than a day. */
   private static final int ACTORS = 10;

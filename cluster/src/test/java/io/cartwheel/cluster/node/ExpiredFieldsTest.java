@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Far more fields expire at once than one step removes. */
 class ExpiredFieldsTest extends OneCollection {
-  private static final int FIELDS = 12 * Draft.MAX_EXPIRED;
+  private static final int FIELDS = 24 * Draft.MAX_EXPIRED;
   private static final byte[] SEVEN = {'7'};
 
   @Test
