@@ -35,8 +35,11 @@ public final class Draft {
   /** The type of a key that does not exist. */
   public static final byte NONE = 0;
 
-  /** So many expired elements are removed in one step, for which other commands on the key wait. */
-  public static final int MAX_EXPIRED = 256;
+  /**
+   * So many expired fields are removed unasked in one step, for which other commands on the key
+   * wait.
+   */
+  public static final int EXPIRED_SLICE = 256;
 
   /** So many writers of elements are told apart; more while they are younger than a day. */
   private static final int ACTORS = 10;
@@ -106,7 +109,7 @@ public final class Draft {
       edits.clear();
     }
     edits.hideExpired();
-    if (edits.overdue() <= MAX_EXPIRED) {
+    if (edits.overdue() <= EXPIRED_SLICE) {
       removeExpired();
     }
     if (isOverdue() && edits.type() == NONE) {
@@ -124,7 +127,7 @@ public final class Draft {
    */
   public void removeExpired() {
     if (isOverdue() && expiredElements() == 0) {
-      edits.removeExpired(MAX_EXPIRED, occasion.coordinator().maxBytes() / 4);
+      edits.removeExpired(EXPIRED_SLICE, occasion.coordinator().maxBytes() / 4);
       endCommand();
     }
   }

@@ -168,13 +168,16 @@ final class Edits {
     }
     occasion.onRead(1, found.row().sizeBytes());
     known = new Known(id, found, restOf(found.row()));
-    read.put(id, known);
     if (overdue > 0 && hasExpired(known)) {
+      if (expired == Occasion.MAX_EXPIRED) {
+        throw overdueFields();
+      }
       overdue--;
       expired++;
       counts[ElementKind.FIELD.code()]++;
       put(known, null);
     }
+    read.put(id, known);
     return known;
   }
 
@@ -320,9 +323,13 @@ final class Edits {
   /** Ranks of fields would count those that are {@link #overdue}. */
   void requireOrders(ElementKind kind) {
     if (kind == ElementKind.FIELD && overdue > 0) {
-      occasion.onOverdue();
-      throw new NotAtHand();
+      throw overdueFields();
     }
+  }
+
+  private NotAtHand overdueFields() {
+    occasion.onOverdue();
+    return new NotAtHand();
   }
 
   private ElementIndex index() {

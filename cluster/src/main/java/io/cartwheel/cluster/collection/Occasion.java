@@ -17,6 +17,11 @@ public final class Occasion {
   /** And so many it may change. */
   public static final int MAX_CHANGED = 1 << 15;
 
+  /**
+   * So many of these may be fields that it finds expired, in each key; then it {@link #isOverdue}.
+   */
+  public static final int MAX_EXPIRED = 1_024;
+
   /** So many instructions of a script take about as long as an element does. */
   private static final int INSTRUCTIONS_PER_ELEMENT = 32;
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Far more fields expire at once than one step removes. */
 class ExpiredFieldsTest extends OneCollection {
-  private static final int FIELDS = 24 * Draft.MAX_EXPIRED;
+  private static final int FIELDS = 18 * Occasion.MAX_EXPIRED;
   private static final byte[] SEVEN = {'7'};
 
   @Test
@@ -65,14 +66,30 @@ class ExpiredFieldsTest extends OneCollection {
     assertEquals(0, size(2));
   }
 
+  /** Each would be two changes, and together they would be more than a step makes. */
+  @Test
+  void aWriteOfThemAll_waitsForTheirRemoval_andIsNotTooLarge() {
+    start(1);
+    expireMany();
+
+    write(
+        key -> {
+          for (int i = 0; i < FIELDS; i++) {
+            fields(key).put(new Element(name(i), SEVEN));
+          }
+        });
+
+    assertEquals(FIELDS, size(0));
+  }
+
   /** Returns at the moment when they expire. */
   private void expireMany() {
     long millis = cluster.time.wallMillis() + 5_000;
-    for (int next = 0; next < FIELDS; next += Draft.MAX_EXPIRED) {
+    for (int next = 0; next < FIELDS; next += Occasion.MAX_EXPIRED) {
       int first = next;
       write(
           key -> {
-            for (int i = first; i < first + Draft.MAX_EXPIRED; i++) {
+            for (int i = first; i < first + Occasion.MAX_EXPIRED; i++) {
               fields(key).put(new Element(name(i), SEVEN, millis));
             }
           });

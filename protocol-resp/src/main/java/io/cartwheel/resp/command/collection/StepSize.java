@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
@@ -26,7 +25,7 @@ public record StepSize(int elements, long bytes) {
   public static StepSize atMost(long maxBytes, List<Key> keys) {
     // A step also removes what has expired.
     return of(
-        (Occasion.MAX_CHANGED - 2 * Draft.MAX_EXPIRED) / keys.size(),
+        (Occasion.MAX_CHANGED - 2 * Occasion.MAX_EXPIRED) / keys.size(),
         Math.max(SLICE_BYTES, maxBytes / 2),
         keys);
   }
