@@ -111,7 +111,7 @@ class PowerLossTest {
   @Test
   void allAtOnce_nothingOlderThanASecondIsMissingWithEverysec() throws IOException {
     cutAll(
-        LONG ? 20 : 1,
+        LONG ? 20 : 2,
         (cluster, number, round) -> {
           for (TestNode node : cluster.nodes()) {
             String prefix = number + ":" + node.port() + ":";

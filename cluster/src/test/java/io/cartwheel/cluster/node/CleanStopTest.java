@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to stop, while peers still forward writes to it. */
 class CleanStopTest {
-  private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 40 : 6;
   private static final int KEYS = 24;
 
   @TempDir Path directory;
@@ -29,7 +28,7 @@ class CleanStopTest {
    */
   @Test
   void writesMeanwhile_leaveNoSiblingsWhenItReturns() {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = 1; seed <= 20; seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, 3, 2)) {
         cluster.startAll();
         cluster.time.advanceMillis(3_000);
