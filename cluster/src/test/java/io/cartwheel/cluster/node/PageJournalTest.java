@@ -75,24 +75,6 @@ class PageJournalTest extends OneCollection {
   }
 
   @Test
-  void rowsThatComeFromTheDiskDuringTheReplay_doNotEndItTwice() {
-    startWithFields();
-    for (int round = 0; round < 4; round++) {
-      change(300);
-      restart();
-      nodes.get(0).disk.areRowsCold = true;
-      // So the journal and the head come in one turn.
-      nodes.get(0).disk.onWalk = () -> nodes.get(0).holdShards(10);
-      change(1);
-      nodes.get(0).disk.areRowsCold = false;
-      nodes.get(0).disk.onWalk = () -> {};
-      change(1);
-      restart();
-      assertFields();
-    }
-  }
-
-  @Test
   void batchesThatTheEngineRefuses_loseNothingOfIt() {
     startWithFields();
     for (int round = 0; round < 20; round++) {

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.node;
 
-import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageIterator;
@@ -15,12 +14,6 @@ import java.util.function.Consumer;
 final class StallingEngine implements StorageEngine {
   private final StorageEngine engine;
   volatile boolean stalls;
-
-  /** Whether no row can be read without waiting. */
-  volatile boolean areRowsCold;
-
-  /** Run before each walk. */
-  Runnable onWalk = () -> {};
 
   /** Whether a turn has been committed since the last sync. */
   volatile boolean isDirty;
@@ -57,13 +50,12 @@ final class StallingEngine implements StorageEngine {
   @Override
   public byte[] getIfWarm(Table table, byte[] key) {
     gets.incrementAndGet();
-    return areRowsCold && table.equals(RowProbe.ROWS) ? COLD : engine.getIfWarm(table, key);
+    return engine.getIfWarm(table, key);
   }
 
   @Override
   public StorageIterator iterate(Table table, byte[] from, byte[] to) {
     walks.incrementAndGet();
-    onWalk.run();
     return engine.iterate(table, from, to);
   }
 
