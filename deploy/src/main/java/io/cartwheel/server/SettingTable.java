@@ -24,9 +24,18 @@ final class SettingTable {
   /** The settings of a node, in the order in which they are explained. */
   static final List<Setting> ALL =
       List.of(
-          text("node.name", "", "the node's name; resp.announce if empty"),
-          text("node.rack", "", "neighbours on the ring differ in it if possible"),
-          number("node.weight", 1, 1, 1000, "its share of the ring, relative to the others'"),
+          text(
+              "node.name", "", "the node's name, fixed at the first start; resp.announce if empty"),
+          text(
+              "node.rack",
+              "",
+              "the node's rack; the copies of a key are placed in different racks if possible"),
+          number(
+              "node.weight",
+              1,
+              1,
+              1000,
+              "the node's share of the ring, relative to the other nodes"),
           text(
               "node.data-dir",
               "cartwheel-data",
@@ -34,7 +43,8 @@ final class SettingTable {
           text(
               "node.plugins-dir",
               "",
-              "directory with further storage engines: a jar for each, or a directory of jars"),
+              "directory of storage engine plugins: one jar, or one directory of jars, per"
+                  + " engine"),
           new Setting(
               "node.min-free-disk",
               RESERVE,
@@ -43,9 +53,13 @@ final class SettingTable {
               1L << 50,
               List.of(),
               false,
-              "with less room on its disk the node takes in no values; a size or a share; 0 for"
-                  + " never"),
-          number("node.loops", 0, 0, 256, "event loops and shards; 0 for one per core"),
+              "free disk space below which the node stores no values; 0 turns the check off"),
+          number(
+              "node.loops",
+              0,
+              0,
+              256,
+              "number of event loops, each with one shard; 0 for one per core"),
           new Setting(
               "node.io",
               CHOICE,
@@ -54,13 +68,13 @@ final class SettingTable {
               0,
               List.of("auto", "epoll", "io_uring", "nio"),
               false,
-              "how sockets are watched; auto is epoll where that works, otherwise nio"),
+              "socket I/O mechanism; auto is epoll where that works, otherwise nio"),
           bind("resp.bind", "addresses on which clients are served"),
           number("resp.port", 6379, 1, 65535, "port on which clients are served"),
           text(
               "resp.announce",
               "",
-              "host:port that clients are told; resp.bind and resp.port if empty"),
+              "host:port advertised to clients; resp.bind and resp.port if empty"),
           new Setting(
               "resp.cluster-port",
               NUMBER,
@@ -73,16 +87,24 @@ final class SettingTable {
           text(
               "resp.cluster-announce",
               "",
-              "host:port that these are told; resp.announce's host and resp.cluster-port where"
-                  + " empty"),
+              "host:port advertised to Redis Cluster clients; resp.announce's host and"
+                  + " resp.cluster-port if empty"),
           bind("peer.bind", "addresses on which the other nodes are served"),
           number("peer.port", 0, 0, 65535, "port for the other nodes; resp.port + 10000 if 0"),
           text(
               "peer.announce",
               "",
-              "host:port that the other nodes are told; peer.bind and peer.port if empty"),
-          clusterWide(text("cluster.name", "cartwheel", "nodes of another cluster are refused")),
-          secret("cluster.secret", "shared by all nodes; needed if peer.bind is not loopback"),
+              "host:port advertised to the other nodes; peer.bind and peer.port if empty"),
+          clusterWide(
+              text(
+                  "cluster.name",
+                  "cartwheel",
+                  "the cluster's name, fixed at the first start; nodes with another name are"
+                      + " refused")),
+          secret(
+              "cluster.secret",
+              "shared secret with which nodes authenticate each other; required if peer.bind"
+                  + " is not loopback"),
           new Setting(
               "cluster.seeds",
               LIST,
@@ -91,8 +113,8 @@ final class SettingTable {
               0,
               List.of(),
               false,
-              "peer addresses of all nodes, in any order, with or without this one; empty for one"
-                  + " node"),
+              "peer addresses of the founding nodes, or of any members for a node that"
+                  + " joins; empty for a single node"),
           clusterWide(
               number(
                   "cluster.partitions",
@@ -105,84 +127,90 @@ final class SettingTable {
               "1s",
               10,
               600_000,
-              "a request is answered within it, plus 0.4 s per MB of a large value;"
-                  + " it may take up to twelve times as long while no node is missing"),
+              "deadline of a request, plus 0.4 s per MB of a large value; up to twelve times"
+                  + " as long while all nodes are reachable"),
           duration(
               "replica-timeout",
               "150ms",
               1,
               600_000,
-              "a replica silent for longer is replaced by the next"),
+              "time to wait for a replica before asking the next node"),
           duration(
               "attempt-timeout",
               "300ms",
               1,
               300_000,
-              "after it a coordinator refuses an attempt to write; less than half of"
+              "age at which a coordinator refuses a write attempt; less than half of"
                   + " request-timeout"),
-          clusterWide(size("max-value-size", "16MB", 1024, 512L << 20, "longest value of a key")),
+          clusterWide(size("max-value-size", "16MB", 1024, 512L << 20, "maximum size of a value")),
           clusterWide(
-              number("version.vector-limit", 10, 2, 1000, "entries of a key's stored context")),
+              number(
+                  "version.vector-limit",
+                  10,
+                  2,
+                  1000,
+                  "entries in a key's version vector above which old ones are pruned")),
           clusterWide(
               number(
                   "version.sibling-limit",
                   100,
                   2,
                   10_000,
-                  "concurrent values of a key; a write that would exceed it is refused")),
+                  "maximum number of siblings of a key; a write that would exceed it is refused")),
           clusterWide(
               duration(
                   "tombstone.grace",
                   "1d",
                   1000,
                   YEAR_MILLIS,
-                  "younger tombstones are not dropped, nor younger entries of a context cut, up to ten times the limit")),
+                  "minimum time for which tombstones and version vector entries are kept")),
           clusterWide(
               duration(
                   "clock.tolerance",
                   "5s",
                   0,
                   60_000,
-                  "how far the nodes' clocks may differ; one that is further off is reported")),
-          duration("heartbeat.interval", "200ms", 10, 60_000, "between two heartbeats to a peer"),
+                  "how far the nodes' clocks may differ; a clock that is further off is reported")),
+          duration(
+              "heartbeat.interval", "200ms", 10, 60_000, "time between two heartbeats to a peer"),
           duration(
               "heartbeat.timeout",
               "1s",
               20,
               600_000,
-              "a peer silent for longer is unreachable; at least twice the interval"),
+              "silence after which a peer counts as unreachable; at least twice the interval"),
           size(
               "hints.max-bytes",
               "256MB",
               0,
               1L << 40,
-              "how much is kept for nodes that missed it; more is left to anti-entropy"),
+              "maximum size of the hints on this node; further missed writes are left to"
+                  + " anti-entropy"),
           duration(
               "hints.max-age",
               "3h",
               // Enough to try the delivery of a hint a few times.
               10_000,
               YEAR_MILLIS,
-              "an older hint is given up, and its row left to anti-entropy"),
+              "age at which a hint is dropped and its row left to anti-entropy"),
           duration(
               "antientropy.interval",
               "60s",
               100,
               DAY_MILLIS,
-              "between two comparisons with a peer while nothing happens"),
+              "time between two routine hash tree comparisons with a peer"),
           clusterWide(
               duration(
                   "reap.floor",
                   "60s",
                   1000,
                   DAY_MILLIS,
-                  "no dead key is dropped earlier after its death; at least four"
+                  "minimum time before a deleted or expired key is purged; at least four"
                       + " request-timeouts")),
           text(
               "storage.engine",
               "rocksdb",
-              "rocksdb, bdb, mvstore, jdbc, memory-log or memory; its own settings are below"
-                  + " storage.<engine>"),
+              "rocksdb, bdb, mvstore, jdbc, memory-log, memory, or the name of a plugin"),
           new Setting(
               "row-cache-size",
               MEMORY,
@@ -191,7 +219,7 @@ final class SettingTable {
               Long.MAX_VALUE,
               List.of(),
               false,
-              "what is kept on the heap of recently used rows, in bytes or of the heap"),
+              "heap for the cache of recently used rows"),
           new Setting(
               "version-cache-size",
               MEMORY,
@@ -200,11 +228,11 @@ final class SettingTable {
               Long.MAX_VALUE,
               List.of(),
               false,
-              "as much more for rows without their values, so that writes seldom read; 40 bytes a key"),
+              "additional heap for the versions of uncached rows, so that overwrites need no"
+                  + " disk read; 40 bytes per key"),
           secret(
               "requirepass",
-              "password of clients; needed to serve others than loopback, unless protected-mode is"
-                  + " no"),
+              "client password; required to serve other machines, unless protected-mode is no"),
           new Setting(
               "protected-mode",
               CHOICE,
@@ -214,7 +242,7 @@ final class SettingTable {
               List.of("yes", "no"),
               false,
               "without a password, serve loopback clients only"),
-          number("maxclients", 10_000, 1, 1_000_000, "connections of clients; one more is refused"),
+          number("maxclients", 10_000, 1, 1_000_000, "maximum number of client connections"),
           new Setting(
               "clients.max-memory",
               MEMORY,
@@ -223,32 +251,31 @@ final class SettingTable {
               Long.MAX_VALUE,
               List.of(),
               false,
-              "what all clients together may make the node keep in memory, in bytes or of the"
-                  + " heap"),
+              "memory for the requests and replies of all clients together"),
           duration(
               "clients.stall-timeout",
               "60s",
               1000,
               DAY_MILLIS,
-              "a client that takes none of its replies for this long is disconnected"),
+              "a client that reads none of its pending replies for this long is disconnected"),
           text(
               "client-output-buffer-limit",
               "normal 0 0 0",
-              "replies that may wait for a client: hard limit, soft limit, seconds past that; 0 for"
-                  + " none"),
+              "limit on a client's pending replies, as in Redis: class, hard limit, soft"
+                  + " limit, seconds; 0 for none"),
           size(
               "client-query-buffer-limit",
               "1GB",
               1 << 20,
               1L << 40,
-              "a client that has sent more than this, and it is not carried out yet, is"
-                  + " disconnected"),
+              "a client with more unprocessed input than this is disconnected"),
           size(
               "proto-max-bulk-len",
               "512MB",
               1 << 20,
               1L << 40,
-              "a client that announces a longer word is disconnected"),
+              "a client that announces a longer argument is disconnected, and no string"
+                  + " grows longer"),
           number(
               "timeout",
               0,
@@ -270,32 +297,32 @@ final class SettingTable {
               10_000,
               -1,
               Long.MAX_VALUE,
-              "microseconds from which on SLOWLOG keeps a command; -1 for never"),
+              "microseconds from which SLOWLOG records a command; -1 for never"),
           number("slowlog-max-len", 128, 0, 1_000_000, "how many commands SLOWLOG keeps"),
           number(
               "latency-monitor-threshold",
               0,
               0,
               Long.MAX_VALUE,
-              "milliseconds from which on LATENCY tells of a command; 0 for never"),
+              "milliseconds from which LATENCY records a command; 0 for never"),
           number(
               "hash-max-listpack-entries",
               512,
               0,
               Long.MAX_VALUE,
-              "a hash of more fields is a hashtable, and forgets their order"),
+              "a hash with more fields is a hashtable, and does not keep insertion order"),
           size(
               "hash-max-listpack-value",
               "64",
               0,
               Long.MAX_VALUE,
-              "so is one with a longer field or value"),
+              "a hash with a longer field or value is a hashtable"),
           number(
               "set-max-intset-entries",
               512,
               0,
               Long.MAX_VALUE,
-              "a set of more integers is a hashtable, and no longer sorted"),
+              "a set with more integers is a hashtable, and is not sorted"),
           number(
               "zset-max-listpack-entries",
               128,
@@ -303,25 +330,29 @@ final class SettingTable {
               Long.MAX_VALUE,
               "a sorted set of more members is a skiplist"),
           size(
-              "zset-max-listpack-value", "64", 0, Long.MAX_VALUE, "so is one with a longer member"),
+              "zset-max-listpack-value",
+              "64",
+              0,
+              Long.MAX_VALUE,
+              "a sorted set with a longer member is a skiplist"),
           number(
               "list-max-listpack-size",
               -2,
               Integer.MIN_VALUE,
               Integer.MAX_VALUE,
-              "the items in one of Redis's nodes of a list; -1 to -5 for 4 to 64 KB"),
+              "items per list node in Redis's encoding; -1 to -5 for 4 to 64 KB"),
           number(
               "stream-node-max-entries",
               100,
               0,
               Long.MAX_VALUE,
-              "the entries in one of Redis's nodes of a stream; 0 for any number"),
+              "entries per stream node, the unit of approximate trimming; 0 for no limit"),
           size(
               "stream-node-max-bytes",
               "4096",
               0,
               Long.MAX_VALUE,
-              "and their bytes; 0 for any number"));
+              "bytes per stream node; 0 for no limit"));
 
   /**
    * The settings of one keyspace, below {@code keyspaces.<prefix>.}; the defaults are those of
@@ -329,10 +360,10 @@ final class SettingTable {
    */
   static final List<Setting> KEYSPACE =
       List.of(
-          clusterWide(number("n", 3, 1, 32, "copies")),
-          clusterWide(number("r", 2, 1, 32, "replicas that a read asks")),
+          clusterWide(number("n", 3, 1, 32, "number of copies of each key")),
+          clusterWide(number("r", 2, 1, 32, "replicas that must answer a read")),
           clusterWide(
-              number("w", 2, 1, 32, "replicas that have stored a write when it is acknowledged")),
+              number("w", 2, 1, 32, "replicas that must store a write before it is acknowledged")),
           clusterWide(
               new Setting(
                   "conflicts",
@@ -342,13 +373,13 @@ final class SettingTable {
                   0,
                   List.of("siblings", "newest"),
                   true,
-                  "what readers see of concurrent writes")),
+                  "whether readers see all concurrent values or only the newest")),
           duration(
               "default-ttl",
               "0s",
               0,
               100 * YEAR_MILLIS,
-              "expiry of a value set without one; 0 for none"),
+              "time to live of a value that is set without one; 0 for none"),
           new Setting(
               "fsync",
               CHOICE,
@@ -357,7 +388,7 @@ final class SettingTable {
               0,
               List.of("always", "everysec", "no"),
               false,
-              "when a write is on the disk"),
+              "when writes are synced to disk"),
           new Setting(
               "durable-replicas",
               CHOICE,
@@ -366,11 +397,11 @@ final class SettingTable {
               0,
               List.of("all", "1"),
               false,
-              "how many of them `fsync = always` waits for"),
+              "how many of the w replicas `fsync = always` waits for"),
           text(
               EngineChoice.SETTING,
               "",
-              "what stores the bytes of these keys on this node, if not `storage.engine`"));
+              "storage engine for these keys on this node; `storage.engine` if empty"));
 
   private SettingTable() {}
 
