@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -339,12 +338,10 @@ class IntrospectionTest {
   }
 
   @Test
-  void infoRing_hasTheFieldsThatTheReadmeExplains() throws IOException {
-    String readme = Files.readString(LocalCluster.CHECKOUT.resolve("README.md"));
-    String table = readme.substring(readme.indexOf("`INFO ring` is ours"));
-    table = table.substring(0, table.indexOf("\n## "));
+  void infoRing_hasTheFieldsThatTheManualExplains() throws IOException {
     Set<String> explained =
-        table
+        ManualPage.read("docs/reference/metrics.md")
+            .text()
             .lines()
             .filter(line -> line.startsWith("| `"))
             .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line.split("\\|", 3)[1]).results())

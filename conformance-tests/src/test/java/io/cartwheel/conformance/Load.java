@@ -209,8 +209,8 @@ final class Load implements AutoCloseable {
   }
 
   /**
-   * From now on a node stands still. The README: "While nodes fail, stand still or lose sight of
-   * each other, plain writes of one key may also become siblings". The last value is among them.
+   * From now on a node stands still. The manual: "While nodes fail, are suspended or lose contact,
+   * plain writes of one key can become siblings". The last value is among them.
    */
   void expectSiblings() {
     maySeeSiblings = true;

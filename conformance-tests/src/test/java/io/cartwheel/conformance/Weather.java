@@ -109,7 +109,7 @@ final class Weather {
     }
   }
 
-  /** One link at a time: of two, README's "What differs from Redis" tells what they may do. */
+  /** One link at a time: of two, docs/concepts/guarantees.md tells what they may do. */
   private void slow() {
     for (int i = 0; i < 3; i++) {
       faulty.links().heal();

@@ -5,66 +5,73 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Why a promise may be broken all the same. There are no others, and each is one that the README
- * tells its readers, in the sentence given here.
+ * Why a promise may be broken all the same. There are no others, and docs/concepts/guarantees.md
+ * admits each in the sentence given here.
  */
 enum Excuse {
   /** A disk is gone, or an older copy of it has been put back, and with it what it held. */
   LOST_DISK(
-      "What only the lost disk held is gone: a write that W nodes had stored is lost if all the"
-          + " disks that hold it are lost before another node has fetched it."),
+      "An acknowledged write is lost if all the disks that hold it are lost before another"
+          + " node has fetched it."),
 
   /** A machine has lost power, and the last writes that were not synced. */
   LOST_TAIL(
-      "A machine that loses power loses about a second of its writes with `everysec`, nothing"
-          + " with `always`, and more with `no`; the other owners have their copies"),
+      "A machine that loses power loses about a second of its writes with `everysec`,"
+          + " nothing with `always`, and more with `no`; the other owners still have their copies."),
 
   /** A copy of a disk is put back that is older than the tombstone that has gone since. */
   OLD_COPY(
-      "After that, an old copy of a data directory can bring a deleted key back: do not start a"
-          + " node on one that is older than the grace."),
+      "A node that is started on a copy of its data directory older than `tombstone.grace`"
+          + " can bring deleted keys back."),
 
   /** A context has lost an entry, and with it the knowledge of what that covered. */
   CUT_CONTEXT(
-      "A key's context is cut to `version.vector-limit` entries, but loses none that is younger"
-          + " than the grace, unless it has ten times as many: a replica that was away for longer may bring back, as a sibling, a"
-          + " value that had been overwritten or deleted."),
+      "A key's version vector is pruned to `version.vector-limit` entries, but keeps those"
+          + " younger than `tombstone.grace` unless it has ten times as many. A replica that was"
+          + " away for longer can bring back an overwritten or deleted value as a sibling."),
 
   /** Fallbacks have answered in the place of owners. */
   FALLBACKS(
-      "With more than N nodes, `R + W > N` holds while owners answer for themselves. A read or a"
-          + " write may miss what other nodes have stored in their place until it has been handed"
-          + " on."),
+      "With more than N nodes, `R + W > N` holds only while the owners themselves answer. A"
+          + " read or a write can miss a value that fallbacks have stored until they have handed"
+          + " it to the owners."),
 
   /** Nodes have not reached each other. */
-  APART("`SET NX` may succeed on both sides: it is not a lock. Nor is `SETNX`, nor `MSETNX`."),
+  APART(
+      "`SET NX`, `SETNX` and `MSETNX` can succeed on both sides, so they are not locks"
+          + " during a partition."),
 
   /** A plain write met another one of whose overwriting nobody could be sure. */
   SIBLINGS(
-      "While nodes fail, stand still or lose sight of each other, plain writes of one key may also"
-          + " become siblings, because they may not all meet at one node."),
+      "While nodes fail, are suspended or lose contact, plain writes of one key can become"
+          + " siblings, because they may not all pass through one coordinator."),
 
   /** Links are slow, and a plain write cannot hear of another one, or not in time. */
   SLOW_LINKS(
-      "With W of at least 2, one slow link does not make siblings of two writes if the second"
-          + " begins after everything that the first sent over the other links has arrived"),
+      "With W of at least 2, one slow link does not turn two writes into siblings if the"
+          + " second begins after everything that the first sent over the other links has arrived."
+          + " Two slow links can"),
 
   /** So many links are slow that the first owner of a key cannot read enough replicas in time. */
   SLOW_LOCK(
-      "Several slow links at once can break the lock: if the first owner of a key does not hear"
-          + " from R replicas within `attempt-timeout`, another node takes its place, and each may"
-          + " give the lock to a client."),
+      "Several slow links at once can break a lock: if a key's first owner does not hear"
+          + " from R replicas within `attempt-timeout`, another node takes its place, and each can"
+          + " grant the lock to a client."),
 
   /** A process was stopped, or its disk kept it waiting, while a request was under way. */
-  HELD_UP("A node that was itself stopped, or had to wait for its disk, answers that much later."),
+  HELD_UP(
+      "A node that was itself suspended, or had to wait for its disk, answers that much"
+          + " later."),
 
   /** Nobody is missing, and who is silent is waited for. */
   BUSY(
-      "While a node can reach all others, it assumes that a silent one is busy, and a request may"
-          + " take up to twelve times `request-timeout` before it is given up"),
+      "While a node can reach all others, it assumes that a silent one is busy, and a"
+          + " request can take up to twelve times `request-timeout` before it fails."),
 
   /** A hint has become too old for its holder. */
-  HINT_GIVEN_UP("an older hint is given up, and its row left to anti-entropy");
+  HINT_GIVEN_UP(
+      "A hint older than `hints.max-age` is dropped, and anti-entropy delivers its data"
+          + " instead.");
 
   private final String sentence;
 
@@ -72,7 +79,7 @@ enum Excuse {
     this.sentence = sentence;
   }
 
-  /** As it stands in the README, but for the ends of its lines. */
+  /** As it stands in the manual, but for the ends of its lines. */
   String sentence() {
     return sentence;
   }

@@ -11,10 +11,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ExcuseTest {
   @ParameterizedTest
   @EnumSource(Excuse.class)
-  void everyExcuse_isToldInTheReadme(Excuse excuse) throws IOException {
-    String readme = Files.readString(Path.of("../README.md")).replaceAll("\\s+", " ");
+  void everyExcuse_isAdmittedInTheGuarantees(Excuse excuse) throws IOException {
+    String page =
+        Files.readString(Path.of("../docs/concepts/guarantees.md")).replaceAll("\\s+", " ");
     assertTrue(
-        readme.contains(excuse.sentence()),
-        () -> excuse + " is no sentence of the README: " + excuse.sentence());
+        page.contains(excuse.sentence()),
+        () -> excuse + " is no sentence of the guarantees page: " + excuse.sentence());
   }
 }

@@ -49,7 +49,7 @@ final class LargeData implements Experiment {
 
   private static final long ROW_MEGABYTES = 90;
 
-  /** What the README advises for each row. */
+  /** What the manual advises for each row. */
   private static final long VERSION_BYTES = 40;
 
   /** Values are cut from so many random bytes that no block of the engine has the same twice. */

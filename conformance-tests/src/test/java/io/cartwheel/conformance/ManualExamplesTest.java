@@ -1,14 +1,14 @@
 package io.cartwheel.conformance;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,74 +18,81 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the README's tour, command by command, and compares what is printed. In an expected line
- * {@code ...} stands for any text, and a line of nothing else for any lines.
+ * Types every {@code console} block of the manual, command by command, and compares what is
+ * printed. In an expected line {@code ...} stands for any text, and a line of nothing else for any
+ * lines. All pages share one cluster, so each must use keys of its own.
  */
-class ReadmeTourTest {
+class ManualExamplesTest {
   private static final String END = "--end-of-output--";
+  private static final String TOUR = "docs/getting-started.md";
 
   /** They listen at 7001 and the ports after it. */
   private static final int NODES = 5;
 
   @TempDir Path directory;
 
-  private record Step(String command, List<String> expected) {}
+  private record Step(ManualPage page, String command, List<String> expected) {}
 
   @Test
   @Timeout(300)
-  void tour_printsWhatTheReadmeSays() throws IOException {
-    String readme = Files.readString(LocalCluster.CHECKOUT.resolve("README.md"));
-    List<Step> steps = steps(readme);
-    assertFalse(steps.size() < 10, "a tour of " + steps.size() + " steps");
+  void examples_printWhatTheManualShows() throws IOException {
+    List<Step> tour = steps(ManualPage.read(TOUR));
+    assertFalse(tour.size() < 10, "a tour of " + tour.size() + " steps");
+    List<Step> steps = new ArrayList<>();
+    for (ManualPage page : ManualPage.all()) {
+      if (!page.name().equals(TOUR)) {
+        steps.addAll(steps(page));
+      }
+    }
+    // The tour comes last, because it kills and replaces nodes.
+    steps.addAll(tour);
     int port = TestCluster.freePorts(NODES).get(0);
     List<String> options =
         List.of("--port", Integer.toString(port), "--dir", directory.resolve("local").toString());
     try (LocalCluster local = new LocalCluster(options).awaitReady();
         Shell shell = new Shell()) {
-      for (Step step : steps) {
-        String command = replaceNames(step.command, port);
-        List<String> printed = shell.run(command);
-        if (!matches(step.expected, printed)) {
-          fail(
-              "$ "
-                  + command
-                  + "\nexpected "
-                  + step.expected
-                  + "\nprinted  "
-                  + printed
-                  + "\n"
-                  + local.output());
+      try {
+        for (Step step : steps) {
+          String command = replaceNames(step.command, port);
+          List<String> printed = shell.run(command);
+          assertTrue(
+              matches(step.expected, printed),
+              () ->
+                  String.format(
+                      "%s%n$ %s%nexpected %s%nprinted  %s%n%s",
+                      step.page, command, step.expected, printed, local.output()));
         }
+      } finally {
+        shell.run("kill $(jobs -p) 2> /dev/null; wait");
       }
-      shell.run("kill $(jobs -p) 2> /dev/null; wait");
+    }
+  }
+
+  @Test
+  void prompts_appearOnlyInBlocksThatAreTyped() throws IOException {
+    for (ManualPage page : ManualPage.all()) {
+      long prompts = page.text().lines().filter(line -> line.strip().startsWith("$ ")).count();
+      assertEquals(prompts, steps(page).size(), page + " has a prompt outside a console block");
     }
   }
 
   private String replaceNames(String command, int port) {
-    String replaced = command;
-    for (int i = 1; i <= NODES; i++) {
-      replaced = replaced.replace("700" + i, Integer.toString(port + i - 1));
-    }
-    return replaced.replace(".cartwheel/local", directory.resolve("local").toString());
+    return Pattern.compile("\\b700([1-" + NODES + "])\\b")
+        .matcher(command)
+        .replaceAll(node -> Integer.toString(port + Integer.parseInt(node.group(1)) - 1))
+        .replace(".cartwheel/local", directory.resolve("local").toString());
   }
 
-  private static List<Step> steps(String readme) {
+  private static List<Step> steps(ManualPage page) {
     List<Step> steps = new ArrayList<>();
-    Pattern block =
-        Pattern.compile("<!-- tour: replay -->\\s*```console\\n(.*?)```", Pattern.DOTALL);
-    block
-        .matcher(readme)
-        .results()
-        .forEach(
-            found -> {
-              for (String line : found.group(1).lines().toList()) {
-                if (line.startsWith("$ ")) {
-                  steps.add(new Step(line.substring(2), new ArrayList<>()));
-                } else {
-                  steps.get(steps.size() - 1).expected.add(line);
-                }
-              }
-            });
+    for (String line : page.codeLines("console")) {
+      if (line.startsWith("$ ")) {
+        steps.add(new Step(page, line.substring(2), new ArrayList<>()));
+      } else {
+        assertFalse(steps.isEmpty(), page + " has a console block without a prompt");
+        steps.get(steps.size() - 1).expected.add(line);
+      }
+    }
     return steps;
   }
 
