@@ -133,8 +133,10 @@ final class ClientCommands {
             .complexity("O(N) where N is the number of connections")
             .tips("nondeterministic_output")
             .build("Lists the connections of this node.", local(ClientCommands::list)),
-        admin("no-evict", 3, "7.0.0", "ON | OFF").build("Kept and shown.", onOff(Client::noEvict)),
-        plain("no-touch", 3, "7.2.0", "ON | OFF").build("Kept and shown.", onOff(Client::noTouch)),
+        admin("no-evict", 3, "7.0.0", "ON | OFF")
+            .build("Spares the connection when client memory is short.", onOff(Client::noEvict)),
+        plain("no-touch", 3, "7.2.0", "ON | OFF")
+            .build("Has no effect: times of access are not kept.", onOff(Client::noTouch)),
         plain("reply", 3, "3.2.0", "ON | OFF | SKIP")
             .order(Order.READING)
             .build("Chooses which replies are sent.", local(ClientCommands::replyMode)),
