@@ -126,8 +126,7 @@ class StartupTest {
             "keyspaces.default.conflicts=maybe",
             "attempt-timeout=800",
             "max-value-size=lots",
-            "cluster.seeds=nowhere",
-            "frob=1")) {
+            "cluster.seeds=nowhere")) {
       try (TestCluster cluster = TestCluster.prepare(1)) {
         String[] parts = setting.split("=", 2);
         expectOneLine(

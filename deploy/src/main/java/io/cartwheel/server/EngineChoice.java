@@ -60,9 +60,7 @@ final class EngineChoice {
             throw UserError.usage(
                 "setting cartwheel.storage."
                     + path
-                    + " is '"
-                    + Secrets.withheld(path, value)
-                    + "', but storage.engine is '"
+                    + " is given, but storage.engine is '"
                     + main
                     + "'; allowed: settings below storage."
                     + String.join("., storage.", names)

@@ -60,8 +60,7 @@ final class LocalCommand {
         return 0;
       }
       if (!List.of("--nodes", "--port", "--dir").contains(option)) {
-        throw UserError.usage(
-            "option '" + option + "'; allowed: --nodes N, --port PORT, --dir DIR, --help");
+        throw Options.unknown(option, "--nodes N, --port PORT, --dir DIR, --help");
       }
       if (i + 1 == args.size()) {
         throw UserError.usage("option " + option + " has no value");

@@ -34,8 +34,7 @@ public final class Main {
         System.out.println("cartwheel " + Version.current());
         return 0;
       default:
-        throw UserError.usage(
-            "unknown command " + args + "; allowed: server, local, ring, --version");
+        throw UserError.usage("unknown command; allowed: server, local, ring, --version");
     }
   }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -370,7 +371,11 @@ final class NodeConfig implements ServerConfig {
     kept.keySet().retainAll(CHANGEABLE);
     kept.computeIfPresent("client-output-buffer-limit", (name, value) -> outputLimits.toString());
     if (passwordChanged) {
-      kept.put("requirepass", new String(password, StandardCharsets.UTF_8));
+      String text = new String(password, StandardCharsets.UTF_8);
+      if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), password)) {
+        return "Rewriting config file: requirepass is not UTF-8, which the file is";
+      }
+      kept.put("requirepass", text);
     }
     try {
       ConfigFile.rewrite(file, kept);

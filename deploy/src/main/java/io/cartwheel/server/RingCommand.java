@@ -75,10 +75,7 @@ final class RingCommand {
           port = option.equals("--port") ? Options.port(option, value) : port;
         }
         default ->
-            throw UserError.usage(
-                "option '"
-                    + option
-                    + "'; allowed: --host HOST, --port PORT, --json, --wait, --help");
+            throw Options.unknown(option, "--host HOST, --port PORT, --json, --wait, --help");
       }
     }
     return args.subList(next, args.size());

@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /** {@code cartwheel server}: runs one node until SIGTERM or Ctrl-C. */
 final class ServerCommand {
@@ -30,7 +31,7 @@ final class ServerCommand {
         }
         file = args.get(i);
       } else if (!word.startsWith("-D")) {
-        throw UserError.usage("option '" + word + "'; allowed: --config FILE, -Dkey=value, --help");
+        throw Options.unknown(word, "--config FILE, -Dkey=value, --help");
       }
     }
     if (!file.isEmpty()) {
@@ -42,6 +43,9 @@ final class ServerCommand {
         sources.addOverride(word.substring(2));
       }
     }
+    sources
+        .warnings()
+        .forEach(warning -> LoggerFactory.getLogger(ServerCommand.class).warn(warning));
 
     Server server = Server.start(new Settings(sources.texts()), file);
     Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.storage.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -61,6 +62,24 @@ record Setting(
   /** The environment variable that sets it. */
   String variable() {
     return "CARTWHEEL_" + name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+  }
+
+  /** Whether its value is the text itself. */
+  boolean isText() {
+    return kind == Kind.TEXT || kind == Kind.SECRET;
+  }
+
+  /**
+   * What an error may show of a name. If the equals sign was forgotten, the words after the first
+   * are the value, perhaps a password.
+   */
+  static String firstWord(String name) {
+    return name.replaceFirst("(?s)\\s.*", " ...");
+  }
+
+  /** What an error may show of a value: an address may have a password before its {@code @}. */
+  static String withoutCredentials(String text) {
+    return Secrets.withheld("", text).replaceFirst("(?s).*@", "***@");
   }
 
   /** What is allowed, in words. */
@@ -126,7 +145,7 @@ record Setting(
         "setting cartwheel."
             + name
             + " is '"
-            + (kind == Kind.SECRET ? "***" : text)
+            + (kind == Kind.SECRET ? "***" : withoutCredentials(text))
             + "'; allowed: "
             + allowed());
   }

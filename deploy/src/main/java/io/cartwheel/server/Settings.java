@@ -7,7 +7,6 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
-import io.cartwheel.storage.Secrets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +48,7 @@ final class Settings {
       } else if (path.size() == 3 && path.get(0).equals("storage")) {
         engineSettings.put(path.get(1) + "." + path.get(2), entry.getValue());
       } else {
-        throw unknown(entry.getKey(), entry.getValue(), path);
+        throw unknown(entry.getKey(), path);
       }
     }
     engines =
@@ -336,7 +335,7 @@ final class Settings {
   }
 
   private UserError wrong(String name, String allowed) {
-    String value = shown(values.get(name));
+    String value = Setting.withoutCredentials(shown(values.get(name)));
     return UserError.usage(
         "setting cartwheel." + name + " is '" + value + "'; allowed: " + allowed);
   }
@@ -345,7 +344,8 @@ final class Settings {
     return fsync == Keyspace.Fsync.ONE ? "always durable-replicas=1" : lower(fsync);
   }
 
-  private static UserError unknown(String path, String value, List<String> parts) {
+  /** The value is not shown: a misspelled name does not tell whether it is a password. */
+  private static UserError unknown(String path, List<String> parts) {
     List<String> similar =
         parts.get(0).equals("keyspaces")
             ? SettingTable.KEYSPACE.stream()
@@ -354,10 +354,8 @@ final class Settings {
             : SettingTable.similar(path);
     return UserError.usage(
         "unknown setting cartwheel."
-            + path
-            + " (value '"
-            + Secrets.withheld(path, value)
-            + "'); "
+            + Setting.firstWord(path)
+            + "; "
             + (similar.isEmpty()
                 ? "all settings are listed in deploy/conf/cartwheel.conf"
                 : "allowed: " + String.join(", ", similar)));

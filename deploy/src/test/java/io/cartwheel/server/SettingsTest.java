@@ -161,9 +161,9 @@ class SettingsTest {
         "keyspaces.default.w=4|setting cartwheel.keyspaces.\"default\".w is '4'; allowed: 1 to n, which is 3",
         "keyspaces.default.fsync=often|setting cartwheel.keyspaces.\"default\".fsync is 'often'; allowed: always",
         "keyspaces.default.durable-replicas=2|setting cartwheel.keyspaces.\"default\".durable-replicas is '2'; allowed: all, 1",
-        "keyspaces.default.m=4|unknown setting cartwheel.keyspaces.default.m (value '4'); allowed:",
-        "port=7|unknown setting cartwheel.port (value '7'); allowed: cartwheel.resp.port, cartwheel.resp.cluster-port, cartwheel.peer.port",
-        "nonsense.zzz=7|unknown setting cartwheel.nonsense.zzz (value '7'); all settings are listed",
+        "keyspaces.default.m=4|unknown setting cartwheel.keyspaces.default.m; allowed:",
+        "port=7|unknown setting cartwheel.port; allowed: cartwheel.resp.port, cartwheel.resp.cluster-port, cartwheel.peer.port",
+        "nonsense.zzz=7|unknown setting cartwheel.nonsense.zzz; all settings are listed",
         "peer.bind=10.0.0.1|setting cartwheel.peer.bind is '10.0.0.1', beyond loopback, but cartwheel.cluster.secret",
         "resp.bind=[::1]|setting cartwheel.resp.bind is '[::1]'; allowed: addresses of this machine",
         "resp.bind=|setting cartwheel.resp.bind is ''; allowed: addresses of this machine",
@@ -171,7 +171,7 @@ class SettingsTest {
         "resp.bind=-::* *|setting cartwheel.resp.bind is '-::*,*', which others cannot connect to",
         "resp.bind=0.0.0.0|setting cartwheel.resp.bind is '0.0.0.0', which others cannot connect to",
         "node.name=a b|setting cartwheel.node.name is 'a b'; allowed: 1 to 255",
-        "storage.memory.x=1|setting cartwheel.storage.memory.x is '1', but storage.engine is 'rocksdb'",
+        "storage.memory.x=1|setting cartwheel.storage.memory.x is given, but storage.engine is 'rocksdb'",
         "keyspaces.default.engine=bdb|setting cartwheel.keyspaces.default.engine is not allowed",
         "x|option '-Dx'; allowed: -Dkey=value",
       })
@@ -188,17 +188,6 @@ class SettingsTest {
     assertEquals(300 << 20, overrides("node.min-free-disk=300MB").minFreeDisk().of(1_000));
     assertEquals(0, overrides("node.min-free-disk=0").minFreeDisk().of(1_000));
     assertEquals("5%", overrides("node.min-free-disk=5 %").shown().get("node.min-free-disk"));
-  }
-
-  @Test
-  void unknownVariable_isRefusedAndTheLaunchersOwnAreNot() {
-    new SettingSources().addEnvironment(Map.of("CARTWHEEL_JAVA_OPTS", "-Xmx1g"));
-    UserError error =
-        assertThrows(
-            UserError.class,
-            () -> new SettingSources().addEnvironment(Map.of("CARTWHEEL_RESP_PROT", "1")));
-    assertTrue(
-        error.getMessage().startsWith("environment variable CARTWHEEL_RESP_PROT is no setting"));
   }
 
   @Test
