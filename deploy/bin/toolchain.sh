@@ -1,7 +1,7 @@
 # Sourced by the commands beside it: finds or installs what they need, and builds what is missing.
 # Exit codes: 2 wrong usage or settings, 3 the environment lacks something, 1 anything else.
 
-home="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+home="$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 lib="$home/deploy/target/lib"
 tools="$home/.cartwheel/tools"
 
@@ -92,6 +92,16 @@ need_maven() {
     die 3 "Maven is missing and could not be fetched; install it: sudo apt-get install -y maven"
 }
 
+# Runs Maven in the checkout, with its output in a log; exits if it fails.
+run_maven() { # arguments
+  local log="$home/.cartwheel/build.log"
+  { mkdir -p "$home/.cartwheel" && : >"$log"; } 2>/dev/null ||
+    die 3 "the build is missing or older than the sources, and $log cannot be written; run this once as the owner of $home"
+  (cd "$home" && "$mvn" -B -ntp -q "$@") >"$log" 2>&1 && return
+  grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
+  die 1 "the build failed; the whole log is $log"
+}
+
 # Builds the server where it is missing or older than its sources. No checks here that depend on the JDK's version.
 build_server() {
   local stamp="$lib/.built"
@@ -104,12 +114,7 @@ build_server() {
   fi
   need_maven
   echo "cartwheel: building (the first time takes a few minutes)" >&2
-  local log="$home/.cartwheel/build.log"
-  mkdir -p "$home/.cartwheel"
-  if ! (cd "$home" && "$mvn" -B -ntp -q -Dmaven.test.skip=true -pl deploy -am package) >"$log" 2>&1; then
-    grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
-    die 1 "the build failed; the whole log is $log"
-  fi
+  run_maven -Dmaven.test.skip=true -pl deploy -am package
 }
 
 # Adds to java_flags an archive of the server's classes, so that it starts in half the time. Makes it where it is missing and
@@ -118,7 +123,9 @@ use_class_archive() {
   local archive status
   archive="$lib/classes-$(cksum <<<"$java_version" | cut -d ' ' -f 1).jsa"
   if [ -w "$lib" ] && { [ ! -f "$archive" ] || [ "$lib/.built" -nt "$archive" ]; }; then
-    "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
+    # Without the user's options, which may choose another collector.
+    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS \
+      "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
       io.cartwheel.server.TrialRun >/dev/null 2>&1
     status=$?
     [ "$status" = 0 ] || : >"$archive.$$"
@@ -147,14 +154,9 @@ build_tests() { # module, the modules below it
   if [ -n "$newer" ]; then
     need_maven
     echo "cartwheel: building the tests of $module (the first time takes a few minutes)" >&2
-    local log="$home/.cartwheel/build.log"
-    mkdir -p "$home/.cartwheel"
     rm -f "$stamp"
-    if ! (cd "$home" && "$mvn" -B -ntp -q -pl "$module" -am test-compile dependency:build-classpath \
-      -Dmdep.includeScope=test -Dmdep.outputFile="$stamp.new") >"$log" 2>&1; then
-      grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
-      die 1 "the build failed; the whole log is $log"
-    fi
+    run_maven -pl "$module" -am test-compile dependency:build-classpath -Dmdep.includeScope=test \
+      -Dmdep.outputFile="$stamp.new"
     mv "$stamp.new" "$stamp"
   fi
   test_class_path+=":$(cat "$stamp")"

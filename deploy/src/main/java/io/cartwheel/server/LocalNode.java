@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,7 +21,7 @@ final class LocalNode {
   private static final int PROBE_MILLIS = 1_000;
 
   /** Several nodes share this machine. */
-  private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-Xmx512m");
+  private static final String HEAP = "-Xmx512m";
 
   private final int number;
   private final int port;
@@ -129,11 +130,12 @@ final class LocalNode {
   private List<String> command(Class<?> main) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM);
-    command.addAll(
-        java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(LocalNode::passesOn)
-            .toList());
+    List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    // The JVM does not start with an initial heap above the maximum.
+    if (flags.stream().noneMatch(flag -> flag.startsWith("-Xms"))) {
+      command.add(HEAP);
+    }
+    command.addAll(flags.stream().filter(LocalNode::passesOn).toList());
     String more = System.getenv("CARTWHEEL_JAVA_OPTS");
     if (more != null && !more.isBlank()) {
       command.addAll(Arrays.asList(more.trim().split("\\s+")));
@@ -150,13 +152,11 @@ final class LocalNode {
   }
 
   /**
-   * The settings for heap, collector and compiler are for this small process; the launcher's other
-   * flags are for the nodes, too.
+   * The settings for heap and compiler are for this small process; the launcher's other flags are
+   * for the nodes, too.
    */
   private static boolean passesOn(String flag) {
-    return !flag.startsWith("-Xm")
-        && !flag.matches("-XX:\\+Use.*GC")
-        && !flag.startsWith("-XX:Tiered");
+    return !flag.startsWith("-Xm") && !flag.startsWith("-XX:Tiered");
   }
 
   private boolean isServing() {

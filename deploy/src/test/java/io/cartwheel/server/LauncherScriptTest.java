@@ -1,0 +1,122 @@
+package io.cartwheel.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A copy of deploy/bin/cartwheel, with a java that prints its arguments and a Maven that fails. */
+@EnabledOnOs(OS.LINUX)
+class LauncherScriptTest {
+  private static final String MAIN = Main.class.getName();
+
+  @TempDir Path home;
+
+  private Path launcher;
+  private Path stamp;
+
+  private record Ended(int code, List<String> lines) {}
+
+  @BeforeEach
+  void makeCheckout() throws IOException {
+    Path bin = Files.createDirectories(home.resolve("deploy/bin"));
+    for (String name : List.of("cartwheel", "toolchain.sh")) {
+      Files.copy(Path.of("bin", name), bin.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    launcher = bin.resolve("cartwheel");
+    Files.createDirectories(home.resolve("deploy/src/main"));
+    stamp = Files.createDirectories(home.resolve("deploy/target/lib")).resolve(".built");
+    Files.createFile(stamp);
+    program("java", "echo 'version \"17\"'; printf '%s\\n' \"$@\" \"LC_ALL=$LC_ALL\"");
+    program("javac", "");
+    program("mvn", "exit 1");
+  }
+
+  @Test
+  void chainOfRelativeLinks_leadsToTheCheckout() throws Exception {
+    Files.createSymbolicLink(home.resolve("first"), home.relativize(launcher));
+    launcher = Files.createSymbolicLink(home.resolve("jdk/bin/second"), Path.of("../../first"));
+    Ended ended = launch("server", Map.of());
+    assertTrue(ended.lines.contains("-Dcartwheel-home=" + home.toRealPath()), ended.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server, CARTWHEEL_JAVA_OPTS, -Xmx1g -XX:+UseG1GC, -XX:+UseG1GC",
+    "ring, CARTWHEEL_JAVA_OPTS, -XX:+UseZGC, -XX:+UseZGC",
+    "server, CARTWHEEL_JAVA_OPTS, -XX:+UseMaximumCompactionOnSystemGC, -XX:+UseParallelGC",
+    "server, CARTWHEEL_JAVA_OPTS, @options, ''",
+    "server, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, ''",
+    "local, JDK_JAVA_OPTIONS, -XX:+UseG1GC, ''"
+  })
+  void collectorOfTheUser_replacesTheDefault(
+      String command, String variable, String options, String expected) throws Exception {
+    Files.writeString(home.resolve("options"), "-Xmx1g\n-XX:+UseG1GC\n");
+    Ended ended = launch(command, Map.of(variable, options));
+    List<String> collectors =
+        ended.lines.stream().filter(flag -> flag.matches("-XX:.Use\\w{1,10}GC")).toList();
+    assertTrue(ended.lines.contains(MAIN), ended.toString());
+    assertEquals(expected, String.join(" ", collectors));
+  }
+
+  @Test
+  void initialHeapOfTheUser_liftsTheSmallMaximum() throws Exception {
+    assertTrue(launch("ring", Map.of()).lines.contains("-Xmx128m"));
+    assertFalse(launch("ring", Map.of("CARTWHEEL_JAVA_OPTS", "-Xms1g")).lines.contains("-Xmx128m"));
+  }
+
+  @Test
+  void withoutALocale_theJvmGetsUtf8() throws Exception {
+    assertTrue(launch("server", Map.of()).lines.contains("LC_ALL=C.UTF-8"));
+  }
+
+  @Test
+  void changedSourcesThatCannotBeBuilt_doNotRunTheOldBuild() throws Exception {
+    Files.setLastModifiedTime(stamp, FileTime.fromMillis(0));
+    Ended failedBuild = launch("server", Map.of());
+    assertEquals(1, failedBuild.code, failedBuild.toString());
+
+    // Stands for a read-only checkout, also if the test runs as root.
+    Path log = home.resolve(".cartwheel/build.log");
+    Files.delete(log);
+    Files.createDirectory(log);
+    Ended noLog = launch("server", Map.of());
+    assertEquals(3, noLog.code, noLog.toString());
+    assertFalse(failedBuild.lines.contains(MAIN) || noLog.lines.contains(MAIN));
+  }
+
+  private void program(String name, String body) throws IOException {
+    Path file = Files.createDirectories(home.resolve("jdk/bin")).resolve(name);
+    Files.writeString(file, "#!/bin/sh\n" + body + "\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private Ended launch(String command, Map<String, String> variables) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(launcher.toString(), command)
+            .directory(home.toFile())
+            .redirectErrorStream(true);
+    builder.environment().clear();
+    builder.environment().put("PATH", home.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+    builder.environment().putAll(variables);
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return new Ended(process.waitFor(), output.lines().toList());
+  }
+}
