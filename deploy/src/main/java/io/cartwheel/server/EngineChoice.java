@@ -25,6 +25,9 @@ final class EngineChoice {
   /** The name of a keyspace's setting. */
   static final String SETTING = "engine";
 
+  private static final String ROCKSDB = "rocksdb";
+  private static final String MAX_OPEN_FILES = "max-open-files";
+
   /** The engines; the first has all keys without one of their own. */
   private final List<String> names = new ArrayList<>();
 
@@ -74,18 +77,23 @@ final class EngineChoice {
    * Opens them in a directory, as one.
    *
    * @param plugins a directory with further engines; null for none
+   * @param filesEach how many files an engine may keep open, unless its settings say otherwise
    */
   StorageEngine open(
-      @Nullable Path plugins, Path directory, List<Table> tables, Keyspaces keyspaces) {
+      @Nullable Path plugins,
+      Path directory,
+      List<Table> tables,
+      Keyspaces keyspaces,
+      int filesEach) {
     Function<String, StorageEngineProvider> provider =
         name -> StorageEngines.provider(plugins, name);
     if (names.size() == 1) {
       String only = names.get(0);
-      return provider.apply(only).open(directory, tables, settingsOf(only));
+      return provider.apply(only).open(directory, tables, settingsOf(only, filesEach));
     }
     List<Division.Source> sources =
         names.stream()
-            .map(name -> new Division.Source(provider.apply(name), settingsOf(name)))
+            .map(name -> new Division.Source(provider.apply(name), settingsOf(name, filesEach)))
             .toList();
     return DividedEngine.open(
         directory,
@@ -93,9 +101,24 @@ final class EngineChoice {
         new Division(NodeStore.ROWS, sources, place -> engineOf(place, keyspaces), rule()));
   }
 
-  @SuppressWarnings("NullAway")
-  private Map<String, String> settingsOf(String engine) {
-    return settings.get(engine);
+  /** How many files and connections the engines keep open at most, if opened with this share. */
+  long openFiles(int filesEach) {
+    long files = 0;
+    for (String engine : names) {
+      Map<String, String> own = settingsOf(engine, filesEach);
+      String given = own.getOrDefault(MAX_OPEN_FILES, own.getOrDefault("connections", "")).trim();
+      // The engine itself refuses what is no number.
+      files += given.matches("\\d{1,9}") ? Integer.parseInt(given) : filesEach;
+    }
+    return files;
+  }
+
+  private Map<String, String> settingsOf(String engine, int filesEach) {
+    Map<String, String> own = new TreeMap<>(settings.getOrDefault(engine, Map.of()));
+    if (engine.equals(ROCKSDB)) {
+      own.putIfAbsent(MAX_OPEN_FILES, Integer.toString(filesEach));
+    }
+    return own;
   }
 
   private int engineOf(byte[] place, Keyspaces keyspaces) {

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import java.nio.file.InvalidPathException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -14,6 +15,11 @@ public final class Main {
     } catch (UserError e) {
       System.err.println("cartwheel: " + e.getMessage());
       code = e.exitCode();
+    } catch (InvalidPathException e) {
+      System.err.println(
+          "cartwheel: a path cannot be used (accents need a locale such as LC_ALL=C.UTF-8): "
+              + e.getMessage());
+      code = UserError.USAGE;
     }
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {

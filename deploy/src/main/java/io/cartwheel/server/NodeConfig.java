@@ -114,6 +114,7 @@ final class NodeConfig implements ServerConfig {
   private final Settings settings;
   private final long maxValueSizeBytes;
   private final @Nullable Path file;
+  private final int clientLimit;
   private final Map<String, String> changed = new TreeMap<>();
 
   /** Settings that are numbers and nothing else, by their names. */
@@ -138,20 +139,22 @@ final class NodeConfig implements ServerConfig {
   private volatile EventFilter keyspaceEvents;
 
   NodeConfig(Settings settings) {
-    this(settings, null);
+    this(settings, null, Integer.MAX_VALUE);
   }
 
   /**
    * @param file where CONFIG REWRITE writes; null if the settings come from no file
+   * @param clientLimit the most clients that the limit on open files allows
    */
-  NodeConfig(Settings settings, @Nullable Path file) {
+  NodeConfig(Settings settings, @Nullable Path file, int clientLimit) {
+    this.clientLimit = clientLimit;
     this.settings = settings;
     this.file = file;
     NUMBERS.forEach(name -> setNumber(name, settings.bytes(name)));
     encodingLimits = EncodingLimits.of(this::number);
     maxValueSizeBytes = settings.number("max-value-size");
     password = settings.text("requirepass").getBytes(StandardCharsets.UTF_8);
-    maxClients = settings.number("maxclients");
+    maxClients = Math.min(settings.number("maxclients"), clientLimit);
     protectedMode = settings.yes("protected-mode");
     idleTimeoutMillis = settings.number("timeout") * 1000L;
     clientsMaxMemoryBytes = settings.bytes("clients.max-memory");
@@ -168,6 +171,7 @@ final class NodeConfig implements ServerConfig {
     all.put("bind", all.getOrDefault("resp.bind", "").replace(',', ' '));
     all.put("dir", settings.text("node.data-dir"));
     all.put("masteruser", "");
+    all.put("maxclients", Integer.toString(maxClients));
     all.put("port", Integer.toString(settings.number("resp.port")));
     changed.forEach(all::put);
     numbers.forEach((name, value) -> all.put(name, Long.toString(value)));
@@ -217,6 +221,11 @@ final class NodeConfig implements ServerConfig {
         Setting setting = setting(name);
         value = ConfigValues.ownSpelling(setting, value);
         String wrong = ConfigValues.wrong(setting, value);
+        if (wrong == null && name.equals("maxclients") && Integer.parseInt(value) > clientLimit) {
+          wrong =
+              "The operating system is not able to handle the specified number of clients, try with "
+                  + clientLimit;
+        }
         if (wrong != null) {
           return new Refusal(entry.getKey(), wrong);
         }

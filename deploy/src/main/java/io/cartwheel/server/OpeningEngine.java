@@ -1,10 +1,13 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's storage engine, opened on a thread of its own. That takes a third of a start, most of it
@@ -14,13 +17,15 @@ final class OpeningEngine {
   private final CompletableFuture<StorageEngine> engine;
 
   /** Begins to open it. */
-  OpeningEngine(Settings settings, Path data) {
+  OpeningEngine(Settings settings, Path data, int filesEach) {
     String plugins = settings.text("node.plugins-dir");
     Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
     this.engine =
         CompletableFuture.supplyAsync(
             () ->
-                settings.engines().open(pluginsDirectory, data, Node.TABLES, settings.keyspaces()),
+                settings
+                    .engines()
+                    .open(pluginsDirectory, data, Node.TABLES, settings.keyspaces(), filesEach),
             task -> new Thread(task, "open-engine").start());
   }
 
@@ -30,6 +35,16 @@ final class OpeningEngine {
       return engine.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Waits for it; who has claimed its directory, or null. Closes it if that cannot be read. */
+  @Nullable DirectoryOwner owner() {
+    try {
+      return DirectoryOwner.stored(NodeStore.peek(get()));
+    } catch (RuntimeException e) {
+      abandon();
+      throw e;
     }
   }
 

@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.NettyNode;
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.command.ServerFacts;
@@ -46,21 +47,26 @@ final class Server implements AutoCloseable {
    * @throws UserError if its caches do not fit the heap, or it cannot use the data directory, make
    *     its loops, or listen on an address
    */
-  static Server start(Settings settings, String file) {
+  static Server start(Settings given, String file) {
+    Settings settings = StoredNames.withDirectory(given);
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
     long startMillis = System.currentTimeMillis();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
-    OpeningEngine engine = new OpeningEngine(settings, data);
+    FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
+    Preflight.check(settings, data);
+    OpeningEngine engine = new OpeningEngine(settings, data, FileBudget.perEngine(files.limit()));
     OptimizingCompiler.yieldToRequests();
     HdrMetricRegistry metrics = new HdrMetricRegistry();
+    Update.Decoder updates = Commands.updates();
     NettyNode node;
     try {
+      settings = StoredNames.withOwner(settings, engine.owner());
       node =
           NettyNode.open(
               settings.toNodeSettings(settings.waitingBytes(heapBytes)),
               tables -> engine.get(),
-              Commands.updates(),
+              updates,
               new NettyNode.Host(
                   settings.loops(),
                   Io.named(settings.text("node.io")),
@@ -72,8 +78,7 @@ final class Server implements AutoCloseable {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {
       engine.abandon();
-      throw new UserError(
-          UserError.OTHER, e.getMessage() + "; choose another with cartwheel.node.io");
+      throw Preflight.unavailable(e);
     }
     log.info(
         "Cartwheel {}, node {} of cluster {}, data in {}, {} loops",
@@ -100,7 +105,21 @@ final class Server implements AutoCloseable {
           new ServerProcess(
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
       node.checkpoints().serve(process);
-      RespServer resp = listen(settings, node, facts, process, metrics);
+      RespServer resp =
+          new RespServer(
+              new Backend(
+                  node.coordinator(),
+                  node.notices(),
+                  node.ring(),
+                  config(settings, file, files),
+                  facts,
+                  process,
+                  metrics,
+                  new SystemClock()),
+              Commands.table(),
+              node.loops(),
+              ServerLimits.of(settings.number("request-timeout")));
+      listen(settings, resp);
       log.info(
           "clients: {}, clients of Redis Cluster: {}, peers: {}",
           settings.respAnnounce(),
@@ -115,42 +134,25 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private static RespServer listen(
-      Settings settings,
-      NettyNode node,
-      ServerFacts facts,
-      ServerProcess process,
-      HdrMetricRegistry metrics)
-      throws IOException {
-    Backend backend =
-        new Backend(
-            node.coordinator(),
-            node.notices(),
-            node.ring(),
-            new NodeConfig(
-                settings, facts.configFile().isEmpty() ? null : Path.of(facts.configFile())),
-            facts,
-            process,
-            metrics,
-            new SystemClock());
-    ServerLimits limits = ServerLimits.of(settings.number("request-timeout"));
-    RespServer resp = new RespServer(backend, Commands.table(), node.loops(), limits);
+  private static NodeConfig config(Settings settings, String file, FileBudget files) {
+    if (settings.number("maxclients") > files.maxClients()) {
+      log.warn(
+          "maxclients is lowered from {} to {}, because the limit on open files is {} and the node"
+              + " needs {} itself; raise it with ulimit -n or LimitNOFILE",
+          settings.number("maxclients"),
+          files.maxClients(),
+          files.limit(),
+          files.reserved());
+    }
+    return new NodeConfig(settings, file.isEmpty() ? null : Path.of(file), files.maxClients());
+  }
+
+  private static void listen(Settings settings, RespServer resp) throws IOException {
     for (String host : settings.hosts("resp")) {
       resp.listen(new InetSocketAddress(host, settings.number("resp.port")));
       if (settings.clusterPort() != 0) {
-        listenForClusterClients(resp, new InetSocketAddress(host, settings.clusterPort()));
+        resp.listenForClusterClients(new InetSocketAddress(host, settings.clusterPort()));
       }
-    }
-    return resp;
-  }
-
-  /** Nobody may have set this port, so an error says where it comes from. */
-  private static void listenForClusterClients(RespServer resp, InetSocketAddress address)
-      throws IOException {
-    try {
-      resp.listenForClusterClients(address);
-    } catch (IOException e) {
-      throw new IOException(e.getMessage() + " with cartwheel.resp.cluster-port, 0 for none", e);
     }
   }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The settings of a node, checked one by one and together. Immutable. */
 final class Settings {
   private final Map<String, Object> values = new HashMap<>();
+  private final Map<String, String> texts;
   private final EngineChoice engines;
   private final Keyspaces keyspaces;
 
@@ -28,6 +29,7 @@ final class Settings {
    *     allowed
    */
   Settings(Map<String, String> texts) {
+    this.texts = new TreeMap<>(texts);
     for (Setting setting : SettingTable.ALL) {
       values.put(setting.name(), setting.parse(setting.defaultText()));
     }
@@ -55,6 +57,13 @@ final class Settings {
         new EngineChoice(text("storage.engine"), KeyspaceTexts.engines(byKeyspace), engineSettings);
     keyspaces = KeyspaceTexts.parse(byKeyspace);
     checkTogether();
+  }
+
+  /** The same settings but for one. */
+  Settings with(String name, String text) {
+    Map<String, String> changed = new TreeMap<>(texts);
+    changed.put(name, text);
+    return new Settings(changed);
   }
 
   String text(String name) {
@@ -92,6 +101,11 @@ final class Settings {
   int peerPort() {
     int port = number("peer.port");
     return port != 0 ? port : number("resp.port") + 10_000;
+  }
+
+  /** Whether only this machine can reach the peer port. */
+  boolean peersAreLocal() {
+    return bind("peer").stream().allMatch(BindAddress::isLoopback);
   }
 
   String respAnnounce() {
@@ -291,8 +305,7 @@ final class Settings {
                 + ".announce to the host:port that they should use");
       }
     }
-    boolean isLocal = bind("peer").stream().allMatch(BindAddress::isLoopback);
-    if (!isLocal && text("cluster.secret").isEmpty()) {
+    if (!peersAreLocal() && text("cluster.secret").isEmpty()) {
       throw UserError.usage(
           "setting cartwheel.peer.bind is '"
               + shown(bind("peer"))

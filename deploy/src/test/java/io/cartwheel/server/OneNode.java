@@ -43,7 +43,7 @@ final class OneNode implements AutoCloseable {
             "");
   }
 
-  private static int freePort() {
+  static int freePort() {
     while (true) {
       int candidate = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
       if (isFree(candidate) && isFree(candidate + 1_000) && isFree(candidate + 10_000)) {

@@ -108,6 +108,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Whether an engine has ever been opened at this path; changes nothing. */
+  public static boolean exists(Path path) {
+    return Files.exists(path.resolve(FORMAT));
+  }
+
   /** Opens a store in this directory, which is released where that fails. */
   public <T extends BackingStore> T hold(Supplier<T> opening) {
     boolean opened = false;

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The owner of a data directory. It never changes, because the rows and the place on the ring
@@ -13,6 +14,12 @@ import io.cartwheel.cluster.version.ByteWriter;
 public record DirectoryOwner(String clusterName, NodeName name) {
   private static final String MEMORY_NAME = "owner";
   private static final int FORMAT = 1;
+
+  /** Who has claimed the directory; null if nobody has. */
+  public static @Nullable DirectoryOwner stored(Memory memory) {
+    byte[] remembered = memory.get(MEMORY_NAME);
+    return remembered == null ? null : decode(remembered);
+  }
 
   /**
    * Makes sure that the directory belongs to this node; claims an empty one.

@@ -17,8 +17,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.RecvByteBufAllocator;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,11 +33,11 @@ import java.util.concurrent.TimeUnit;
  * them. Safe for use by all threads, except that {@link #close} must not be called on a loop.
  */
 public final class RespServer implements AutoCloseable {
+  /** How many sockets may be open beyond {@code maxclients}, to be told that they are refused. */
+  public static final int MAX_REFUSALS = 32;
+
   /** A client that finds no place tries again only after a second. The system may allow fewer. */
   private static final int BACKLOG = 4_096;
-
-  /** So many are accepted in one turn: a busy loop has only some dozens of turns in a second. */
-  private static final int ACCEPTS_PER_TURN = 256;
 
   /** After so many without an answer a client is dead, in about as long as it was silent before. */
   private static final int KEEPALIVE_PROBES = 3;
@@ -59,6 +57,7 @@ public final class RespServer implements AutoCloseable {
   private final ServerLimits limits;
   private final SessionRegistry registry;
   private final NodeServices services;
+  private final AcceptLimit acceptLimit;
   private final List<LoopShare> shares = new ArrayList<>();
   private final List<Channel> listening = new ArrayList<>();
   private volatile boolean closed;
@@ -70,6 +69,9 @@ public final class RespServer implements AutoCloseable {
     Pause pause = new Pause(backend.clock());
     this.registry = new SessionRegistry(room, pause);
     ServerConfig config = backend.config();
+    // Clients stay when maxclients is lowered below their number.
+    this.acceptLimit =
+        new AcceptLimit(() -> Math.max(config.maxClients(), registry.count()) + MAX_REFUSALS);
     Switchboard switchboard =
         new Switchboard(
             backend.notices(),
@@ -134,7 +136,8 @@ public final class RespServer implements AutoCloseable {
             .group(loops.group())
             .channel(loops.serverChannel())
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(ChannelOption.RECVBUF_ALLOCATOR, manyPerTurn())
+            .option(ChannelOption.RECVBUF_ALLOCATOR, acceptLimit.allocator())
+            .handler(acceptLimit)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             // A client that has finished sending still gets its replies.
@@ -162,13 +165,6 @@ public final class RespServer implements AutoCloseable {
       listening.add(bound.channel());
     }
     return (InetSocketAddress) bound.channel().localAddress();
-  }
-
-  /** Left to itself, Netty 4.2's epoll takes each accepted client for a sign that no more wait. */
-  private static RecvByteBufAllocator manyPerTurn() {
-    return new ServerChannelRecvByteBufAllocator()
-        .respectMaybeMoreData(false)
-        .maxMessagesPerRead(ACCEPTS_PER_TURN);
   }
 
   private void accept(SocketChannel channel, NodeServices face) {

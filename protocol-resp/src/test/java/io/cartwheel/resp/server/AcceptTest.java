@@ -47,6 +47,38 @@ class AcceptTest {
     }
   }
 
+  /** Each accepted socket holds a file descriptor until its loop refuses it. */
+  @ParameterizedTest
+  @EnumSource(Io.class)
+  void crowdBeyondMaxClients_waitsInTheBacklog_whileRefusalsAreUnderWay(Io io) throws Exception {
+    Assumptions.assumeTrue(io.isAvailable());
+    List<RawClient> clients = new ArrayList<>();
+    try (TestServer server = new TestServer(io)) {
+      server.config.maxClients = 1;
+      clients.add(server.client().call("PING").expect("+PONG\r\n"));
+      List<Turns> loops = server.loops.all().stream().map(Turns::new).toList();
+      loops.forEach(Turns::awaitEnd);
+      for (int i = 0; i < CLIENTS; i++) {
+        clients.add(server.client());
+      }
+      // Only the listener's loop turns. It refuses every other socket; the rest wait for their
+      // loop.
+      for (int turn = 0; turn < 4 * CLIENTS; turn++) {
+        loops.get(0).next();
+      }
+      long refused = accepted(server) - 1;
+      loops.forEach(Turns::letGo);
+      assertTrue(refused > 0 && refused <= RespServer.MAX_REFUSALS + 1, refused + " refused");
+      for (RawClient client : clients.subList(1, clients.size())) {
+        client.expect("-ERR max number of clients reached\r\n");
+      }
+    } finally {
+      for (RawClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
   private static long accepted(TestServer server) {
     return server.server.services().frontMetrics().connectionsReceived.getCount();
   }

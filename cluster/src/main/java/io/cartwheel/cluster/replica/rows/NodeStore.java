@@ -81,6 +81,11 @@ public final class NodeStore implements Memory {
     return new NodeStore(engine, dataId);
   }
 
+  /** What a directory remembers, without any check or change; for reading before {@link #open}. */
+  public static Memory peek(StorageEngine engine) {
+    return new NodeStore(engine, 0);
+  }
+
   /** The random id of this directory; a node that comes back with another one has lost its disk. */
   public long dataId() {
     return dataId;

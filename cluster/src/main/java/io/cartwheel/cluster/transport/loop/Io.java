@@ -84,6 +84,16 @@ public enum Io {
     return obstacle() == null;
   }
 
+  /**
+   * @throws UnavailableException with the reason, unless it {@link #isAvailable}
+   */
+  public void requireAvailable() {
+    Throwable obstacle = obstacle();
+    if (obstacle != null) {
+      throw new UnavailableException(this, obstacle);
+    }
+  }
+
   private @Nullable Throwable obstacle() {
     return switch (this) {
       case EPOLL -> Epoll.unavailabilityCause();
@@ -92,6 +102,8 @@ public enum Io {
         // Netty 4.2.18 forgets them if a pause cancels a read just then: they would lie in the
         // socket until more come. A poll that is armed anew each time finds them.
         System.setProperty("io.netty.iouring.pollAddMultishotEnabled", "false");
+        // An accept that stays armed takes the whole backlog, whatever the limit on open files.
+        System.setProperty("io.netty.iouring.acceptMultiShotEnabled", "false");
         yield IoUring.unavailabilityCause();
       }
       case NIO -> null;
@@ -104,10 +116,7 @@ public enum Io {
    * @throws UnavailableException also if the system has no room for so many
    */
   MultiThreadIoEventLoopGroup newGroup(int count, String name) {
-    Throwable obstacle = obstacle();
-    if (obstacle != null) {
-      throw new UnavailableException(this, obstacle);
-    }
+    requireAvailable();
     try {
       return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name), handlers());
     } catch (IllegalStateException e) {

@@ -1,0 +1,68 @@
+package io.cartwheel.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.cartwheel.resp.server.RespServer;
+import java.lang.management.ManagementFactory;
+
+/**
+ * Divides the process's limit on open files. Clients get what the rest of the node leaves, because
+ * a storage engine that cannot open a file stops the node.
+ *
+ * @param limit of the process
+ * @param reserved for everything but clients
+ */
+record FileBudget(long limit, long reserved) {
+  /** Jars, listeners, log segments, and files that compactions and checkpoints open briefly. */
+  private static final int PROCESS_FILES = 96;
+
+  /** A selector, a wake-up and a timer. */
+  private static final int FILES_PER_LOOP = 3;
+
+  /** The most connections that the peer port keeps before their handshake. */
+  private static final int HANDSHAKES = 256;
+
+  /** The fewest and the default of RocksDB's {@code max-open-files}. */
+  private static final int MIN_ENGINE_FILES = 16;
+
+  private static final int MAX_ENGINE_FILES = 512;
+
+  /** The hard limit, to which the JVM raises the soft one. */
+  static long processLimit() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
+  /**
+   * @throws UserError if the limit leaves nothing for clients
+   */
+  static FileBudget of(Settings settings, long limit) {
+    long loops = settings.loops() + 1L;
+    // A peer has a connection for each loop. The ring may grow beyond the seeds.
+    long peers = Math.max((settings.list("cluster.seeds").size() + 2) * loops, limit / 16);
+    long reserved =
+        PROCESS_FILES
+            + FILES_PER_LOOP * loops
+            + peers
+            + Math.min(HANDSHAKES, limit / 4)
+            + settings.engines().openFiles(perEngine(limit))
+            + RespServer.MAX_REFUSALS;
+    if (reserved >= limit) {
+      throw new UserError(
+          UserError.ENVIRONMENT,
+          "the limit on open files is %d, and the node needs %d without any client; raise it with ulimit -n or LimitNOFILE"
+              .formatted(limit, reserved));
+    }
+    return new FileBudget(limit, reserved);
+  }
+
+  /** How many files a storage engine may keep open, unless its settings say otherwise. */
+  static int perEngine(long limit) {
+    return (int) Math.max(MIN_ENGINE_FILES, Math.min(MAX_ENGINE_FILES, limit / 8));
+  }
+
+  int maxClients() {
+    return (int) Math.min(Integer.MAX_VALUE, limit - reserved);
+  }
+}
