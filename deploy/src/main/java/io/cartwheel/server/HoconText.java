@@ -35,9 +35,9 @@ final class HoconText {
   private static final List<Map.Entry<String, String>> CAUSES =
       List.of(
           Map.entry("resolve substitution", "${...} names no setting or environment variable"),
-          Map.entry("backslash", "a backslash in double quotes must be doubled"),
           Map.entry("string quote was still open", "a double quote is not closed"),
           Map.entry("unescaped newline", "a double quote is not closed"),
+          Map.entry("backslash", "a backslash in double quotes must be doubled"),
           Map.entry("unbalanced close brace", "a closing brace has no opening one"),
           Map.entry("got end of file", "a brace or bracket is not closed"));
 

@@ -71,6 +71,12 @@ final class RingCommand {
             throw UserError.usage("option " + option + " has no value");
           }
           String value = args.get(next++);
+          if (value.contains("@")) {
+            throw UserError.usage(
+                "option "
+                    + option
+                    + " has a user or password; allowed: a password in REDISCLI_AUTH");
+          }
           host = option.equals("--host") ? value : host;
           port = option.equals("--port") ? Options.port(option, value) : port;
         }

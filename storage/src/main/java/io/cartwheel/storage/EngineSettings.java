@@ -32,7 +32,9 @@ public final class EngineSettings {
         .forEach(
             (name, value) -> {
               if (!names.contains(name)) {
-                throw refused(name, value, "unknown setting; " + known);
+                // A misspelled name does not tell whether its value is a password.
+                String shown = value.matches("[0-9]{1,3}") ? value : "(not shown)";
+                throw refused(name, shown, "unknown setting; " + known);
               }
             });
   }

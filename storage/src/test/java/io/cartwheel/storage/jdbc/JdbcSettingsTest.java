@@ -40,6 +40,7 @@ class JdbcSettingsTest {
     assertRefused("url", "jdbc:mariadb://db/rows?user=u&password=hunter2", "storage.jdbc.password");
     assertRefused("url", "jdbc:postgresql://u:hunter2@db/rows", "storage.jdbc.password");
     assertRefused("url", "jdbc:oracle://u:hunter2@db/rows?pwd=hunter2", "HOST/DATABASE");
+    assertRefused("pw", "hunter2", "unknown setting");
     assertRefused("pasword", "hunter2", "unknown setting");
     JdbcSettings settings = JdbcSettings.of(Map.of("user", "u", "password", "hunter2"));
     assertFalse(settings.toString().contains("hunter2"));
