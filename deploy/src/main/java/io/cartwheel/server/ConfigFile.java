@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -76,7 +77,7 @@ final class ConfigFile {
   }
 
   private static void replace(Path file, byte[] bytes, DirectorySync sync) throws IOException {
-    Path parent = file.toAbsolutePath().getParent();
+    Path parent = Objects.requireNonNull(file.getParent());
     Path next = Files.createTempFile(parent, file.getFileName() + ".", ".tmp");
     try {
       Files.copy(

@@ -41,7 +41,7 @@ class ServerStartTest {
   void portInUse_leavesAnOldDirectoryUnconverted(String name) throws IOException {
     DataDirectory.open(data, "rocksdb", 1).close();
     String format = Files.readString(data.resolve("FORMAT"));
-    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Settings clashing =
           settings
               .with("peer.port", "" + settings.peerPort())
