@@ -10,18 +10,17 @@ import java.util.Locale;
 /** What Linux says about this process in {@code /proc}; zero on other systems. */
 final class ProcessFigures {
   private static final int TICKS_PER_SECOND = 100;
-  private static final int PAGE_SIZE_BYTES = 4096;
 
   /** Of {@code /proc/self/stat}, counted after the process's name, which may contain anything. */
   private static final int USER_TICKS = 11;
 
   private static final int SYSTEM_TICKS = 12;
-  private static final int RESIDENT_PAGES = 21;
 
   private ProcessFigures() {}
 
+  /** From the file that counts kilobytes: the others count pages, whose size varies by kernel. */
   static long residentBytes() {
-    return stat(RESIDENT_PAGES) * PAGE_SIZE_BYTES;
+    return bytesIn(read("/proc/self/status"), "VmRSS:");
   }
 
   static String userSeconds() {
@@ -33,8 +32,13 @@ final class ProcessFigures {
   }
 
   static long systemMemoryBytes() {
-    for (String line : read("/proc/meminfo").split("\n", -1)) {
-      if (line.startsWith("MemTotal:")) {
+    return bytesIn(read("/proc/meminfo"), "MemTotal:");
+  }
+
+  /** The value of a line such as {@code MemTotal: 16 kB}; 0 if there is none. */
+  static long bytesIn(String text, String label) {
+    for (String line : text.split("\n", -1)) {
+      if (line.startsWith(label)) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
       }
     }
