@@ -71,6 +71,28 @@ public interface BackingStore extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Estimates what the store takes on the disk and what a {@link #compaction} would give back. May
+   * wait for the disk. By default there is nothing to give back, and the node never compacts by
+   * itself.
+   */
+  default DiskUsage diskUsage() {
+    return DiskUsage.NONE;
+  }
+
+  /** Plans a compaction of all tables; by default there is nothing to do. */
+  default Compaction compaction() {
+    return Compaction.NONE;
+  }
+
+  /**
+   * How much free space on this machine's disk the store needs to apply deletes and compact; 0 by
+   * default. The node refuses values rather than use it up. Cheap enough to be asked once a second.
+   */
+  default long compactionRoomBytes() {
+    return 0;
+  }
+
   /** Syncs and closes. Idempotent. Open iterators become unusable. */
   @Override
   void close();

@@ -30,6 +30,11 @@ final class ForeignEngine extends ForeignStore implements StorageEngine {
   }
 
   @Override
+  public void flush() {
+    run(engine::flush);
+  }
+
+  @Override
   public long waitingBytes() {
     return call(engine::waitingBytes);
   }

@@ -60,6 +60,22 @@ class ForeignStore implements BackingStore {
   }
 
   @Override
+  public DiskUsage diskUsage() {
+    return required(call(engine::diskUsage), "diskUsage");
+  }
+
+  @Override
+  public Compaction compaction() {
+    Compaction compaction = required(call(engine::compaction), "compaction");
+    return () -> call(compaction::step);
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return call(engine::compactionRoomBytes);
+  }
+
+  @Override
   public void close() {
     run(engine::close);
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.storage;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -99,13 +100,26 @@ public final class GuardedStore implements BackingStore {
     if (!rows.hasNext()) {
       return;
     }
+    change(
+        () -> {
+          files.put(table, rows);
+          files.seal();
+          return true;
+        });
+  }
+
+  /** Something that writes to the files. */
+  private interface Change {
+    boolean make() throws IOException;
+  }
+
+  private boolean change(Change change) {
     gate.enter();
     try {
       synchronized (changes) {
-        files.put(table, rows);
-        files.seal();
+        return change.make();
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw gate.breakDown(e);
     } catch (RuntimeException e) {
       throw isFailure(e) ? gate.breakDown(e) : e;
@@ -161,6 +175,22 @@ public final class GuardedStore implements BackingStore {
   @Override
   public Map<String, Long> gauges() {
     return read(files::gauges);
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    return read(files::diskUsage);
+  }
+
+  @Override
+  public Compaction compaction() {
+    Compaction compaction = read(files::compaction);
+    return () -> change(compaction::step);
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return read(files::compactionRoomBytes);
   }
 
   @Override

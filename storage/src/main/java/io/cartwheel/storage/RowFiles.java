@@ -31,6 +31,21 @@ public interface RowFiles {
   /** As {@link BackingStore#gauges}. */
   Map<String, Long> gauges();
 
+  /** As {@link BackingStore#diskUsage}. */
+  default DiskUsage diskUsage() {
+    return DiskUsage.NONE;
+  }
+
+  /** As {@link BackingStore#compaction}; each step counts as a change. */
+  default Compaction compaction() {
+    return Compaction.NONE;
+  }
+
+  /** As {@link BackingStore#compactionRoomBytes}. */
+  default long compactionRoomBytes() {
+    return 0;
+  }
+
   /** Nothing that has been sealed is lost. */
   void close();
 }

@@ -65,6 +65,14 @@ public interface StorageEngine extends BackingStore {
   void sync();
 
   /**
+   * Moves buffered writes into the files that {@link #diskUsage} and {@link #compaction} work on,
+   * and gives back the space of the log that held them. Does nothing by default.
+   *
+   * @throws UnavailableException if that cannot be done now
+   */
+  default void flush() {}
+
+  /**
    * About how much room on the disk will yet be taken by what has been written; 0 by default. From
    * any thread.
    */

@@ -9,7 +9,9 @@ import com.sleepycat.je.Environment;
 import com.sleepycat.je.EnvironmentConfig;
 import com.sleepycat.je.EnvironmentStats;
 import com.sleepycat.je.Transaction;
+import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.RowFiles;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -41,10 +43,13 @@ final class BdbFiles implements RowFiles {
   private static final String SEALED = "SEALED";
   private static final DatabaseEntry COUNT =
       new DatabaseEntry("seals".getBytes(StandardCharsets.US_ASCII));
-  private static final long LOG_FILE_BYTES = 64 << 20;
+  static final long LOG_FILE_BYTES = 64 << 20;
 
   /** So many rows in one transaction keep it from holding up others for long. */
   private static final int TRANSACTION_ROWS = 500;
+
+  /** Free space is checked for this much ahead, so that not every row needs a system call. */
+  private static final long CHECKED_ROOM_BYTES = 1 << 20;
 
   /** So many bytes are looked at to tell how long rows are. */
   private static final long SAMPLE_BYTES = 16 << 10;
@@ -53,12 +58,14 @@ final class BdbFiles implements RowFiles {
   private final Environment environment;
   private final Map<Table, Database> databases = new LinkedHashMap<>();
   private final Database seals;
+  private final BdbSpace space;
   private final Set<BdbIterator> iterators = ConcurrentHashMap.newKeySet();
   private long temporaries;
 
   private BdbFiles(Path data, Environment environment, List<Table> tables) {
     this.data = data;
     this.environment = environment;
+    this.space = new BdbSpace(data, environment);
     DatabaseConfig config = new DatabaseConfig().setAllowCreate(true).setTransactional(true);
     this.seals = environment.openDatabase(null, SEALED, config);
     config.setKeyPrefixing(true);
@@ -166,9 +173,16 @@ final class BdbFiles implements RowFiles {
   private void putSome(Database database, Iterator<WriteBatch.Operation> rows) {
     Transaction transaction = environment.beginTransaction(null, null);
     boolean done = false;
+    long roomBytes = 0;
     try {
       for (int i = 0; i < TRANSACTION_ROWS && rows.hasNext(); i++) {
         WriteBatch.Operation row = rows.next();
+        long rowBytes = row.key().length + (row.value() == null ? 0L : row.value().length);
+        if (rowBytes >= roomBytes) {
+          roomBytes = rowBytes + CHECKED_ROOM_BYTES;
+          space.requireRoom(roomBytes);
+        }
+        roomBytes -= rowBytes;
         DatabaseEntry key = new DatabaseEntry(row.key());
         iterators.forEach(iterator -> iterator.beforeChange(database, row.key()));
         if (row.value() == null) {
@@ -221,6 +235,21 @@ final class BdbFiles implements RowFiles {
   private Database newTemporary() {
     DatabaseConfig config = new DatabaseConfig().setAllowCreate(true).setTemporary(true);
     return environment.openDatabase(null, "temporary." + temporaries++, config);
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    return space.usage();
+  }
+
+  @Override
+  public Compaction compaction() {
+    return space.compaction();
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return space.compactionRoomBytes();
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.cartwheel.storage.divided;
 
 import io.cartwheel.storage.BackingStore;
+import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
@@ -123,6 +125,21 @@ final class DividedStore implements BackingStore {
       stores.get(i).gauges().forEach((name, value) -> gauges.put(engine + "-" + name, value));
     }
     return gauges;
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    return stores.stream().map(BackingStore::diskUsage).reduce(DiskUsage.NONE, DiskUsage::plus);
+  }
+
+  @Override
+  public Compaction compaction() {
+    return Compaction.inOrder(stores.stream().map(BackingStore::compaction).toList());
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return stores.stream().mapToLong(BackingStore::compactionRoomBytes).sum();
   }
 
   @Override

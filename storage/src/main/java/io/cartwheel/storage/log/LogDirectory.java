@@ -1,6 +1,7 @@
 package io.cartwheel.storage.log;
 
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskFullException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -59,12 +60,17 @@ final class LogDirectory implements LogFiles {
       Files.createDirectories(directory);
       isMade = true;
     }
-    return new OpenFile(
-        FileChannel.open(
-            path(number),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING));
+    try {
+      return new OpenFile(
+          dataDirectory,
+          FileChannel.open(
+              path(number),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.TRUNCATE_EXISTING));
+    } catch (IOException e) {
+      throw classified(dataDirectory, e);
+    }
   }
 
   @Override
@@ -130,17 +136,34 @@ final class LogDirectory implements LogFiles {
   @Override
   public void setMark(@Nullable String text) throws IOException {
     if (text != null) {
-      DataDirectory.replace(dataDirectory, MARK, text);
+      try {
+        DataDirectory.replace(dataDirectory, MARK, text);
+      } catch (IOException e) {
+        throw classified(dataDirectory, e);
+      }
     } else if (Files.deleteIfExists(dataDirectory.resolve(MARK))) {
       DataDirectory.syncDirectory(dataDirectory);
     }
   }
 
   /**
+   * Tells a full disk from other failures. Java has no error numbers, and the system's message may
+   * be translated, so the free space is looked at too.
+   */
+  private static IOException classified(Path dataDirectory, IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean isFull =
+        message.contains("No space left on device")
+            || message.contains("Disk quota exceeded")
+            || !DiskFullException.hasRoom(dataDirectory, 1);
+    return isFull ? new NoSpaceException(failure) : failure;
+  }
+
+  /**
    * A channel that an interrupted thread uses closes itself, for all. So its interrupt has to wait;
    * one that comes meanwhile cannot, and who has threads here must not interrupt them.
    */
-  private record OpenFile(FileChannel channel) implements LogFile {
+  private record OpenFile(Path dataDirectory, FileChannel channel) implements LogFile {
     @Override
     public void write(ByteBuffer bytes, long offset) throws IOException {
       boolean interrupted = Thread.interrupted();
@@ -149,6 +172,8 @@ final class LogDirectory implements LogFiles {
         while (bytes.hasRemaining()) {
           at += channel.write(bytes, at);
         }
+      } catch (IOException e) {
+        throw classified(dataDirectory, e);
       } finally {
         restore(interrupted);
       }

@@ -1,6 +1,8 @@
 package io.cartwheel.storage.log;
 
 import io.cartwheel.storage.BackingStore;
+import io.cartwheel.storage.Compaction;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
 import io.cartwheel.storage.StorageEngine;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoggedEngine implements StorageEngine {
   private static final int IDLE_SECONDS = 10;
+
+  /** Kept free for logging deletes, however small the engine is. */
+  private static final long DELETES_ROOM_BYTES = 8 << 20;
 
   private final BackingStore engine;
   private final Path directory;
@@ -293,6 +298,34 @@ public final class LoggedEngine implements StorageEngine {
   @Override
   public long progress() {
     return pending.progress();
+  }
+
+  @Override
+  public void flush() {
+    enter();
+    try {
+      pending.flush();
+    } finally {
+      gate.leave();
+    }
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    requireUsable();
+    return engine.diskUsage();
+  }
+
+  @Override
+  public Compaction compaction() {
+    requireUsable();
+    return engine.compaction();
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    requireUsable();
+    return engine.compactionRoomBytes() + DELETES_ROOM_BYTES;
   }
 
   /** Gives everything to the engine, so that the next opening finds an empty log. */

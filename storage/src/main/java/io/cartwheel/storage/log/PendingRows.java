@@ -1,6 +1,7 @@
 package io.cartwheel.storage.log;
 
 import io.cartwheel.storage.BackingStore;
+import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * #get} takes no lock.
  *
  * <p>Where the engine {@linkplain UnavailableException cannot be reached}, the same generation is
- * handed over again and again, and writes go on while there is room. Any other failure of the log
- * or the engine breaks it for good.
+ * handed over again and again, and writes go on while there is room. On a full disk writes wait
+ * until there is space again. Any other failure of the log or the engine breaks it for good.
  */
 final class PendingRows implements AutoCloseable {
   /** The pauses between attempts to reach the engine; each is twice the one before. */
@@ -76,6 +77,9 @@ final class PendingRows implements AutoCloseable {
 
   /** Whether the engine could not be reached when it was last to get something. */
   private volatile boolean unavailable;
+
+  /** Whether the engine found the disk full; the log then leaves what is left to compactions. */
+  private volatile boolean engineLacksSpace;
 
   /** Whether {@link #background} has been given work that has not begun. */
   private boolean workComes;
@@ -166,10 +170,12 @@ final class PendingRows implements AutoCloseable {
   boolean tryAppend(WriteBatch batch) {
     synchronized (commits) {
       requireWhole();
-      if (isFull()) {
-        return false;
-      }
       try {
+        if (isFull()) {
+          // The disk may have been full when the generation was due.
+          endGenerationIfDue();
+          return false;
+        }
         log.append(batch);
         generations.filling.apply(batch);
         endGenerationIfDue();
@@ -177,6 +183,8 @@ final class PendingRows implements AutoCloseable {
           workInBackground();
         }
         return true;
+      } catch (NoSpaceException e) {
+        return false;
       } catch (IOException e) {
         throw breakDown(e);
       }
@@ -193,6 +201,9 @@ final class PendingRows implements AutoCloseable {
       synchronized (handover) {
         requireWhole();
         try {
+          if (generations.leaving == null && log.isDiskFull()) {
+            throw new DiskFullException(directory, null);
+          }
           letGo();
         } catch (UnavailableException e) {
           throw e;
@@ -205,7 +216,8 @@ final class PendingRows implements AutoCloseable {
 
   private boolean isFull() {
     Generations seen = generations;
-    return seen.sizeBytes() >= settings.bufferSizeBytes()
+    return engineLacksSpace
+        || seen.sizeBytes() >= settings.bufferSizeBytes()
         || seen.logBytes() >= settings.logSizeBytes()
         || (seen.leaving != null && !unavailable && isAhead(seen.filling, seen.leaving));
   }
@@ -237,7 +249,11 @@ final class PendingRows implements AutoCloseable {
         && !sparing
         && (filling.sizeBytes() >= settings.bufferSizeBytes() / 2
             || filling.logBytes() >= settings.logSizeBytes() / 2)) {
-      endGeneration();
+      try {
+        endGeneration();
+      } catch (NoSpaceException e) {
+        // The next write tries again.
+      }
     }
   }
 
@@ -313,11 +329,16 @@ final class PendingRows implements AutoCloseable {
       seen.leaving.loadInto(engine);
     } catch (UnavailableException e) {
       unavailable = true;
+      engineLacksSpace = e instanceof DiskFullException;
+      if (engineLacksSpace) {
+        log.deleteFreeFiles();
+      }
       throw e;
     } finally {
       loader = null;
     }
     unavailable = false;
+    engineLacksSpace = false;
     synchronized (commits) {
       generations = new Generations(generations.filling, null, 0);
       sparing = true;
@@ -332,7 +353,34 @@ final class PendingRows implements AutoCloseable {
       sparing = false;
       endGenerationIfDue();
     }
-    log.trim(seen.firstAfterLeaving);
+    try {
+      log.trim(seen.firstAfterLeaving);
+    } catch (NoSpaceException e) {
+      // The segments stay until the next trim; replaying them does no harm.
+    }
+  }
+
+  /**
+   * Hands everything to the engine and deletes the log's files that are not needed any more.
+   *
+   * @throws UnavailableException if the engine cannot be reached, or the disk is full
+   */
+  void flush() {
+    synchronized (handover) {
+      // Also before, so that the next segment does not reuse a file of full size.
+      shrinkLog();
+      handOverAll(this::shrinkLog);
+    }
+  }
+
+  private void shrinkLog() {
+    try {
+      log.shrink();
+    } catch (NoSpaceException e) {
+      throw new DiskFullException(directory, e);
+    } catch (IOException e) {
+      throw breakDown(e);
+    }
   }
 
   /**
@@ -353,6 +401,8 @@ final class PendingRows implements AutoCloseable {
         letGo();
       } catch (UnavailableException e) {
         throw e;
+      } catch (NoSpaceException e) {
+        throw new DiskFullException(directory, e);
       } catch (IOException | RuntimeException | Error e) {
         throw breakDown(e);
       }

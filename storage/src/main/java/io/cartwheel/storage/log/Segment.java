@@ -71,6 +71,12 @@ final class Segment {
     file.force();
   }
 
+  /** Durably removes what a failed write has left behind the last record. */
+  void cutAtEnd() throws IOException {
+    file.truncate(end);
+    file.force();
+  }
+
   /** The file, for its next life; without what a large batch took beyond the usual size. */
   LogFile file(long usualBytes) throws IOException {
     if (end > 2 * usualBytes) {

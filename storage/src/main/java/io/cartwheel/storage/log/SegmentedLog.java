@@ -8,14 +8,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The log as it is written: batches one after another in {@link Segment}s, one write for each.
  *
  * <p>Safe for use by all threads. Appends are one at a time; a sync does not hold them up, and one
  * sync serves all who wait for it. After an {@link IOException} nobody knows what the disk kept,
- * and it must not be used any more.
+ * and it must not be used any more; except after a {@link NoSpaceException}, which changes nothing.
  */
 final class SegmentedLog implements AutoCloseable {
   /** A segment, which ends with the batch that fills it, is read into one buffer. */
@@ -43,6 +45,15 @@ final class SegmentedLog implements AutoCloseable {
 
   /** Files to be written over. */
   private final Deque<LogFile> free = new ArrayDeque<>();
+
+  /** The names of all open files. */
+  private final IdentityHashMap<LogFile, Long> names = new IdentityHashMap<>();
+
+  /** Whether the last append or roll found the disk full. */
+  private boolean isDiskFull;
+
+  /** The first segment that the engine may lack; ahead of the mark if that found no space. */
+  private volatile long firstNeeded;
 
   private long nextFile;
 
@@ -99,10 +110,20 @@ final class SegmentedLog implements AutoCloseable {
     if (batch.end() > BATCH_LIMIT_BYTES) {
       throw new IllegalArgumentException("a batch of more than " + BATCH_LIMIT_BYTES + " bytes");
     }
+    if (isDiskFull && files.usableBytes() < batch.end() + PIECE_BYTES) {
+      throw new NoSpaceException(null);
+    }
     if (needed.getLast().end() >= segmentBytes) {
       roll();
     }
-    writer.write(needed.getLast(), batch, written + 1, synced);
+    try {
+      writer.write(needed.getLast(), batch, written + 1, synced);
+    } catch (NoSpaceException e) {
+      isDiskFull = true;
+      needed.getLast().cutAtEnd();
+      throw e;
+    }
+    isDiskFull = false;
     written++;
   }
 
@@ -113,8 +134,17 @@ final class SegmentedLog implements AutoCloseable {
    */
   synchronized long roll() throws IOException {
     long number = needed.getLast().number() + 1;
-    LogFile file = free.isEmpty() ? newFile() : free.remove();
-    begin(Segment.begin(file, number, written + 1));
+    LogFile file = null;
+    try {
+      file = free.isEmpty() ? newFile() : free.remove();
+      begin(Segment.begin(file, number, written + 1));
+    } catch (NoSpaceException e) {
+      isDiskFull = true;
+      if (file != null) {
+        delete(file);
+      }
+      throw e;
+    }
     return number;
   }
 
@@ -126,7 +156,51 @@ final class SegmentedLog implements AutoCloseable {
   /** A name is not given twice. */
   private synchronized LogFile newFile() throws IOException {
     namesUnsynced = true;
-    return files.create(nextFile++);
+    long name = nextFile++;
+    LogFile file = files.create(name);
+    names.put(file, name);
+    return file;
+  }
+
+  private void delete(LogFile file) throws IOException {
+    long name;
+    synchronized (this) {
+      name = Objects.requireNonNull(names.remove(file));
+    }
+    file.close();
+    files.delete(name);
+  }
+
+  /** Deletes the files that are kept for reuse. Not at the same time as {@link #trim}. */
+  void deleteFreeFiles() throws IOException {
+    List<LogFile> unused;
+    synchronized (this) {
+      unused = List.copyOf(free);
+      free.clear();
+    }
+    for (LogFile file : unused) {
+      delete(file);
+    }
+    if (!unused.isEmpty()) {
+      files.forceNames();
+    }
+  }
+
+  /** Deletes all files that are not needed, also after a {@link #trim} that found no space. */
+  void shrink() throws IOException {
+    deleteFreeFiles();
+    synchronized (this) {
+      if (needed.getFirst().number() >= firstNeeded) {
+        return;
+      }
+    }
+    trim(firstNeeded);
+    deleteFreeFiles();
+  }
+
+  /** Whether the last append or roll found the disk full. */
+  synchronized boolean isDiskFull() {
+    return isDiskFull;
   }
 
   /** Whether the next segment is near and would be a new file, for which each sync takes longer. */
@@ -155,7 +229,22 @@ final class SegmentedLog implements AutoCloseable {
     if (usableBytes < AMPLE_SEGMENTS * segmentBytes) {
       return;
     }
-    LogFile file = newFile();
+    LogFile file = null;
+    try {
+      file = newFile();
+      fill(file);
+    } catch (NoSpaceException e) {
+      if (file != null) {
+        delete(file);
+      }
+      return;
+    }
+    synchronized (this) {
+      free.add(file);
+    }
+  }
+
+  private void fill(LogFile file) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(segmentBytes, UNIT_BYTES));
     for (long at = 0; at < segmentBytes; ) {
       file.write(zeros.clear(), at);
@@ -164,10 +253,6 @@ final class SegmentedLog implements AutoCloseable {
       if (at % PIECE_BYTES == 0 || at >= segmentBytes) {
         file.force();
       }
-    }
-
-    synchronized (this) {
-      free.add(file);
     }
   }
 
@@ -188,18 +273,18 @@ final class SegmentedLog implements AutoCloseable {
     }
     unsure = true;
     long last;
-    boolean names;
+    boolean hasNewNames;
     List<Segment> segments;
     synchronized (this) {
       last = written;
-      names = namesUnsynced;
+      hasNewNames = namesUnsynced;
       namesUnsynced = false;
       segments = List.copyOf(unsynced);
     }
     for (Segment segment : segments) {
       segment.force();
     }
-    if (names) {
+    if (hasNewNames) {
       files.forceNames();
     }
     synchronized (this) {
@@ -215,18 +300,18 @@ final class SegmentedLog implements AutoCloseable {
     synchronized (syncing) {
       force();
     }
-    List<Segment> trimmed = new ArrayList<>();
-    Segment first;
+    firstNeeded = number;
+    List<Segment> segments;
     synchronized (this) {
-      while (needed.getFirst().number() < number) {
-        trimmed.add(needed.removeFirst());
-      }
-      first = needed.getFirst();
+      segments = List.copyOf(needed);
     }
+    int trimmed = Math.toIntExact(number - segments.get(0).number());
+    Segment first = segments.get(trimmed);
     new LogMark(first.number(), first.sequence(), tables).write(files);
-    for (Segment segment : trimmed) {
+    for (Segment segment : segments.subList(0, trimmed)) {
       LogFile file = segment.file(segmentBytes);
       synchronized (this) {
+        needed.removeFirst();
         free.add(file);
       }
     }

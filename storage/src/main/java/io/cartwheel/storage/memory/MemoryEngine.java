@@ -1,6 +1,7 @@
 package io.cartwheel.storage.memory;
 
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
 import io.cartwheel.storage.StorageEngine;
@@ -102,6 +103,7 @@ final class MemoryEngine implements StorageEngine {
     try {
       synchronized (writing) {
         if (isKept && contents != saved) {
+          DiskFullException.requireRoom(directory.path(), compactionRoomBytes());
           CheckpointFile.write(directory.data(), contents);
           saved = contents;
         }
@@ -139,11 +141,24 @@ final class MemoryEngine implements StorageEngine {
   @Override
   public Map<String, Long> gauges() {
     gate.requireOpen();
+    return Map.of("live-data-size-bytes", liveBytes());
+  }
+
+  /**
+   * Each checkpoint is written beside the one before. The file also has the lengths of keys and
+   * values, for which a quarter is allowed.
+   */
+  @Override
+  public long compactionRoomBytes() {
+    return isKept ? liveBytes() / 4 * 5 : 0;
+  }
+
+  private long liveBytes() {
     long sum = 0;
     for (Treap treap : contents.values()) {
       sum += treap.sizeBytes(null, null);
     }
-    return Map.of("live-data-size-bytes", sum);
+    return sum;
   }
 
   @Override

@@ -1,12 +1,16 @@
 package io.cartwheel.storage.mvstore;
 
+import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskFullException;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.RowFiles;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -17,6 +21,7 @@ import java.util.Map;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.RandomAccessStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +33,20 @@ import org.jspecify.annotations.Nullable;
  * to be {@linkplain #seal sealed}. An opening goes back to that one, and insists on it; until the
  * next is sealed, nothing of it is overwritten.
  *
+ * <p>To shrink the file, MVStore moves chunks, after which no earlier version can be found. No row
+ * changes meanwhile, so the seal then says {@link #MOVING}, and an opening keeps any later version.
+ *
  * <p>A snapshot is one more version that is kept.
  */
 final class StoreFile implements RowFiles {
   private static final String FILE = "rows.mv";
   private static final String SEALED = "SEALED";
+  private static final String MOVING = " moving";
   private static final String TABLE = "table.";
   private static final String SIZES = "sizes";
+
+  /** Among the sizes, but no table's name: the version of the last compaction. */
+  private static final String COMPACTED = "#compacted";
 
   /** Rows lie anywhere, and each that changes costs a page to be written. */
   private static final int PAGE_BYTES = 4 << 10;
@@ -49,6 +61,18 @@ final class StoreFile implements RowFiles {
 
   /** What comes meanwhile has to wait: so most is tidied between rows, where it does not. */
   private static final long LAST_TIDYING_NANOS = 200_000_000;
+
+  /** A compaction rewrites chunks until this much of them is live. */
+  private static final int COMPACTED_PERCENT = 90;
+
+  /** What one step of a compaction rewrites or moves, unless a chunk is larger. */
+  private static final int STEP_BYTES = 16 << 20;
+
+  /** A load keeps the pages that it replaces until it is sealed. */
+  private static final long MOST_ROOM_BYTES = 256 << 20;
+
+  /** MVStore does not survive a failed write, so this much stays free for its bookkeeping. */
+  private static final long MARGIN_BYTES = 1 << 20;
 
   private final Path data;
   private final MVStore store;
@@ -112,6 +136,8 @@ final class StoreFile implements RowFiles {
   private static void goBack(MVStore store, Path data) throws IOException {
     Path file = data.resolve(SEALED);
     String text = Files.exists(file) ? Files.readString(file).trim() : "0";
+    boolean wasMoving = text.endsWith(MOVING);
+    text = text.replace(MOVING, "");
     if (!text.matches("[0-9]{1,18}")) {
       throw new IOException(SEALED + " holds no number");
     }
@@ -119,7 +145,10 @@ final class StoreFile implements RowFiles {
     if (store.getCurrentVersion() < version) {
       throw new IOException("the last changes in " + FILE + " are missing");
     }
-    if (store.getCurrentVersion() > version) {
+    if (wasMoving) {
+      store.sync();
+      DataDirectory.replace(data, SEALED, store.getCurrentVersion() + "\n");
+    } else if (store.getCurrentVersion() > version) {
       store.rollbackTo(version);
     }
   }
@@ -155,15 +184,19 @@ final class StoreFile implements RowFiles {
   public void put(Table table, Iterator<WriteBatch.Operation> entries) {
     MVMap<byte[], byte[]> map = map(table);
     long more = 0;
-    while (entries.hasNext()) {
-      WriteBatch.Operation row = entries.next();
-      more += put(map, row.key(), row.value());
-      if (store.getUnsavedMemory() >= UNSAVED_BYTES) {
-        save();
-        tidy();
+    try {
+      while (entries.hasNext()) {
+        WriteBatch.Operation row = entries.next();
+        more += put(map, row.key(), row.value());
+        if (store.getUnsavedMemory() >= UNSAVED_BYTES) {
+          save();
+          tidy();
+        }
       }
+    } finally {
+      // After a full disk the same entries come again, and find those that were put.
+      sizes.merge(table.name(), more, Long::sum);
     }
-    sizes.merge(table.name(), more, Long::sum);
   }
 
   /** Returns how many bytes more there are. */
@@ -229,6 +262,10 @@ final class StoreFile implements RowFiles {
 
   private void sealVersion() throws IOException {
     save();
+    markSealed();
+  }
+
+  private void markSealed() throws IOException {
     DataDirectory.replace(data, SEALED, store.getCurrentVersion() + "\n");
     MVStore.TxCounter before = sealed;
     sealed = store.registerVersionUsage();
@@ -236,8 +273,79 @@ final class StoreFile implements RowFiles {
   }
 
   private void save() {
+    DiskFullException.requireRoom(data, store.getUnsavedMemory() + MARGIN_BYTES);
     store.commit();
     store.sync();
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    long sizeBytes = store.getFileStore().size();
+    long chunkBytes = sizeBytes / 100 * store.getFillRate();
+    return DiskUsage.ofLive(sizeBytes, chunkBytes / 100 * store.getFileStore().getChunksFillRate());
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return Math.min(store.getFileStore().size(), MOST_ROOM_BYTES);
+  }
+
+  /** Rewrites the live pages of sparse chunks, then moves chunks into the gaps before them. */
+  @Override
+  public Compaction compaction() {
+    return Compaction.inOrder(List.of(repeated(this::rewriteChunks), repeated(this::moveChunks)));
+  }
+
+  /** Part of a compaction; returns whether it has achieved something. */
+  private interface Step {
+    boolean run(int limitBytes) throws IOException;
+  }
+
+  /**
+   * Repeats a step while it achieves something, but not for more than the whole file. A step skips
+   * chunks above its limit, so one that achieves nothing is tried with larger limits.
+   */
+  private Compaction repeated(Step step) {
+    long sizeBytes = store.getFileStore().size();
+    return new Compaction() {
+      private long stepsLeft = 2 * (sizeBytes / STEP_BYTES + 4);
+      private int limitBytes = STEP_BYTES;
+
+      @Override
+      public boolean step() {
+        try {
+          if (step.run(limitBytes)) {
+            return --stepsLeft > 0;
+          }
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+        limitBytes *= 2;
+        return limitBytes <= MOST_ROOM_BYTES;
+      }
+    };
+  }
+
+  private boolean rewriteChunks(int limitBytes) throws IOException {
+    boolean isRewritten = store.compact(COMPACTED_PERCENT, limitBytes);
+    // Chunks are freed once a later version than their last is sealed, so force one.
+    sizes.put(COMPACTED, store.getCurrentVersion());
+    sealVersion();
+    return isRewritten;
+  }
+
+  private boolean moveChunks(int limitBytes) throws IOException {
+    RandomAccessStore file = (RandomAccessStore) store.getFileStore();
+    sealVersion();
+    long before = file.size();
+    // Chunks that are in the way go to the end of the file first.
+    long liveBytes = before / 100 * file.getFillRate();
+    DiskFullException.requireRoom(data, Math.min(limitBytes, liveBytes) + MARGIN_BYTES);
+    DataDirectory.replace(data, SEALED, store.getCurrentVersion() + MOVING + "\n");
+    file.compactMoveChunks(COMPACTED_PERCENT, limitBytes, store);
+    store.sync();
+    markSealed();
+    return file.size() < before;
   }
 
   /** Closes without writing: what is not sealed is lost. */

@@ -129,6 +129,15 @@ final class OpenDatabase implements AutoCloseable {
     return handles.values();
   }
 
+  /** Adds up a numeric property over all tables. */
+  long sum(String property) throws RocksDBException {
+    long sum = 0;
+    for (ColumnFamilyHandle handle : handles()) {
+      sum += db.getLongProperty(handle, property);
+    }
+    return sum;
+  }
+
   /** Keeps {@code reference} until the database is closed; the last kept goes first. */
   <T extends AbstractNativeReference> T keep(T reference) {
     natives.push(reference);

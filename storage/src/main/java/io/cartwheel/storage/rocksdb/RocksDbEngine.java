@@ -1,6 +1,9 @@
 package io.cartwheel.storage.rocksdb;
 
+import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.DiskFullException;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.Gate;
 import io.cartwheel.storage.StorageEngine;
@@ -55,8 +58,10 @@ final class RocksDbEngine implements StorageEngine {
    */
   static final int FORMAT_VERSION = 2;
 
+  private static final String LOADING = "loading.sst";
+
   /** Beyond any key in practice; the end of an open range, where RocksDB wants a key. */
-  private static final byte[] FAR = new byte[64];
+  static final byte[] FAR = new byte[64];
 
   static {
     Arrays.fill(FAR, (byte) 0xff);
@@ -67,6 +72,7 @@ final class RocksDbEngine implements StorageEngine {
   private final RocksDbSettings settings;
   private final RocksDB db;
   private final Gate gate;
+  private final RocksDbSpace space;
   private final ReadOptions anyTier;
   private final ReadOptions warmTier;
   private final WriteOptions buffered;
@@ -82,6 +88,7 @@ final class RocksDbEngine implements StorageEngine {
     this.database = database;
     this.settings = settings;
     this.db = database.db();
+    this.space = new RocksDbSpace(directory, database, gate);
     this.anyTier = database.keep(new ReadOptions());
     this.warmTier = database.keep(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     this.unlogged = database.keep(new WriteOptions()).setDisableWAL(true);
@@ -200,7 +207,7 @@ final class RocksDbEngine implements StorageEngine {
       ColumnFamilyHandle handle = handle(table);
       // A file is taken in however many there are; a write waits once there are too many.
       db.write(unlogged, nothing);
-      String file = newFile("loading.sst");
+      String file = newFile(LOADING);
       writer.open(file);
       LoadPace pace = new LoadPace(db);
       while (rows.hasNext()) {
@@ -219,6 +226,11 @@ final class RocksDbEngine implements StorageEngine {
       }
       takeIn(handle, file);
     } catch (RocksDBException e) {
+      if (RocksDbSpace.isDiskFull(e)) {
+        // The unfinished file would keep the disk full.
+        newFile(LOADING);
+        throw new DiskFullException(directory.path(), e);
+      }
       throw gate.breakDown(e);
     } finally {
       gate.leave();
@@ -334,15 +346,36 @@ final class RocksDbEngine implements StorageEngine {
           "delayed-write-rate-bytes-per-second",
           db.getLongProperty("rocksdb.actual-delayed-write-rate"));
       gauges.put("block-cache-used-bytes", db.getLongProperty("rocksdb.block-cache-usage"));
-      gauges.put("memtables-size-bytes", sum("rocksdb.cur-size-all-mem-tables"));
-      gauges.put("live-data-size-bytes", sum("rocksdb.estimate-live-data-size"));
-      gauges.put("pending-compaction-bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
+      gauges.put("memtables-size-bytes", database.sum("rocksdb.cur-size-all-mem-tables"));
+      gauges.put("live-data-size-bytes", database.sum("rocksdb.estimate-live-data-size"));
+      gauges.put(
+          "pending-compaction-bytes", database.sum("rocksdb.estimate-pending-compaction-bytes"));
       return gauges;
     } catch (RocksDBException e) {
       throw gate.failedRead(e);
     } finally {
       gate.leave();
     }
+  }
+
+  @Override
+  public void flush() {
+    space.flush();
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    return space.usage();
+  }
+
+  @Override
+  public Compaction compaction() {
+    return space.compaction();
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return space.compactionRoomBytes();
   }
 
   @Override
@@ -391,13 +424,5 @@ final class RocksDbEngine implements StorageEngine {
       throw new IllegalArgumentException(directory.path() + " has no table " + table);
     }
     return handle;
-  }
-
-  private long sum(String property) throws RocksDBException {
-    long sum = 0;
-    for (ColumnFamilyHandle handle : database.handles()) {
-      sum += db.getLongProperty(handle, property);
-    }
-    return sum;
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.storage.BackingStore;
+import io.cartwheel.storage.Compaction;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
@@ -66,6 +67,32 @@ class MvStoreEngineTest extends StorageEngineContract {
     assertTrue(small < large / 2, "the room comes back: " + large + ", then " + small);
     assertArrayEquals(value(7, 25), engine.get(ROWS, key(7)));
     engine.close();
+  }
+
+  /** The sealed version's chunks are elsewhere by then, so going back to it would lose rows. */
+  @Test
+  void aCrashAfterChunksHaveMovedKeepsTheLaterVersion() throws IOException {
+    Path directory = temporary.resolve("db");
+    Path seal = directory.resolve("data/SEALED");
+    String before;
+    try (BackingStore engine = bare(directory)) {
+      load(engine, 0);
+      load(engine, 1);
+      before = Files.readString(seal).trim();
+      long large = Files.size(rows(directory));
+      Compaction compaction = engine.compaction();
+      while (compaction.step()) {
+        assertArrayEquals(value(7, 1), engine.get(ROWS, key(7)));
+      }
+      assertTrue(Files.size(rows(directory)) < large);
+    }
+    Files.writeString(seal, before + " moving\n");
+    try (BackingStore engine = bare(directory)) {
+      for (int i = 0; i < ROWS_COUNT; i++) {
+        assertArrayEquals(value(i, 1), engine.get(ROWS, key(i)));
+      }
+    }
+    assertTrue(Files.readString(seal).matches("[0-9]+\n"));
   }
 
   /** What the power may leave of a load under way: any blocks of what was written since. */
