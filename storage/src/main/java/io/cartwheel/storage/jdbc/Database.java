@@ -2,11 +2,12 @@ package io.cartwheel.storage.jdbc;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
 import io.cartwheel.storage.UnavailableException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +22,21 @@ final class Database implements AutoCloseable {
   /** So long may a call wait for a connection, and a connection that has been idle be tested. */
   private static final int LOAN_MILLIS = 1_000;
 
+  private static final int MAINTENANCE_MILLIS = 120_000;
+
+  private final Dialect dialect;
   private final HikariDataSource pool;
 
   private final Outage outage;
 
-  private Database(Path directory, HikariDataSource pool) {
+  /** Apart from {@link #outage}, so that reads go on while a server only refuses changes. */
+  private final Outage changeOutage;
+
+  private Database(Path directory, Dialect dialect, HikariDataSource pool) {
+    this.dialect = dialect;
     this.pool = pool;
-    this.outage = new Outage(directory);
+    this.outage = new Outage(directory, "cannot be reached");
+    this.changeOutage = new Outage(directory, "takes no changes");
   }
 
   /** What is read with a connection. */
@@ -63,22 +72,21 @@ final class Database implements AutoCloseable {
       config.addDataSourceProperty("user", settings.user());
       config.addDataSourceProperty("password", settings.password());
     }
-    requireEntry(directory, config);
     config.setConnectionInitSql(dialect.firstStatement());
     config.setMaximumPoolSize(settings.connections());
     config.setMinimumIdle(1);
     config.setConnectionTimeout(LOAN_MILLIS);
     config.setValidationTimeout(LOAN_MILLIS);
-    config.setInitializationFailTimeout(-1);
-    return new Database(directory, new HikariDataSource(config));
-  }
-
-  /** Connects once; the pool would try for a while, and not say why it cannot. */
-  private static void requireEntry(Path directory, HikariConfig config) {
+    // Connects once and keeps the connection, which may take longer than a call waits for one.
+    config.setInitializationFailTimeout(1);
     try {
-      DriverManager.getConnection(config.getJdbcUrl(), config.getDataSourceProperties()).close();
-    } catch (SQLException e) {
-      throw Failures.isUnavailable(e) ? Outage.unavailable(directory, e) : new DatabaseFailure(e);
+      return new Database(directory, dialect, new HikariDataSource(config));
+    } catch (HikariPool.PoolInitializationException failed) {
+      SQLException e =
+          failed.getCause() instanceof SQLException cause ? cause : new SQLException(failed);
+      throw Failures.isUnavailable(e) || Failures.isRefusedForNow(e)
+          ? new Outage(directory, "cannot be reached").exception(e)
+          : new DatabaseFailure(e);
     }
   }
 
@@ -90,7 +98,7 @@ final class Database implements AutoCloseable {
       outage.onAnswer();
       return result;
     } catch (SQLException e) {
-      throw failure(e);
+      throw failure(e, outage);
     } finally {
       outage.end(isTrial);
     }
@@ -99,18 +107,35 @@ final class Database implements AutoCloseable {
   /** Changes something, as a whole or not at all; it is on the disk when this returns. */
   void change(Change change) {
     boolean isTrial = outage.begin();
+    boolean isChangeTrial = false;
     try {
-      for (int i = 0; i < MOST_COLLISIONS; i++) {
-        if (tryChange(change)) {
-          outage.onAnswer();
-          return;
-        }
+      isChangeTrial = changeOutage.begin();
+      boolean isMade = false;
+      for (int i = 0; i < MOST_COLLISIONS && !isMade; i++) {
+        isMade = tryChange(change);
       }
-      changeOrFail(change);
+      if (!isMade) {
+        changeOrFail(change);
+      }
+      outage.onAnswer();
+      changeOutage.onAnswer();
     } catch (SQLException e) {
-      throw failure(e);
+      throw failure(e, changeOutage);
     } finally {
       outage.end(isTrial);
+      changeOutage.end(isChangeTrial);
+    }
+  }
+
+  /** Runs a statement that maintains tables: outside a transaction, and it may take a while. */
+  void maintain(String sql) {
+    try (Connection connection = pool.getConnection();
+        Statement statement = connection.createStatement()) {
+      connection.setNetworkTimeout(Runnable::run, MAINTENANCE_MILLIS);
+      statement.executeUpdate(sql);
+    } catch (SQLException e) {
+      // Whatever the reason, the rows are as they were.
+      throw changeOutage.exception(e);
     }
   }
 
@@ -136,18 +161,27 @@ final class Database implements AutoCloseable {
     }
   }
 
+  Dialect dialect() {
+    return dialect;
+  }
+
   int connectionsInUse() {
     return pool.getHikariPoolMXBean().getActiveConnections();
   }
 
-  /** Where transactions still collide, the log in front tries later. */
-  private RuntimeException failure(SQLException e) {
-    if (!Failures.isUnavailable(e) && !Failures.isCollision(e)) {
+  /**
+   * @param onRefusal the outage that begins if the server is there, but refuses the call for now
+   */
+  private RuntimeException failure(SQLException e, Outage onRefusal) {
+    boolean isUnavailable = Failures.isUnavailable(e);
+    if (!isUnavailable && !Failures.isRefusedForNow(e)) {
       return new DatabaseFailure(e);
     }
-    // The others are as dead as this one.
-    pool.getHikariPoolMXBean().softEvictConnections();
-    return outage.onFailure(e);
+    if (!Failures.isPoolTimeout(e)) {
+      // The others are as dead as this one, or lead to a server that is no longer the primary.
+      pool.getHikariPoolMXBean().softEvictConnections();
+    }
+    return (isUnavailable ? outage : onRefusal).onFailure(e);
   }
 
   @Override

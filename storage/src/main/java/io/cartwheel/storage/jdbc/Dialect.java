@@ -100,12 +100,7 @@ enum Dialect {
     }
   },
 
-  SQLITE(
-      "org.sqlite.JDBC",
-      "BLOB",
-      "BLOB",
-      " WITHOUT ROWID",
-      "ON CONFLICT (k) DO UPDATE SET v = excluded.v, checksum = excluded.checksum") {
+  SQLITE("org.sqlite.JDBC", "BLOB", "BLOB", "", "") {
     @Override
     Map<String, String> properties() {
       return Map.of(
@@ -115,9 +110,16 @@ enum Dialect {
           "transaction_mode", "IMMEDIATE");
     }
 
+    /** Else the write-ahead log would keep the size of the largest transaction. */
     @Override
     String firstStatement() {
-      return "SELECT 1";
+      return "PRAGMA journal_size_limit = " + (8 << 20);
+    }
+
+    /** An update would leave a shrunken row alone in its page; a delete merges sparse pages. */
+    @Override
+    String upsert(String name) {
+      return "INSERT OR REPLACE INTO " + name + " (k, whole_key, v, checksum) VALUES (?, ?, ?, ?)";
     }
 
     @Override
@@ -127,7 +129,7 @@ enum Dialect {
   };
 
   /** So long may a server take to let somebody in. */
-  static final int CONNECT_MILLIS = 3_000;
+  static final int CONNECT_MILLIS = 10_000;
 
   /** So long may it be silent; statements are small enough to take much less. */
   static final int ANSWER_MILLIS = 5_000;

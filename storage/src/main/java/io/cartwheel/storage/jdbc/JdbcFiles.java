@@ -1,5 +1,7 @@
 package io.cartwheel.storage.jdbc;
 
+import io.cartwheel.storage.Compaction;
+import io.cartwheel.storage.DiskUsage;
 import io.cartwheel.storage.RowFiles;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
@@ -25,6 +27,7 @@ final class JdbcFiles implements RowFiles {
   private final Database database;
   private final Database.Change fence;
   private final Moments moments;
+  private final TableSpace space;
   private final Map<Table, Tables> tables = new LinkedHashMap<>();
 
   /** What a table is in the database. */
@@ -46,19 +49,21 @@ final class JdbcFiles implements RowFiles {
    * @param names names in the database, by table
    * @param firstChange above all numbers of changes that any process has used
    * @param fence throws where another process has opened the tables since; begins each change
+   * @param space measures and compacts these tables
    */
   JdbcFiles(
       Database database,
-      Dialect dialect,
       Map<Table, TableNames> names,
       long firstChange,
-      Database.Change fence) {
+      Database.Change fence,
+      TableSpace space) {
+    this.space = space;
     this.database = database;
     this.fence = fence;
     this.moments = new Moments(firstChange);
     names.forEach(
         (table, its) -> {
-          RowTable rows = new RowTable(its.rows(), dialect);
+          RowTable rows = new RowTable(its.rows(), database.dialect());
           tables.put(table, new Tables(rows, new Notes(its.notes(), rows)));
         });
   }
@@ -123,6 +128,7 @@ final class JdbcFiles implements RowFiles {
           }
           its.rows.write(connection, some);
         });
+    space.onChanged(some.size());
   }
 
   /**
@@ -165,6 +171,23 @@ final class JdbcFiles implements RowFiles {
   @Override
   public Map<String, Long> gauges() {
     return Map.of("connections-used", (long) database.connectionsInUse());
+  }
+
+  @Override
+  public DiskUsage diskUsage() {
+    return space.usage();
+  }
+
+  @Override
+  public Compaction compaction() {
+    return Compaction.inOrder(
+        List.of(
+            Compaction.once(() -> tables.values().forEach(this::forgetNotes)), space.compaction()));
+  }
+
+  @Override
+  public long compactionRoomBytes() {
+    return space.compactionRoomBytes();
   }
 
   @Override

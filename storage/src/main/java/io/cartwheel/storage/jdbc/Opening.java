@@ -76,6 +76,7 @@ final class Opening {
     JdbcSettings own = settings.ofFile();
     String url = own.url() + data.resolve(ROWS).toAbsolutePath();
     try {
+      SqliteFile.prepare(data.resolve(ROWS));
       return finish(new Register(directory, own, tables).open(url, claim), claim, FILE);
     } catch (DatabaseFailure e) {
       throw StorageException.damaged(directory, String.valueOf(e.getMessage()), e);

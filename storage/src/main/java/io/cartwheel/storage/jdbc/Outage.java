@@ -1,5 +1,6 @@
 package io.cartwheel.storage.jdbc;
 
+import io.cartwheel.storage.DiskFullException;
 import io.cartwheel.storage.UnavailableException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,6 +23,7 @@ final class Outage {
   private static final Logger log = LoggerFactory.getLogger(Outage.class);
 
   private final Path directory;
+  private final String symptom;
 
   /** Why the database could not be reached; null if it could. */
   private final AtomicReference<@Nullable SQLException> cause = new AtomicReference<>();
@@ -34,8 +36,10 @@ final class Outage {
 
   /**
    * @param directory for messages
+   * @param symptom for messages; completes "the database ..."
    */
-  Outage(Path directory) {
+  Outage(Path directory, String symptom) {
+    this.symptom = symptom;
     this.directory = directory;
   }
 
@@ -51,7 +55,7 @@ final class Outage {
       return false;
     }
     if (System.nanoTime() - nextTrial < 0 || !trial.compareAndSet(false, true)) {
-      throw unavailable(directory, known);
+      throw exception(known);
     }
     return true;
   }
@@ -65,7 +69,7 @@ final class Outage {
   /** The database has answered. */
   void onAnswer() {
     if (cause.get() != null && cause.getAndSet(null) != null) {
-      log.info("the database of {} can be reached again", directory);
+      log.info("the database of {} is back", directory);
     }
   }
 
@@ -74,18 +78,25 @@ final class Outage {
     nextTrial = System.nanoTime() + PAUSE_NANOS;
     if (cause.getAndSet(failure) == null) {
       log.warn(
-          "the database of {} cannot be reached: {}; rows stay in the log until it can",
+          "the database of {} {}: {}; rows stay in the log meanwhile",
           directory,
+          symptom,
           Failures.reason(failure));
     }
-    return unavailable(directory, failure);
+    return exception(failure);
   }
 
-  static UnavailableException unavailable(Path directory, SQLException cause) {
+  /** What to throw for a failure, without remembering it. */
+  UnavailableException exception(SQLException cause) {
+    if (Failures.isLocalDiskFull(cause)) {
+      return new DiskFullException(directory, cause);
+    }
     return new UnavailableException(
         "the database of "
             + directory
-            + " cannot be reached: "
+            + " "
+            + symptom
+            + ": "
             + Failures.reason(cause)
             + "; start it, or see to storage.jdbc.url",
         cause);

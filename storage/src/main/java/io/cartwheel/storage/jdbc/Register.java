@@ -70,10 +70,15 @@ final class Register {
       JdbcFiles files =
           new JdbcFiles(
               database,
-              dialect,
               names,
               openings << CHANGE_BITS,
-              connection -> requireLast(connection, openings));
+              connection -> requireLast(connection, openings),
+              dialect == Dialect.SQLITE
+                  ? new SqliteSpace(
+                      database,
+                      Path.of(url.substring(JdbcSettings.FILE_URL.length())),
+                      names.values())
+                  : new ServerSpace(database, names.values()));
       files.clean(!claim.isMade());
       opened = true;
       return files;
