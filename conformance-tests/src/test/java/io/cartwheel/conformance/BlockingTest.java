@@ -44,6 +44,56 @@ class BlockingTest {
   }
 
   @Test
+  void waitersOnSeveralKeys_areServedInOrderOfArrival_whicheverKeyIsFilled(TestCluster cluster)
+      throws IOException {
+    List<RawClient> waiters = new ArrayList<>();
+    for (int node : new int[] {0, 1, 2, 0, 0, 1}) {
+      waiters.add(blocked(cluster.node(node), "BLPOP block:fifo0 block:fifo1 0"));
+    }
+    RawClient pusher = connect(cluster.node(2));
+    for (int i = 0; i < waiters.size(); i++) {
+      pusher.call("RPUSH", "block:fifo" + i % 2, "" + i);
+      assertEquals(List.of("block:fifo" + i % 2, "" + i), texts(waiters.get(i)));
+    }
+  }
+
+  @Test
+  void keysFilledInOneTransaction_areTakenInTheWaitersOrderOfPreference(TestCluster cluster)
+      throws IOException {
+    List<RawClient> waiters = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      waiters.add(blocked(cluster.node(0), "BLPOP {prefer}high {prefer}low 0"));
+    }
+    connect(cluster.node(1))
+        .sendRaw(
+            "MULTI\r\nRPUSH {prefer}low c\r\nRPUSH {prefer}high a b\r\nEXEC\r\n"
+                .getBytes(ISO_8859_1));
+    assertEquals(List.of("{prefer}high", "a"), texts(waiters.get(0)));
+    assertEquals(List.of("{prefer}high", "b"), texts(waiters.get(1)));
+    assertEquals(List.of("{prefer}low", "c"), texts(waiters.get(2)));
+  }
+
+  @Test
+  void consumersOfSeveralStreams_shareABacklog(TestCluster cluster) throws IOException {
+    RawClient writer = connect(cluster.node(0));
+    writer.call("XGROUP", "CREATE", "{share}a", "g", "$", "MKSTREAM");
+    writer.call("XGROUP", "CREATE", "{share}b", "g", "$", "MKSTREAM");
+    List<RawClient> consumers = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      consumers.add(
+          blocked(
+              cluster.node(i % 2),
+              "XREADGROUP GROUP g c" + i + " COUNT 1 BLOCK 0 STREAMS {share}a {share}b > >"));
+    }
+    writer.call(
+        "EVAL", "for i = 1, 4 do redis.call('xadd', KEYS[1], i, 'f', 'v') end", "1", "{share}b");
+    for (int i = 0; i < consumers.size(); i++) {
+      String reply = consumers.get(i).read();
+      assertTrue(reply.contains("{share}b") && reply.contains("\r\n" + (i + 1) + "-0\r\n"), reply);
+    }
+  }
+
+  @Test
   void whoHasGoneOrTimedOut_takesNothing_andHoldsUpNobody(TestCluster cluster) throws IOException {
     RawClient gone = blocked(cluster.node(0), "BLPOP block:gone 0");
     RawClient pusher = connect(cluster.node(0));

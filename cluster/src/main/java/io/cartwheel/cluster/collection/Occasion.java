@@ -158,8 +158,8 @@ public final class Occasion {
   }
 
   /** As {@link Lines#isTurnOf}. */
-  public boolean isTurnOf(Lines.Waiter waiter, Lines.Line line, long supply) {
-    return lines.isTurnOf(waiter, line, supply);
+  public boolean isTurnOf(Lines.Claim claim, Lines.Line line, long supply) {
+    return lines.isTurnOf(claim, line, supply);
   }
 
   /**

@@ -61,8 +61,13 @@ public sealed interface Notice {
     }
   }
 
-  /** A client that blocks with this ticket is to try again. */
-  record Called(long ticket) implements Notice {}
+  /** A blocked client of each place with one of these tickets is to try again. */
+  record Called(List<Long> tickets) implements Notice {
+    @Override
+    public long sizeBytes() {
+      return OVERHEAD_BYTES + (long) Long.BYTES * tickets.size();
+    }
+  }
 
   /** The sender may have dropped notices for the receiver, and forgotten its interest. */
   record Gap() implements Notice {}

@@ -85,7 +85,7 @@ final class NoticeFormats {
       out.writeByte(INTEREST).writeLong(interest.events());
       Fields.list(out, interest.prefixes(), ByteWriter::writeBytes);
     } else if (notice instanceof Notice.Called called) {
-      out.writeByte(CALLED).writeLong(called.ticket());
+      Fields.list(out.writeByte(CALLED), called.tickets(), ByteWriter::writeLong);
     } else {
       out.writeByte(GAP);
     }
@@ -102,7 +102,7 @@ final class NoticeFormats {
               in.readLong(),
               in.readBoolean() ? new RequestId(in.readLong(), in.readVarint()) : null);
       case INTEREST -> new Notice.Interest(in.readLong(), Fields.list(in, ByteReader::readBytes));
-      case CALLED -> new Notice.Called(in.readLong());
+      case CALLED -> new Notice.Called(Fields.list(in, ByteReader::readLong));
       case GAP -> new Notice.Gap();
       default -> throw new MalformedException("a notice of kind " + kind);
     };

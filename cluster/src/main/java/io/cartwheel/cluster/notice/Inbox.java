@@ -100,7 +100,7 @@ final class Inbox {
     } else if (notice instanceof Notice.Changed changed) {
       changes.onTold(changed);
     } else if (notice instanceof Notice.Called called) {
-      listener.onCalled(called.ticket());
+      listener.onCalled(called.tickets());
     } else if (notice instanceof Notice.Interest interest) {
       interests.set(from, interest);
       return 1;

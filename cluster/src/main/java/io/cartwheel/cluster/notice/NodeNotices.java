@@ -125,7 +125,7 @@ public final class NodeNotices implements Notices {
       this.lines =
           new WaitingLines(
               shard.loop(),
-              waiter -> streams.tell(waiter.node(), new Notice.Called(waiter.ticket())),
+              (node, tickets) -> streams.tell(node, new Notice.Called(tickets)),
               settings.replicaTimeoutMillis,
               roomBytes / 2);
       this.events = new KeyEvents(interests, streams, lines, NodeNotices.this::invalidate);

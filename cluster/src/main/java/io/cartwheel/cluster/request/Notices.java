@@ -78,10 +78,9 @@ public interface Notices {
     default void onChanged(EntryId key, @Nullable RequestId writer) {}
 
     /**
-     * The waiter with this ticket is to try again, see {@link
-     * io.cartwheel.cluster.collection.Lines}.
+     * The places with these tickets are called, see {@link io.cartwheel.cluster.collection.Lines}.
      */
-    default void onCalled(long ticket) {}
+    default void onCalled(List<Long> tickets) {}
 
     /** Changes and calls may have gone untold: whatever was read may be out of date. */
     default void onLost() {}

@@ -32,7 +32,7 @@ class WaitingLinesTest {
   private final WaitingLines lines =
       new WaitingLines(
           time.newLoop(),
-          waiter -> called.add(waiter.ticket()),
+          (node, tickets) -> called.addAll(tickets),
           TIMEOUT_MILLIS,
           ROOM_PLACES * WaitingLines.PLACE_BYTES);
 
@@ -55,7 +55,7 @@ class WaitingLinesTest {
     queue(2);
     change(Sibling.LIST, OTHER);
     assertCalled(0L);
-    queue(1);
+    visit(answer(0, 0, Lines.Claim.NOBODY), Lines.Finding.EMPTY, true);
     change(Sibling.LIST, TRY);
     time.advanceMillis(Lines.RENEWAL_MILLIS);
     assertCalled();
@@ -75,11 +75,47 @@ class WaitingLinesTest {
   @Test
   void newcomer_goesFirstOnlyIfThereIsPlenty_andElseHasTheFirstCalled() {
     queue(2);
-    assertTrue(lines.isTurnOf(waiter(0), LINE, 1));
-    assertTrue(lines.isTurnOf(waiter(9), LINE, 2 + WaitingLines.PLENTY));
-    assertFalse(lines.isTurnOf(waiter(9), LINE, 1 + WaitingLines.PLENTY));
-    lines.onVisit(new Lines.Visit(waiter(9), List.of(), List.of(LINE)), TRY);
+    assertTrue(lines.isTurnOf(newcomer(0), LINE, 1));
+    assertTrue(lines.isTurnOf(newcomer(9), LINE, 2 + Lines.PLENTY));
+    assertFalse(lines.isTurnOf(newcomer(9), LINE, 1 + Lines.PLENTY));
+    visit(newcomer(9), Lines.Finding.PASSED, true);
     assertCalled(0L);
+  }
+
+  @Test
+  void sharedPlace_isRankedByItsNextClient_onceOneIsServed() {
+    queue(2);
+    change(Sibling.LIST, OTHER);
+    assertCalled(0L);
+    visit(answer(0, 0, 5), Lines.Finding.MORE, false);
+    assertCalled(1L);
+    visit(answer(1, 1, Lines.Claim.NOBODY), Lines.Finding.MORE, false);
+    assertCalled(0L);
+    visit(answer(0, 5, 6), Lines.Finding.EMPTY, false);
+    change(Sibling.LIST, TRY);
+    assertCalled();
+  }
+
+  @Test
+  void outdatedRanks_areCorrected_butOnlySoOftenInASecond() {
+    queue(2);
+    change(Sibling.LIST, OTHER);
+    int next = 0;
+    for (; next < WaitingLines.CORRECTIONS_PER_SECOND; next++) {
+      assertCalled((long) next % 2);
+      Lines.Claim younger = answer(next % 2, 100 + next, 1_000);
+      assertFalse(lines.isTurnOf(younger, LINE, 1));
+      visit(younger, Lines.Finding.PASSED, true);
+    }
+    assertCalled((long) next % 2);
+    Lines.Claim younger = answer(next % 2, 100 + next, 1_000);
+    assertTrue(lines.isTurnOf(younger, LINE, 1));
+    visit(younger, Lines.Finding.EMPTY, false);
+
+    time.advanceMillis(1_000);
+    change(Sibling.LIST, OTHER);
+    assertCalled((long) (next + 1) % 2);
+    assertFalse(lines.isTurnOf(answer((next + 1) % 2, 2_000, 3_000), LINE, 1));
   }
 
   @Test
@@ -101,7 +137,7 @@ class WaitingLinesTest {
     time.advanceMillis(WaitingLines.SWEEP_MILLIS);
     assertCalled(1L);
     leave(0);
-    assertTrue(lines.isTurnOf(waiter(9), LINE, 1));
+    assertTrue(lines.isTurnOf(newcomer(9), LINE, 1));
   }
 
   @Test
@@ -114,18 +150,32 @@ class WaitingLinesTest {
     }
   }
 
-  private static Lines.Waiter waiter(int ticket) {
-    return new Lines.Waiter(new NodeName(ticket % 2 == 0 ? "even" : "odd"), ticket);
+  private static Lines.Place place(int ticket) {
+    return new Lines.Place(new NodeName(ticket % 2 == 0 ? "even" : "odd"), ticket);
   }
 
-  private void queue(int waiters) {
-    for (int i = 0; i < waiters; i++) {
-      lines.onVisit(new Lines.Visit(waiter(i), List.of(LINE), List.of()), TRY);
+  /** Newcomers arrive in the order of their tickets. */
+  private static Lines.Claim newcomer(int ticket) {
+    return new Lines.Claim(place(ticket), ticket, false, ticket, 0);
+  }
+
+  private static Lines.Claim answer(int ticket, long arrivalMicros, long nextMicros) {
+    return new Lines.Claim(place(ticket), arrivalMicros, true, nextMicros, 0);
+  }
+
+  private void queue(int places) {
+    for (int i = 0; i < places; i++) {
+      visit(newcomer(i), Lines.Finding.EMPTY, true);
     }
   }
 
+  private void visit(Lines.Claim claim, Lines.Finding finding, boolean waits) {
+    lines.onVisit(
+        new Lines.Visit(List.of(new Lines.Outcome(claim, LINE, finding)), waits, List.of()), TRY);
+  }
+
   private void leave(int ticket) {
-    lines.onVisit(Lines.Visit.leaving(waiter(ticket)), OTHER);
+    lines.onVisit(Lines.Visit.releasing(List.of(place(ticket))), OTHER);
   }
 
   private void change(byte type, RequestId request) {

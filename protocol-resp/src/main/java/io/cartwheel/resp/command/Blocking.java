@@ -95,6 +95,11 @@ public final class Blocking {
     return wait;
   }
 
+  /** Runs a task on the connection's loop, never within this call. From any thread. */
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
   /** The client is gone: the wait ends, if there is one. */
   public void close() {
     isClosed = true;

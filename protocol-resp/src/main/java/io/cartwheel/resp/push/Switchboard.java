@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class Switchboard implements Notices.Listener {
   private final LongFunction<@Nullable Receiver> connections;
   private final Channels channels = new Channels();
   private final Trackers trackers;
-  private final Tickets tickets = new Tickets();
+  private final WaitQueues waitQueues = new WaitQueues(InstantSource.system());
   private volatile Consumer<byte[]> nodeListener = payload -> {};
 
   /**
@@ -68,8 +69,8 @@ public final class Switchboard implements Notices.Listener {
     return channels;
   }
 
-  public Tickets tickets() {
-    return tickets;
+  public WaitQueues waitQueues() {
+    return waitQueues;
   }
 
   public Trackers trackers() {
@@ -148,11 +149,11 @@ public final class Switchboard implements Notices.Listener {
   @Override
   public void onLost() {
     trackers.onLost();
-    tickets.callAll();
+    waitQueues.callAll();
   }
 
   @Override
-  public void onCalled(long ticket) {
-    tickets.call(ticket);
+  public void onCalled(List<Long> tickets) {
+    waitQueues.call(tickets);
   }
 }

@@ -4,9 +4,9 @@
  *
  * <p>A connection has its {@code Subscriptions} and its {@code Tracker}; the node finds them
  * through {@code Channels} and {@code Trackers}. {@code Switchboard} joins these to the other
- * nodes.
+ * nodes, and hands the calls for blocked clients to {@code WaitQueues}.
  *
- * <p>May import {@code protocol}, and the cluster's {@code request}, {@code ring} and {@code
- * version}. Start with {@link io.cartwheel.resp.push.Switchboard}.
+ * <p>May import {@code protocol}, and the cluster's {@code collection}, {@code request}, {@code
+ * ring} and {@code version}. Start with {@link io.cartwheel.resp.push.Switchboard}.
  */
 package io.cartwheel.resp.push;

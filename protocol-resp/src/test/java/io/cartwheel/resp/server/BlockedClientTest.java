@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What comes between the tries of a client that blocks. The test calls it, as a coordinator would.
@@ -89,7 +91,7 @@ class BlockedClientTest {
   @Test
   void shortestTimeout_leavesThoseAheadTimeToTakeOrToGo() throws Exception {
     other.call("RPUSH", "q", "a").expect(":1\r\n");
-    server.coordinator.lines = (waiter, line, supply) -> false;
+    server.coordinator.lines = (claim, line, supply) -> false;
     long begunNanos = System.nanoTime();
 
     client.call("BLPOP", "q", "empty", "0.001").expect("*-1\r\n");
@@ -115,6 +117,32 @@ class BlockedClientTest {
     call();
     client.expect(
         "-NOQUORUM 1 of 2 replicas answered in 5 ms; the write may still take effect\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BRPOP a b c 0",
+        "BZPOPMIN a b c 0",
+        "BLMPOP 0 2 a b LEFT",
+        "XREADGROUP GROUP g c BLOCK 0 STREAMS {s}a {s}b > >"
+      })
+  void secondWaiterOnTheSameKeys_comesAndGoesWithoutARequest(String command) throws Exception {
+    other
+        .send("XGROUP CREATE {s}a g $ MKSTREAM\r\nXGROUP CREATE {s}b g $ MKSTREAM\r\n")
+        .expect("+OK\r\n+OK\r\n");
+    try (RawClient first = server.client()) {
+      first.send(command + "\r\n");
+      awaitInfo("blocked_clients:1");
+      server.faults.answers = heldAnswers::add;
+
+      client.send(command + "\r\n");
+      awaitInfo("blocked_clients:2");
+      other.call("CLIENT", "UNBLOCK", id).expect(":1\r\n");
+      client.expect("*-1\r\n");
+
+      assertTrue(heldAnswers.isEmpty());
+    }
   }
 
   @Test

@@ -20,13 +20,8 @@ public interface Action {
    */
   Reply run(Step step) throws ReplyException;
 
-  /** Of a command with the flag {@code blocking}: false if with these words it never does. */
-  default boolean mayBlock() {
-    return true;
-  }
-
-  /** The consumer group for which it waits, if any: of one group, one waiter at a time is woken. */
-  default byte @Nullable [] groupName() {
+  /** What it waits for if it finds nothing; null if with these words it never blocks. */
+  default @Nullable Demand demand() {
     return null;
   }
 

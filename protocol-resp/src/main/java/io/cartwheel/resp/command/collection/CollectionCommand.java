@@ -20,20 +20,14 @@ import java.util.stream.Stream;
  * A command that runs on the elements of keys of one slot. One without the flag {@code write}
  * stores nothing.
  */
-public record CollectionCommand(Action.Parser parser, boolean isQuery, boolean isBlocking)
-    implements Handler {
-  /** One that never blocks. */
-  public CollectionCommand(Action.Parser parser, boolean isQuery) {
-    this(parser, isQuery, false);
-  }
-
+public record CollectionCommand(Action.Parser parser, boolean isQuery) implements Handler {
   /** Completes the command. */
   public static CommandSpec of(CommandSpec.Builder builder, String summary, Action.Parser parser) {
     CommandSpec spec = builder.build(summary, null);
     boolean isBlocking = spec.has("blocking");
     return builder
         .order(isBlocking ? CommandSpec.Order.WAITING : spec.order())
-        .build(summary, new CollectionCommand(parser, !spec.isWrite(), isBlocking));
+        .build(summary, new CollectionCommand(parser, !spec.isWrite()));
   }
 
   /** Reads the updates of all such commands and subcommands among these. */
@@ -77,7 +71,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery, boolean i
         new Invocation(
             call.name(), call.argv(), places, call.protocolVersion(), call.encodingLimits(), false);
     CollectionUpdate update = new CollectionUpdate(invocation, action, isQuery);
-    if (goesKeyByKey || (isBlocking && action.mayBlock())) {
+    if (goesKeyByKey || action.demand() != null) {
       return waiting(call, keys, update);
     }
     if (keys.size() > 1 && action instanceof Action.OfAnySlots any && !OneSlot.holds(call)) {
@@ -93,14 +87,14 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery, boolean i
 
   private Plan waiting(Call call, List<Key> keys, CollectionUpdate update) {
     return new Plan.Waiting(
-        new Plan.Task(to -> new Waiter(call, keys, update, parser, to).begin(isBlocking)),
+        new Plan.Task(to -> new Waiter(call, keys, update, parser, to).proceed()),
         new Plan.Write(keys, update, null, 0));
   }
 
   @Override
   public boolean mayWait(byte[][] argv) {
     try {
-      return parser.parse(argv).mayBlock();
+      return parser.parse(argv).demand() != null;
     } catch (ReplyException wrong) {
       return false;
     }

@@ -49,11 +49,11 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
 
   @Override
   public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    byte[] encoded = run(new Step(invocation, keys, events));
+    byte[] encoded = ReplyBytes.encode(reply(new Step(invocation, keys, events)));
     return isQuery ? ReplyBytes.withMissed(missing(keys), encoded) : encoded;
   }
 
-  byte[] run(Step step) {
+  Reply reply(Step step) {
     Reply reply;
     try {
       reply = action.run(step);
@@ -61,7 +61,7 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
       reply = refused.reply();
     }
     step.end();
-    return ReplyBytes.encode(reply);
+    return reply;
   }
 
   private static BitSet missing(List<Draft> keys) {
@@ -75,6 +75,11 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
   @Override
   public CommandUpdate inTransaction() {
     return new CollectionUpdate(invocation.inTransaction(), action, isQuery);
+  }
+
+  /** As {@link Invocation#onKeys}. */
+  CollectionUpdate onKeys(List<Integer> kept) {
+    return new CollectionUpdate(invocation.onKeys(kept), action, isQuery);
   }
 
   /** The same command on the same keys, with other words. */

@@ -7,6 +7,8 @@ import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.FieldWriter;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * A command as it travels.
@@ -35,10 +37,13 @@ record Invocation(
     return new Invocation(name, argv, places, protocolVersion, limits, true);
   }
 
-  /** For a request that has only one of its keys, which stands for all of them. */
-  Invocation onOneKey() {
-    return new Invocation(
-        name, argv, new int[places.length], protocolVersion, limits, isInTransaction);
+  /** For a request that has only the keys at these ascending places; the others get -1. */
+  Invocation onKeys(List<Integer> kept) {
+    int[] among =
+        Arrays.stream(places)
+            .map(place -> Math.max(-1, Collections.binarySearch(kept, place)))
+            .toArray();
+    return new Invocation(name, argv, among, protocolVersion, limits, isInTransaction);
   }
 
   /** The same command with one key, and no other words. */

@@ -13,15 +13,19 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A waiter gives up its places at the coordinator of its keys. */
-record LeaveUpdate(Lines.Waiter waiter) implements CommandUpdate, Update.OfElements {
-  static final Opcode OPCODE = new Opcode(79, in -> new LeaveUpdate(readWaiter(in)));
+/** A node gives up places at the coordinator of their keys, which are of one slot. */
+record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate, Update.OfElements {
+  static final Opcode OPCODE =
+      new Opcode(
+          79,
+          in -> new LeaveUpdate(Stream.generate(() -> readPlace(in)).limit(in.count()).toList()));
 
   @Override
   public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    keys.get(0).occasion().visit(Lines.Visit.leaving(waiter));
+    keys.get(0).occasion().visit(Lines.Visit.releasing(places));
     return ReplyBytes.encode(Reply.OK);
   }
 
@@ -32,16 +36,16 @@ record LeaveUpdate(Lines.Waiter waiter) implements CommandUpdate, Update.OfEleme
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(0);
-    writeWaiter(waiter, out);
+    FieldWriter out = OPCODE.begin(0).i32(places.size());
+    places.forEach(place -> writePlace(place, out));
     return out.toBytes();
   }
 
-  static void writeWaiter(Lines.Waiter waiter, FieldWriter out) {
-    out.bytes(waiter.node().value().getBytes(UTF_8)).i64(waiter.ticket());
+  static void writePlace(Lines.Place place, FieldWriter out) {
+    out.bytes(place.node().value().getBytes(UTF_8)).i64(place.ticket());
   }
 
-  static Lines.Waiter readWaiter(FieldReader in) {
-    return new Lines.Waiter(new NodeName(new String(in.bytes(), UTF_8)), in.i64());
+  static Lines.Place readPlace(FieldReader in) {
+    return new Lines.Place(new NodeName(new String(in.bytes(), UTF_8)), in.i64());
   }
 }

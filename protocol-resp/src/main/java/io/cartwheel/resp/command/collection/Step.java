@@ -56,14 +56,22 @@ public final class Step {
   }
 
   /**
-   * The elements of a key; none if it does not exist, or if it is not the {@link Turn} of a command
-   * that blocks.
+   * Whether a waiter must treat a key as empty, and not ask for its {@link #key}: the request has
+   * come without it, or it is not the client's {@link Turn}.
+   */
+  public boolean isHidden(int key) {
+    int place = invocation.places()[key];
+    return place < 0 || (turn != null && turn.hides(place));
+  }
+
+  /**
+   * The elements of a key; none if it does not exist, or {@link #isHidden}.
    *
    * @throws ReplyException if it is of another type
    */
   public Elements elements(int key, ElementKind kind) throws ReplyException {
-    if (turn != null && turn.hides(key, key(key), kind)) {
-      return key(key).noElements(kind);
+    if (isHidden(key)) {
+      return keys.get(0).noElements(kind);
     }
     byte type = key(key).type();
     if (type != Draft.NONE && type != kind.type()) {
@@ -146,18 +154,24 @@ public final class Step {
   }
 
   /**
-   * The command has found nothing, and waits for the keys whose {@link #elements} it has asked for;
-   * to be returned as it is. Such a command must neither {@link #list} nor {@link #goOn}.
+   * The command has found nothing, and waits as its {@link Action#demand} says; to be returned as
+   * it is. Such a command must neither {@link #list} nor {@link #goOn}.
    *
-   * @param timeoutMillis from its first step; 0 for none
    * @param inTransaction the reply where it cannot wait; at the timeout it is the null array
    * @param argv of the same command on the same keys, for the next try
    */
-  public Reply block(long timeoutMillis, Reply inTransaction, byte[][] argv) {
+  public Reply block(Reply inTransaction, byte[][] argv) {
     if (turn == null) {
       return invocation.isInTransaction() ? inTransaction : Reply.NULL_ARRAY;
     }
-    return new Unfinished.Blocked(turn.onBlocked(timeoutMillis), argv).toReply();
+    return new Unfinished.Blocked(turn.onBlocked(), argv).toReply();
+  }
+
+  /** A stream has more entries for the group than this command takes, so others are woken. */
+  public void onBacklog(int key) {
+    if (turn != null) {
+      turn.onBacklog(invocation.places()[key]);
+    }
   }
 
   /** Whether the command has blocked, and tries again. */

@@ -3,99 +3,103 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.collection.Occasion;
-import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.Words;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What one run of a waiter's action may see. A key seems empty to it while others come first there,
- * or if the key has got another type since it began to wait. The keys that it has asked for are
- * those that it waits for.
+ * What one run of a waiter's action may see, and what the lines learn from it. A key seems empty to
+ * the action while others come first there, or if it has got another type since the wait began.
+ * Keys are numbered as in the request; those with a claim come first.
  */
 final class Turn {
-  /** In place of the number of one key. */
-  static final int ALL_KEYS = -1;
+  private final Demand demand;
+  private final List<Lines.Claim> claims;
+  private final List<Draft> keys;
+  private final boolean hasWaited;
 
-  /**
-   * Who has to let others go first waits so long at least: they may just be leaving, or there may
-   * be enough for all. An idle Redis is as late with a timeout.
-   */
-  private static final long LEAST_PASSED_MILLIS = 100;
+  /** The keys in which an older client comes first. */
+  private final BitSet passed = new BitSet();
 
-  /**
-   * Who tries, and what.
-   *
-   * @param waiter null for a command that never waits
-   * @param onlyKey the number of the one key that has come along, or {@link #ALL_KEYS}
-   */
-  record Claim(Lines.@Nullable Waiter waiter, int onlyKey, boolean hasWaited) {}
-
-  private final Claim claim;
-  private final byte @Nullable [] group;
-  private final List<Lines.Line> empty = new ArrayList<>(1);
-  private final List<Lines.Line> passed = new ArrayList<>(0);
-
-  /** From then on nothing is hidden: the next key is where the element goes. */
-  private boolean hasFound;
+  /** The streams that have more entries for the group than this run has taken. */
+  private final BitSet backlogged = new BitSet();
 
   private boolean waits;
 
-  /**
-   * @param group of the consumers of a stream, if the waiter is one of them
-   */
-  Turn(Claim claim, byte @Nullable [] group) {
-    this.claim = claim;
-    this.group = group;
+  Turn(Demand demand, List<Lines.Claim> claims, List<Draft> keys, boolean hasWaited) {
+    this.demand = demand;
+    this.claims = claims;
+    this.keys = keys;
+    this.hasWaited = hasWaited;
+    for (int key = 0; key < claims.size(); key++) {
+      Lines.Claim claim = claims.get(key);
+      // A group's backlog is not known before the action has run, so its newcomers do not queue.
+      boolean competes = demand.mode() == Demand.Mode.GROUP ? claim.isCalled() : supply(key) > 0;
+      passed.set(
+          key, competes && !keys.get(key).occasion().isTurnOf(claim, line(key), supply(key)));
+    }
   }
 
   boolean hasWaited() {
-    return claim.hasWaited;
+    return hasWaited;
   }
 
-  /** The action asks for the elements of a key; returns whether it gets none. */
-  boolean hides(int number, Draft key, ElementKind kind) {
-    if (claim.onlyKey != ALL_KEYS && number != claim.onlyKey) {
-      return true;
-    }
-    Lines.Waiter waiter = claim.waiter;
-    if (waiter == null || hasFound) {
-      return false;
-    }
-    if (group != null) {
-      // It is also to be told when its stream or its group is gone.
-      empty.add(new Lines.Line(key.key(), Draft.NONE, Words.text(group)));
-      return false;
-    }
-    // Readers of a stream take nothing from each other: each is a line of its own.
-    boolean onlyReads = kind.type() == Sibling.STREAM;
-    Lines.Line line =
-        new Lines.Line(
-            key.key(), kind.type(), onlyReads ? waiter.node().value() + " " + waiter.ticket() : "");
-    if (onlyReads || key.type() != kind.type()) {
-      empty.add(line);
-      return claim.hasWaited && key.type() != kind.type();
-    }
-    hasFound = key.occasion().isTurnOf(waiter, line, key.elements(kind).size());
-    passed.add(line);
-    return !hasFound;
+  boolean hides(int key) {
+    return passed.get(key)
+        || (hasWaited && key < claims.size() && !demand.isOfGroup() && !hasWantedType(key));
   }
 
-  /** The action has found nothing; returns for how long it is to wait, 0 for no limit. */
-  long onBlocked(long timeoutMillis) {
+  void onBacklog(int key) {
+    backlogged.set(key);
+  }
+
+  /** The action has found nothing; returns whether it had to let others go first. */
+  boolean onBlocked() {
     waits = true;
-    return passed.isEmpty() || timeoutMillis == 0
-        ? timeoutMillis
-        : Math.max(timeoutMillis, LEAST_PASSED_MILLIS);
+    return !passed.isEmpty();
   }
 
-  /** The action has run. */
-  void end(Occasion occasion) {
-    Lines.Waiter waiter = claim.waiter;
-    if (waiter != null) {
-      occasion.visit(waits ? new Lines.Visit(waiter, empty, passed) : Lines.Visit.leaving(waiter));
+  /**
+   * The action has run.
+   *
+   * @param isRefused whether it has ended in an error, which the next client must get, too
+   * @return the keys that newcomers should ask for rather than just queue: those with plenty, and
+   *     those that answer an error
+   */
+  BitSet end(boolean isRefused) {
+    List<Lines.Outcome> outcomes = new ArrayList<>(claims.size());
+    BitSet open = new BitSet();
+    for (int key = 0; key < claims.size(); key++) {
+      boolean hasMore = isRefused || backlogged.get(key) || supply(key) > 0;
+      Lines.Finding finding = hasMore ? Lines.Finding.MORE : Lines.Finding.EMPTY;
+      outcomes.add(
+          new Lines.Outcome(
+              claims.get(key), line(key), passed.get(key) ? Lines.Finding.PASSED : finding));
+      boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
+      open.set(
+          key, isRefused || hasOtherType || backlogged.get(key) || supply(key) >= Lines.PLENTY);
     }
+    keys.get(0).occasion().visit(new Lines.Visit(outcomes, waits, List.of()));
+    return open;
+  }
+
+  private boolean hasWantedType(int key) {
+    return keys.get(key).type() == demand.kind().type();
+  }
+
+  /** How many elements there are to be popped; entries of streams are not popped. */
+  private long supply(int key) {
+    return demand.kind() != ElementKind.ENTRY && hasWantedType(key)
+        ? keys.get(key).elements(demand.kind()).size()
+        : 0;
+  }
+
+  /** Readers of a stream take nothing from each other: each is a line of its own. */
+  private Lines.Line line(int key) {
+    Lines.Line line = demand.line(keys.get(key).key());
+    Lines.Place place = claims.get(key).place();
+    return demand.mode() == Demand.Mode.READ
+        ? new Lines.Line(line.key(), line.type(), place.node().value() + " " + place.ticket())
+        : line;
   }
 }

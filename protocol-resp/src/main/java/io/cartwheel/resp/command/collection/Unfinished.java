@@ -25,7 +25,7 @@ sealed interface Unfinished {
     }
     if (Blocked.TAG.equals(parts.get(0))) {
       return new Blocked(
-          ((Reply.Int) parts.get(1)).value(),
+          ((Reply.Int) parts.get(1)).value() != 0,
           parts.stream().skip(2).map(Unfinished::bytesOf).toArray(byte[][]::new));
     }
     return Listed.TAG.equals(parts.get(0))
@@ -69,15 +69,16 @@ sealed interface Unfinished {
     }
   }
 
-  /** There is nothing yet; these words are for the next try. */
-  record Blocked(long timeoutMillis, byte[][] argv) implements Unfinished {
+  /** There is nothing yet, or others come first; these words are for the next try. */
+  record Blocked(boolean wasPassed, byte[][] argv) implements Unfinished {
     private static final Reply TAG = new Reply.Simple("blocked");
 
     @Override
     public Reply toReply() {
       return new Reply.Array(
           Stream.concat(
-                  Stream.of(TAG, Reply.integer(timeoutMillis)), Stream.of(argv).map(Reply::bulk))
+                  Stream.of(TAG, Reply.integer(wasPassed ? 1 : 0)),
+                  Stream.of(argv).map(Reply::bulk))
               .toList());
     }
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
@@ -8,22 +9,24 @@ import io.cartwheel.resp.command.Blocking;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.command.update.SignedUpdate;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.push.Tickets;
+import io.cartwheel.resp.push.WaitQueues;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that may block, or that pops from keys of several slots, at the client's node. It tries
- * its keys; where it finds nothing it gets a place in the coordinator's {@link Lines}, and tries
- * again when it is called.
+ * A command that may block, or that pops from keys of several slots, at the client's node. It joins
+ * the node's {@link WaitQueues}, which say which keys to try: first in the command's order, and
+ * then, if it has found nothing, whenever one is called. A command that never blocks has queues of
+ * its own, which never get a place.
  *
- * <p>Only one try is under way at a time, so it never takes twice. None begins when the wait is
+ * <p>Only one attempt is under way at a time, so it never takes twice. None begins when the wait is
  * over; but one that is under way then is awaited, and what it has taken is the reply. On the
  * connection's loop.
  */
@@ -32,36 +35,30 @@ final class Waiter {
   private static final Set<String> POPS =
       Set.of("blpop", "brpop", "lmpop", "blmpop", "bzpopmin", "bzpopmax", "zmpop", "bzmpop");
 
-  /** Each of them takes a request with all words of the command. */
+  /** Each of them may take a request with all words of the command. */
   private static final int MAX_KEYS_APART = 256;
 
-  /** Keys that are tried together. */
-  private static final class Part {
-    private final List<Key> keys;
-    private final int onlyKey;
-    private Lines.@Nullable Waiter name;
-    private boolean isDue = true;
-    private boolean hasPlace;
-
-    Part(List<Key> keys, int onlyKey) {
-      this.keys = keys;
-      this.onlyKey = onlyKey;
-    }
-  }
+  /**
+   * Who queues behind others waits so long at least: they may just be leaving, or there may be
+   * enough for all. An idle Redis is as late with a timeout.
+   */
+  private static final long LEAST_QUEUED_MILLIS = 100;
 
   private final Call call;
+  private final List<Key> keys;
   private final Action.Parser parser;
   private final Consumer<Reply> to;
-  private final List<Part> parts = new ArrayList<>(1);
+  private final @Nullable Demand demand;
+  private final WaitQueues.Member member;
   private CollectionUpdate command;
 
-  /** Null until all keys have been tried once. */
+  /** Null until the first pass is over. */
   private Blocking.@Nullable Wait wait;
 
-  /** The reply if the try that is under way finds nothing; null while the wait is not over. */
+  /** The reply if the attempt that is under way finds nothing; null while the wait is not over. */
   private @Nullable Reply lastWord;
 
-  private long timeoutMillis;
+  private boolean wasPassed;
   private boolean isTrying;
   private boolean isAnswered;
 
@@ -75,17 +72,21 @@ final class Waiter {
       Action.Parser parser,
       Consumer<Reply> to) {
     this.call = call;
+    this.keys = keys;
+    this.command = command;
     this.parser = parser;
     this.to = to;
-    if (goesKeyByKey(call)) {
-      keys.forEach(key -> parts.add(new Part(List.of(key), call.keys().indexOf(key))));
-      this.command =
-          new CollectionUpdate(
-              command.invocation().onOneKey(), command.action(), command.isQuery());
-    } else {
-      parts.add(new Part(keys, Turn.ALL_KEYS));
-      this.command = command;
-    }
+    this.demand = command.action().demand();
+    Blocking blocking = call.client().blocking();
+    this.member =
+        call.services()
+            .switchboard()
+            .waitQueues()
+            .join(
+                call.services().ring().self(),
+                (isMove() ? keys.subList(0, 1) : keys).stream().map(this::lineOf).toList(),
+                demand != null && demand.isShared(),
+                attempt -> blocking.execute(() -> onCalled(attempt)));
   }
 
   /** Whether the keys are of several slots, and can be served all the same. */
@@ -97,82 +98,88 @@ final class Waiter {
         && keys.stream().anyMatch(key -> key.slot() != call.key().slot());
   }
 
-  void begin(boolean mayBlock) {
-    if (mayBlock) {
-      for (Part part : parts) {
-        long ticket = tickets().draw(() -> call.client().run(() -> onCalled(List.of(part))));
-        part.name = new Lines.Waiter(call.services().ring().self(), ticket);
+  private boolean isMove() {
+    return demand != null && demand.mode() == Demand.Mode.MOVE;
+  }
+
+  private Lines.Line lineOf(Key key) {
+    return demand == null ? new Lines.Line(key, Draft.NONE, "") : demand.line(key);
+  }
+
+  /** Begins or continues the first pass, and waits after it. */
+  void proceed() {
+    WaitQueues.Attempt attempt = member.nextOfFirstPass();
+    if (attempt != null) {
+      send(attempt);
+    } else if (demand == null || call.client().blocking().isClosed()) {
+      answer(Reply.NULL_ARRAY);
+    } else {
+      if (wait == null) {
+        beginWait(demand.timeoutMillis());
       }
+      member.park();
     }
-    tryNext();
   }
 
-  private void onCalled(List<Part> called) {
-    called.forEach(part -> part.isDue = true);
-    tryNext();
+  private void beginWait(long timeoutMillis) {
+    boolean isQueued = timeoutMillis > 0 && (wasPassed || member.hasSkipped());
+    long millis = isQueued ? Math.max(timeoutMillis, LEAST_QUEUED_MILLIS) : timeoutMillis;
+    wait = call.client().blocking().begin(millis, () -> Reply.NULL_ARRAY, this::onWaitOver);
+    renewLater(wait);
   }
 
-  private void tryNext() {
-    if (isTrying || isAnswered || (wait != null && wait.isOver())) {
-      return;
+  private void onCalled(WaitQueues.Attempt attempt) {
+    if (wait != null && !wait.isOver()) {
+      send(attempt);
     }
-    // Calls wait for the end of the first pass, or they could put off the timeout for ever.
-    Part part =
-        parts.stream()
-            .filter(one -> one.isDue && (wait != null || !one.hasPlace))
-            .findFirst()
-            .orElse(null);
-    if (part == null) {
-      return;
-    }
+  }
+
+  private void send(WaitQueues.Attempt attempt) {
     isTrying = true;
-    part.isDue = false;
+    List<Key> tried = isMove() ? keys : attempt.keys().stream().map(keys::get).toList();
+    CollectionUpdate part = tried.size() == keys.size() ? command : command.onKeys(attempt.keys());
     CommandUpdate update =
         SignedUpdate.of(
-            new TurnUpdate(command, new Turn.Claim(part.name, part.onlyKey, wait != null)),
-            call.client().tracker());
+            new TurnUpdate(part, attempt.claims(), wait != null), call.client().tracker());
     call.services()
         .coordinator()
         .write(
             update.isQuery()
-                ? WriteRequest.query(part.keys, update)
-                : WriteRequest.readModifyWrite(part.keys, update, 0),
-            result -> call.client().run(() -> onTried(part, result)));
+                ? WriteRequest.query(tried, update)
+                : WriteRequest.readModifyWrite(tried, update, 0),
+            result -> call.client().run(() -> onTried(tried, result)));
   }
 
-  private void onTried(Part part, Result<byte[]> result) {
+  private void onTried(List<Key> tried, Result<byte[]> result) {
     isTrying = false;
-    call.ledger().note(part.keys, result);
-    Reply reply = Failures.orReply(result, ReplyBytes::decode);
-    boolean isLast = part == parts.get(parts.size() - 1);
+    call.ledger().note(tried, result);
+    Reply reply = Failures.orReply(result, this::onAnswered);
     if (Unfinished.of(reply) instanceof Unfinished.Blocked blocked) {
-      part.hasPlace = true;
       command = command.withWords(blocked.argv(), parser);
-      timeoutMillis = Math.max(timeoutMillis, blocked.timeoutMillis());
-      if (wait == null && isLast) {
-        wait =
-            call.client().blocking().begin(timeoutMillis, () -> Reply.NULL_ARRAY, this::onWaitOver);
-        renewLater(wait);
-      }
-    } else if (reply != Reply.NULL_ARRAY || isLast) {
-      part.hasPlace = result.failure() != null;
+      wasPassed |= blocked.wasPassed();
+    } else if (reply != Reply.NULL_ARRAY) {
       answer(reply);
       return;
     }
     if (lastWord != null || call.client().blocking().isClosed()) {
       answer(lastWord != null ? lastWord : Reply.NULL_ARRAY);
     } else {
-      tryNext();
+      proceed();
     }
   }
 
-  /** In case the coordinator has forgotten it, or is another by now. */
+  private Reply onAnswered(byte[] bytes) {
+    TurnUpdate.Answer answer = TurnUpdate.Answer.decode(bytes);
+    member.onAnswered(Unfinished.of(answer.reply()) instanceof Unfinished.Blocked, answer.open());
+    return answer.reply();
+  }
+
   private void renewLater(Blocking.Wait current) {
     current.after(
         Lines.RENEWAL_MILLIS,
         () -> {
           renewLater(current);
-          onCalled(parts);
+          member.renew();
         });
   }
 
@@ -188,24 +195,21 @@ final class Waiter {
     if (wait != null) {
       wait.end();
     }
-    parts.forEach(this::leave);
+    release(member.leave());
     to.accept(reply);
   }
 
-  /** If that gets lost, the place goes when it is called in vain. */
-  private void leave(Part part) {
-    Lines.Waiter name = part.name;
-    if (name != null) {
-      tickets().giveBack(name.ticket());
-      if (part.hasPlace) {
-        call.services()
-            .coordinator()
-            .write(WriteRequest.query(part.keys, new LeaveUpdate(name)), result -> {});
-      }
+  /** One request for each slot. If it gets lost, a place goes when it is called in vain. */
+  private void release(Map<Integer, Lines.Place> places) {
+    Map<Integer, List<Integer>> bySlot = new LinkedHashMap<>(0);
+    for (int key : places.keySet()) {
+      bySlot.computeIfAbsent(keys.get(key).slot(), slot -> new ArrayList<>()).add(key);
     }
-  }
-
-  private Tickets tickets() {
-    return call.services().switchboard().tickets();
+    for (List<Integer> ofSlot : bySlot.values()) {
+      LeaveUpdate update = new LeaveUpdate(ofSlot.stream().map(places::get).toList());
+      call.services()
+          .coordinator()
+          .write(WriteRequest.query(List.of(keys.get(ofSlot.get(0))), update), result -> {});
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
+import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -94,14 +95,10 @@ final class EndActions {
   }
 
   /** Waits where the action would answer a null. */
-  static Action blocking(Action action, byte[][] argv, int timeoutAt) throws ReplyException {
-    long timeoutMillis = Timeouts.ofSeconds(argv[timeoutAt]);
-    return step -> {
-      Reply reply = action.run(step);
-      return reply == Reply.NULL || reply == Reply.NULL_ARRAY
-          ? step.block(timeoutMillis, reply, argv)
-          : reply;
-    };
+  static Action blocking(Demand.Mode mode, Action action, byte[][] argv, int timeoutAt)
+      throws ReplyException {
+    return new Demand(mode, ElementKind.ITEM, Timeouts.ofSeconds(argv[timeoutAt]))
+        .blocking(action, argv);
   }
 
   /** The number of the first key that has any; else -1. */

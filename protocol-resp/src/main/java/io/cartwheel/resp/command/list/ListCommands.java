@@ -5,6 +5,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.collection.CollectionCommand;
+import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.stream.Stream;
@@ -110,7 +111,9 @@ public final class ListCommands {
                 .complexity("O(log N)")
                 .arguments("key [key ...] timeout"),
             "Takes the head of the first list that has one, or waits for it.",
-            argv -> EndActions.blocking(EndActions.popFirst(End.LEFT), argv, argv.length - 1)),
+            argv ->
+                EndActions.blocking(
+                    Demand.Mode.POP, EndActions.popFirst(End.LEFT), argv, argv.length - 1)),
         CollectionCommand.of(
             command("brpop", -3, "list", "2.0.0")
                 .flags("write", "noscript", "blocking")
@@ -118,7 +121,9 @@ public final class ListCommands {
                 .complexity("O(log N)")
                 .arguments("key [key ...] timeout"),
             "Takes the tail of the first list that has one, or waits for it.",
-            argv -> EndActions.blocking(EndActions.popFirst(End.RIGHT), argv, argv.length - 1)),
+            argv ->
+                EndActions.blocking(
+                    Demand.Mode.POP, EndActions.popFirst(End.RIGHT), argv, argv.length - 1)),
         CollectionCommand.of(
             command("blmpop", -5, "list", "7.0.0")
                 .flags("write", "blocking", "movablekeys")
@@ -126,7 +131,7 @@ public final class ListCommands {
                 .complexity("O(M log N) for M items")
                 .arguments("timeout numkeys key [key ...] <LEFT|RIGHT> [COUNT count]"),
             "As LMPOP, but waits for an item.",
-            argv -> EndActions.blocking(EndActions.popSeveral(argv, 2), argv, 1)),
+            argv -> EndActions.blocking(Demand.Mode.POP, EndActions.popSeveral(argv, 2), argv, 1)),
         CollectionCommand.of(
             command("blmove", 6, "list", "6.2.0")
                 .flags("write", "denyoom", "noscript", "blocking")
@@ -137,7 +142,10 @@ public final class ListCommands {
             "As LMOVE, but waits for an item.",
             argv ->
                 EndActions.blocking(
-                    EndActions.move(End.parse(argv[3]), End.parse(argv[4])), argv, 5)),
+                    Demand.Mode.MOVE,
+                    EndActions.move(End.parse(argv[3]), End.parse(argv[4])),
+                    argv,
+                    5)),
         CollectionCommand.of(
             command("brpoplpush", 4, "list", "2.2.0")
                 .flags("write", "denyoom", "noscript", "blocking")
@@ -146,7 +154,9 @@ public final class ListCommands {
                 .complexity("O(log N)")
                 .arguments("source destination timeout"),
             "As RPOPLPUSH, but waits for an item.",
-            argv -> EndActions.blocking(EndActions.move(End.RIGHT, End.LEFT), argv, 3)));
+            argv ->
+                EndActions.blocking(
+                    Demand.Mode.MOVE, EndActions.move(End.RIGHT, End.LEFT), argv, 3)));
   }
 
   private static List<CommandSpec> byIndex() {

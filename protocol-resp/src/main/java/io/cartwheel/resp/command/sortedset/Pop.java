@@ -1,10 +1,12 @@
 package io.cartwheel.resp.command.sortedset;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
+import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -104,11 +106,8 @@ enum Pop {
   }
 
   private static Action orWait(Action attempt, byte[][] argv, int timeoutAt) throws ReplyException {
-    long timeoutMillis = Timeouts.ofSeconds(argv[timeoutAt]);
-    return step -> {
-      Reply reply = attempt.run(step);
-      return reply instanceof Reply.NullArray ? step.block(timeoutMillis, reply, argv) : reply;
-    };
+    return new Demand(Demand.Mode.POP, ElementKind.SCORE, Timeouts.ofSeconds(argv[timeoutAt]))
+        .blocking(attempt, argv);
   }
 
   /** The number of that key; -1 if there is none. */

@@ -2,10 +2,12 @@ package io.cartwheel.resp.command.stream;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
+import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -75,23 +77,24 @@ final class StreamRead implements Action {
 
   @Override
   public Reply run(Step step) throws ReplyException {
-    List<Integer> keys = IntStream.range(0, step.keyCount()).boxed().toList();
+    List<Integer> keys =
+        IntStream.range(0, step.keyCount()).filter(key -> !step.isHidden(key)).boxed().toList();
     if (isForGroup && keys.size() > 1) {
       Together.map(keys, key -> group(step, key).exists());
     }
     byte[][] again = argv.clone();
-    List<StreamId> after = new ArrayList<>();
+    StreamId[] after = new StreamId[step.keyCount()];
     for (int key : keys) {
-      int at = keysAt + keys.size() + key;
-      after.add(isForGroup ? idForGroup(step, key, argv[at]) : id(step, key, argv[at]));
+      int at = keysAt + step.keyCount() + key;
+      after[key] = isForGroup ? idForGroup(step, key, argv[at]) : id(step, key, argv[at]);
       if (Words.is(argv[at], "$")) {
-        again[at] = after.get(key).toString().getBytes(ISO_8859_1);
+        again[at] = after[key].toString().getBytes(ISO_8859_1);
       }
     }
     List<Reply> items = new ArrayList<>();
     for (int key : keys) {
-      List<Reply> entries = read(step, key, after.get(key));
-      if (!entries.isEmpty() || isHistory(after.get(key))) {
+      List<Reply> entries = read(step, key, after[key]);
+      if (!entries.isEmpty() || isHistory(after[key])) {
         List<Reply> pair = List.of(Reply.bulk(argv[keysAt + key]), new Reply.Array(entries));
         items.addAll(step.isResp3() ? pair : List.of(new Reply.Array(pair)));
       }
@@ -99,19 +102,24 @@ final class StreamRead implements Action {
     if (!items.isEmpty()) {
       return step.isResp3() ? new Reply.Map(items) : new Reply.Array(items);
     }
-    return timeoutMillis == NO_BLOCK
-        ? Reply.NULL_ARRAY
-        : step.block(timeoutMillis, Reply.NULL_ARRAY, again);
+    return timeoutMillis == NO_BLOCK ? Reply.NULL_ARRAY : step.block(Reply.NULL_ARRAY, again);
   }
 
   @Override
-  public boolean mayBlock() {
-    return timeoutMillis != NO_BLOCK;
-  }
-
-  @Override
-  public byte @Nullable [] groupName() {
-    return isForGroup ? argv[groupAt] : null;
+  public @Nullable Demand demand() {
+    if (timeoutMillis == NO_BLOCK) {
+      return null;
+    } else if (!isForGroup) {
+      return new Demand(Demand.Mode.READ, ElementKind.ENTRY, timeoutMillis);
+    }
+    int idsAt = keysAt + (argv.length - keysAt) / 2;
+    boolean wantsOnlyNew =
+        IntStream.range(idsAt, argv.length).allMatch(i -> Words.is(argv[i], ">"));
+    return new Demand(
+        wantsOnlyNew ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
+        ElementKind.ENTRY,
+        Words.text(argv[groupAt]),
+        timeoutMillis);
   }
 
   private static StreamId id(Step step, int key, byte[] word) throws ReplyException {
@@ -169,6 +177,9 @@ final class StreamRead implements Action {
     List<Entry> entries = backlog.first(Portion.toRead(step, count));
     if (entries.isEmpty()) {
       return List.of();
+    }
+    if (backlog.size() > entries.size()) {
+      step.onBacklog(key);
     }
     byte[] consumer = argv[groupAt + 1];
     group.store(backlog.after(entries));

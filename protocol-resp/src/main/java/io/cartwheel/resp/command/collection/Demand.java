@@ -1,0 +1,65 @@
+package io.cartwheel.resp.command.collection;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.Reply;
+
+/**
+ * What a blocking command waits for.
+ *
+ * @param group the consumer group; empty unless the mode is of a group
+ * @param timeoutMillis 0 for none
+ */
+public record Demand(Mode mode, ElementKind kind, String group, long timeoutMillis) {
+  /** How the command uses its keys. */
+  public enum Mode {
+    /** It takes from the first key that has elements. */
+    POP,
+    /** It takes from its first key, and writes to the other. */
+    MOVE,
+    /** It takes the entries that its group has not been given yet. */
+    GROUP,
+    /** It reads for a group, but names IDs of its own, which the coordinator must always see. */
+    GROUP_WITH_IDS,
+    /** It reads entries after IDs of its own, and takes nothing from other readers. */
+    READ
+  }
+
+  /** For lists and sorted sets. */
+  public Demand(Mode mode, ElementKind kind, long timeoutMillis) {
+    this(mode, kind, "", timeoutMillis);
+  }
+
+  /** An action that waits where the given one answers a null. */
+  public Action blocking(Action attempt, byte[][] argv) {
+    return new Action() {
+      @Override
+      public Reply run(Step step) throws ReplyException {
+        Reply reply = attempt.run(step);
+        return reply == Reply.NULL || reply == Reply.NULL_ARRAY ? step.block(reply, argv) : reply;
+      }
+
+      @Override
+      public Demand demand() {
+        return Demand.this;
+      }
+    };
+  }
+
+  boolean isOfGroup() {
+    return mode == Mode.GROUP || mode == Mode.GROUP_WITH_IDS;
+  }
+
+  /** Whether a key that has nothing for one such command has nothing for any of them. */
+  boolean isShared() {
+    return mode != Mode.READ && mode != Mode.GROUP_WITH_IDS;
+  }
+
+  /** A group is called for every change, since it must also learn that its stream is gone. */
+  Lines.Line line(Key key) {
+    return new Lines.Line(key, isOfGroup() ? Draft.NONE : kind.type(), group);
+  }
+}

@@ -1,0 +1,297 @@
+package io.cartwheel.resp.push;
+
+import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.ring.NodeName;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The blocked clients of this node, in one queue for each line that they wait in. A queue holds one
+ * place in its {@linkplain Lines line} at the key's coordinator, and gives each call to its oldest
+ * idle client. So calls for different keys are served in parallel, and a client joins and leaves
+ * without a message as long as others keep the place: what a job costs does not depend on the
+ * number of keys that its worker waits for.
+ *
+ * <p>Safe for use by all threads.
+ */
+public final class WaitQueues {
+  /**
+   * A little less than the period of renewal, so that a lone client renews at each of its ticks.
+   */
+  private static final long FRESH_MICROS = Lines.RENEWAL_MILLIS * 900L;
+
+  /**
+   * A request that a client is to send.
+   *
+   * @param keys indexes into the lines that it has joined, ascending; all of one slot
+   * @param claims one for each of the keys
+   */
+  public record Attempt(List<Integer> keys, List<Lines.Claim> claims) {}
+
+  private static final class Queue {
+    private final Lines.Line line;
+    private final Lines.Place place;
+    private final boolean isShared;
+    private final NavigableSet<Member> idle =
+        new TreeSet<>(Comparator.comparingLong(member -> member.arrivalMicros));
+
+    /** The idle ones, and those that have a request under way for any key. */
+    private int members;
+
+    /** Whether a call has come that no client has been given yet; then none is idle. */
+    private boolean isCalled;
+
+    /** Whether the coordinator may have the place, which must then be released in the end. */
+    private boolean mayHavePlace;
+
+    /** Whether the last reply said that newcomers should ask the coordinator themselves. */
+    private boolean isOpen;
+
+    /** When the coordinator last confirmed the place; 0 for never. */
+    private long confirmedMicros;
+
+    Queue(Lines.Line line, Lines.Place place, boolean isShared) {
+      this.line = line;
+      this.place = place;
+      this.isShared = isShared;
+    }
+
+    boolean isFresh(long nowMicros) {
+      return Math.abs(nowMicros - confirmedMicros) < FRESH_MICROS;
+    }
+  }
+
+  private final InstantSource clock;
+  private final Map<Lines.Line, Queue> joinable = new HashMap<>();
+  private final Map<Long, Queue> byTicket = new LinkedHashMap<>();
+  private long lastTicket;
+  private long lastArrivalMicros;
+
+  public WaitQueues(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * A command that may block has arrived.
+   *
+   * @param lines of its keys, each once, the preferred one first
+   * @param isShared false if the command needs places of its own
+   * @param wake gets the attempt for a call while the member is idle; must only hand it to a loop
+   */
+  public synchronized Member join(
+      NodeName self, List<Lines.Line> lines, boolean isShared, Consumer<Attempt> wake) {
+    List<Queue> queues = new ArrayList<>(lines.size());
+    for (Lines.Line line : lines) {
+      Queue queue = isShared ? joinable.get(line) : null;
+      if (queue == null) {
+        queue = new Queue(line, new Lines.Place(self, ++lastTicket), isShared);
+        byTicket.put(lastTicket, queue);
+        offer(queue);
+      }
+      queue.members++;
+      queues.add(queue);
+    }
+    lastArrivalMicros = Math.max(lastArrivalMicros + 1, nowMicros());
+    return new Member(queues, lastArrivalMicros, wake);
+  }
+
+  /** A coordinator calls these places. Those that have been released meanwhile are ignored. */
+  synchronized void call(List<Long> tickets) {
+    callQueues(tickets.stream().map(byTicket::get).filter(Objects::nonNull).toList());
+  }
+
+  /** Calls or places may have been lost. */
+  synchronized void callAll() {
+    callQueues(List.copyOf(byTicket.values()));
+  }
+
+  private void callQueues(List<Queue> queues) {
+    queues.forEach(queue -> queue.isCalled = true);
+    queues.forEach(this::dispatch);
+  }
+
+  private void dispatch(Queue queue) {
+    if (queue.isCalled && !queue.idle.isEmpty()) {
+      queue.idle.first().wakeFor(queue.line.key().slot());
+    }
+  }
+
+  private void offer(Queue queue) {
+    if (queue.isShared) {
+      joinable.putIfAbsent(queue.line, queue);
+    }
+  }
+
+  private long nowMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
+  }
+
+  /**
+   * One command in the queues of its keys. It makes a {@linkplain #nextOfFirstPass first pass} over
+   * them, and is then {@linkplain #park idle} between attempts. It has one attempt at a time.
+   */
+  public final class Member {
+    private final List<Queue> queues;
+    private final long arrivalMicros;
+    private final Consumer<Attempt> wake;
+
+    /** The next key of the first pass. */
+    private int cursor;
+
+    private boolean hasSkipped;
+    private @Nullable Attempt attempt;
+
+    private Member(List<Queue> queues, long arrivalMicros, Consumer<Attempt> wake) {
+      this.queues = queues;
+      this.arrivalMicros = arrivalMicros;
+      this.wake = wake;
+    }
+
+    /** The next keys that it must ask for itself, as many as are in one slot; null at the end. */
+    public @Nullable Attempt nextOfFirstPass() {
+      synchronized (WaitQueues.this) {
+        long nowMicros = nowMicros();
+        List<Integer> keys = new ArrayList<>(1);
+        for (; cursor < queues.size(); cursor++) {
+          if (maySkip(queues.get(cursor), nowMicros)) {
+            hasSkipped = true;
+          } else if (keys.isEmpty() || slotOf(cursor) == slotOf(keys.get(0))) {
+            keys.add(cursor);
+          } else {
+            break;
+          }
+        }
+        return keys.isEmpty() ? null : begin(keys);
+      }
+    }
+
+    /**
+     * The key is empty, or has a few elements for which this client would have to queue anyway. A
+     * command on one key always asks: that is cheap, and reports a wrong type at once.
+     */
+    private boolean maySkip(Queue queue, long nowMicros) {
+      return queues.size() > 1 && queue.isFresh(nowMicros) && !queue.isOpen && !queue.isCalled;
+    }
+
+    /** Whether its first pass has relied on a place that others had taken. */
+    public boolean hasSkipped() {
+      return hasSkipped;
+    }
+
+    /**
+     * The coordinator has answered the attempt.
+     *
+     * @param waits whether the client has got nothing
+     * @param open which of the attempt's keys newcomers should ask for themselves
+     */
+    public void onAnswered(boolean waits, BitSet open) {
+      synchronized (WaitQueues.this) {
+        Attempt ended = Objects.requireNonNull(attempt);
+        attempt = null;
+        for (int i = 0; i < ended.keys.size(); i++) {
+          Queue queue = queues.get(ended.keys.get(i));
+          Lines.Claim claim = ended.claims.get(i);
+          queue.isOpen = open.get(i);
+          if (waits || (claim.isCalled() && claim.nextMicros() != Lines.Claim.NOBODY)) {
+            queue.mayHavePlace = true;
+            queue.confirmedMicros = nowMicros();
+            offer(queue);
+          } else if (claim.isCalled()) {
+            queue.mayHavePlace = false;
+          }
+        }
+      }
+    }
+
+    /** The client waits for a call. */
+    public void park() {
+      synchronized (WaitQueues.this) {
+        queues.forEach(queue -> queue.idle.add(this));
+        queues.forEach(WaitQueues.this::dispatch);
+      }
+    }
+
+    /** Has its places renewed, unless they were lately: a coordinator may have forgotten them. */
+    public void renew() {
+      synchronized (WaitQueues.this) {
+        long nowMicros = nowMicros();
+        callQueues(queues.stream().filter(queue -> !queue.isFresh(nowMicros)).toList());
+      }
+    }
+
+    /**
+     * The command ends. If its attempt has failed or was never sent, its calls go to others.
+     *
+     * @return the places that are to be released, by the indexes of their keys
+     */
+    public Map<Integer, Lines.Place> leave() {
+      synchronized (WaitQueues.this) {
+        for (int i = 0; attempt != null && i < attempt.keys.size(); i++) {
+          Queue queue = queues.get(attempt.keys.get(i));
+          queue.mayHavePlace = true;
+          queue.isCalled |= attempt.claims.get(i).isCalled();
+        }
+        Map<Integer, Lines.Place> released = new LinkedHashMap<>(0);
+        for (int key = 0; key < queues.size(); key++) {
+          Queue queue = queues.get(key);
+          queue.idle.remove(this);
+          if (--queue.members == 0) {
+            joinable.remove(queue.line, queue);
+            byTicket.remove(queue.place.ticket());
+            if (queue.mayHavePlace) {
+              released.put(key, queue.place);
+            }
+          }
+        }
+        queues.forEach(WaitQueues.this::dispatch);
+        return released;
+      }
+    }
+
+    /** One request takes all called keys of the slot, so that the client's preference decides. */
+    private void wakeFor(int slot) {
+      queues.forEach(queue -> queue.idle.remove(this));
+      wake.accept(
+          begin(
+              IntStream.range(0, queues.size())
+                  .filter(key -> queues.get(key).isCalled && slotOf(key) == slot)
+                  .boxed()
+                  .toList()));
+    }
+
+    private Attempt begin(List<Integer> keys) {
+      attempt = new Attempt(keys, keys.stream().map(key -> claim(queues.get(key))).toList());
+      return attempt;
+    }
+
+    private Lines.Claim claim(Queue queue) {
+      boolean isCalled = queue.isCalled;
+      queue.isCalled = false;
+      long nextMicros = queue.idle.isEmpty() ? nowMicros() : queue.idle.first().arrivalMicros;
+      if (isCalled && queue.members == 1) {
+        // The request gives the place up if it is served, so nobody may join meanwhile.
+        nextMicros = Lines.Claim.NOBODY;
+        joinable.remove(queue.line, queue);
+      }
+      return new Lines.Claim(queue.place, arrivalMicros, isCalled, nextMicros, queue.idle.size());
+    }
+
+    private int slotOf(int key) {
+      return queues.get(key).line.key().slot();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.cartwheel.resp.push;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Sibling;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** All clients wait for three keys of different slots, whose places get the tickets 1, 2 and 3. */
+class WaitQueuesTest {
+  private static final List<Lines.Line> LINES =
+      Stream.of("a", "b", "c")
+          .map(key -> new Lines.Line(new Key(key.getBytes(UTF_8)), Sibling.LIST, ""))
+          .toList();
+
+  private Instant now = Instant.ofEpochSecond(1_000_000);
+  private final WaitQueues queues = new WaitQueues(() -> now);
+
+  /** The attempts of first passes and of calls, as a client's name and its keys. */
+  private final List<String> attempts = new ArrayList<>();
+
+  @Test
+  void onlyTheFirstClientAsks_andOnlyTheLastReleasesThePlaces() {
+    WaitQueues.Member first = block("first");
+    WaitQueues.Member second = block("second");
+
+    assertAttempts("first[0]", "first[1]", "first[2]");
+    assertEquals(Map.of(), first.leave());
+    assertEquals(Set.of(0, 1, 2), second.leave().keySet());
+  }
+
+  @Test
+  void callsForDifferentKeys_goToDifferentClientsAtOnce_theOldestFirst() {
+    Stream.of("first", "second", "third").forEach(this::block);
+    attempts.clear();
+
+    queues.call(List.of(3L));
+    queues.call(List.of(1L));
+
+    assertAttempts("first[2]", "second[0]");
+  }
+
+  @Test
+  void callOfAClientThatFails_goesToTheNext() {
+    WaitQueues.Member first = block("first");
+    block("second");
+    attempts.clear();
+
+    queues.call(List.of(2L));
+    first.leave();
+
+    assertAttempts("first[1]", "second[1]");
+  }
+
+  @Test
+  void callWhileAllAreBusy_goesToANewcomer() {
+    block("first");
+    queues.call(List.of(3L));
+    queues.call(List.of(1L));
+    attempts.clear();
+
+    block("second");
+
+    // The first has taken the place of the third key along, to give it up if it is served.
+    assertAttempts("second[0]", "second[2]");
+  }
+
+  @Test
+  void placeThatIsAboutToBeGivenUp_isNotJoined() {
+    WaitQueues.Member first = block("first");
+    queues.call(List.of(1L));
+    WaitQueues.Member second = block("second");
+
+    first.onAnswered(false, new BitSet());
+
+    assertEquals(Map.of(), first.leave());
+    assertNotEquals(1, second.leave().get(0).ticket());
+  }
+
+  @Test
+  void newcomer_asksForAKeyWithPlenty() {
+    WaitQueues.Member first = block("first");
+    block("second");
+    queues.call(List.of(2L));
+    first.onAnswered(false, BitSet.valueOf(new long[] {1}));
+    first.leave();
+    attempts.clear();
+
+    block("third");
+
+    assertAttempts("third[1]");
+  }
+
+  @Test
+  void placesAreRenewedOnce_howeverManyWait() {
+    List<WaitQueues.Member> members = Stream.of("w", "x", "y", "z").map(this::block).toList();
+    attempts.clear();
+    now = now.plusMillis(Lines.RENEWAL_MILLIS);
+
+    members.get(0).renew();
+    for (WaitQueues.Member member : members.subList(0, 3)) {
+      member.onAnswered(true, new BitSet());
+      member.park();
+    }
+    members.forEach(WaitQueues.Member::renew);
+
+    assertAttempts("w[0]", "x[1]", "y[2]");
+  }
+
+  /** A client whose first pass finds nothing. */
+  private WaitQueues.Member block(String name) {
+    WaitQueues.Member member =
+        queues.join(
+            new NodeName("self"), LINES, true, attempt -> attempts.add(name + attempt.keys()));
+    for (var next = member.nextOfFirstPass(); next != null; next = member.nextOfFirstPass()) {
+      attempts.add(name + next.keys());
+      member.onAnswered(true, new BitSet());
+    }
+    member.park();
+    return member;
+  }
+
+  private void assertAttempts(String... expected) {
+    assertEquals(List.of(expected), attempts);
+  }
+}
