@@ -1,7 +1,6 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.resp.command.CommandSpec;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +42,16 @@ final class Pause {
     term = null;
   }
 
-  /** Whether this command has to wait now. */
-  boolean holds(CommandSpec command) {
+  /** Whether commands that may write have to wait now. */
+  boolean holdsWrites() {
     Term now = term;
-    return now != null
-        && (now.all
-            || command.isWrite()
-            || (command.order() == CommandSpec.Order.SCRIPT && !command.has("readonly"))
-            || command.order() == CommandSpec.Order.MESSAGE)
-        && !isOver(now);
+    return now != null && !isOver(now);
+  }
+
+  /** Whether all commands have to. */
+  boolean holdsAll() {
+    Term now = term;
+    return now != null && now.all && !isOver(now);
   }
 
   private boolean isOver(Term one) {

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.script.ScriptCommands;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class PausedCall {
   /** They take effect when they are read, and may undo what an earlier CLIENT SETNAME does. */
   private static final Set<String> RESETTING = Set.of("hello", "reset");
+
+  /** They change no key here, but Redis holds them with the writes. */
+  private static final Set<String> MAY_REPLICATE = Set.of("publish", "spublish", "pfcount");
 
   private final Pause pause;
   private final CommandOrder order;
@@ -39,13 +44,22 @@ final class PausedCall {
     return true;
   }
 
-  /** EXEC waits if one of the commands would that it carries out. */
+  /** A write in a transaction is only queued; it is its EXEC that waits. */
   private boolean isHeld(PendingCall next) {
-    boolean isExec = next.spec().name().equals("exec");
-    return pause.holds(next.spec())
-        || (isExec
-            && PendingCall.of(client.transaction().commands()).stream()
-                .anyMatch(command -> pause.holds(command.spec())));
+    if (!pause.holdsWrites()) {
+      return false;
+    } else if (pause.holdsAll()) {
+      return true;
+    } else if (next.spec().name().equals("exec")) {
+      return PendingCall.of(client.transaction().commands()).stream()
+          .anyMatch(PausedCall::countsAsWrite);
+    }
+    return !Refusals.isQueued(next.spec(), client) && countsAsWrite(next);
+  }
+
+  private static boolean countsAsWrite(PendingCall call) {
+    CommandSpec spec = call.spec();
+    return spec.isWrite() || MAY_REPLICATE.contains(spec.name()) || ScriptCommands.mayWrite(call);
   }
 
   private boolean wouldOvertake(PendingCall next) {

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.fake.ManualClock;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** CLIENT PAUSE and UNPAUSE. */
 class PauseTest {
@@ -48,6 +49,41 @@ class PauseTest {
     admin.send("CLIENT UNPAUSE\r\n").expect("+OK\r\n");
     client.expect("+OK\r\n$1\r\nv\r\n");
     awaitBlocked(0);
+  }
+
+  @Test
+  void write_queuesATransaction_andHoldsItsExecOnlyIfItWrites() throws IOException {
+    admin.send("CLIENT PAUSE 100000 WRITE\r\n").expect("+OK\r\n");
+    client.send("MULTI\r\nPING\r\nGET k\r\nEXEC\r\n");
+    client.expect("+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+PONG\r\n$-1\r\n");
+    client.send("MULTI\r\nSET k dropped\r\nDISCARD\r\n").expect("+OK\r\n+QUEUED\r\n+OK\r\n");
+
+    client.send("MULTI\r\nSET k v\r\nEXEC\r\n").expect("+OK\r\n+QUEUED\r\n");
+    awaitBlocked(1);
+    admin.send("GET k\r\nCLIENT UNPAUSE\r\n").expect("$-1\r\n+OK\r\n");
+    client.expect("*1\r\n+OK\r\n");
+  }
+
+  @Test
+  void write_letsScriptsRunThatDeclareNoWrites() throws IOException {
+    String script = "#!lua flags=no-writes\nreturn 7";
+    admin.send("CLIENT PAUSE 100000 WRITE\r\n").expect("+OK\r\n");
+
+    String sha = client.call("SCRIPT", "LOAD", script).bulk();
+    client.call("EVAL", script, "0").expect(":7\r\n");
+    client
+        .send("MULTI\r\nEVALSHA " + sha + " 0\r\nEXEC\r\n")
+        .expect("+OK\r\n+QUEUED\r\n*1\r\n:7\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PFCOUNT k", "PUBLISH c m", "SPUBLISH c m", "EVAL \"return 0\" 0"})
+  void write_alsoHoldsWhatRedisMayReplicate(String command) throws IOException {
+    admin.send("CLIENT PAUSE 100000 WRITE\r\n").expect("+OK\r\n");
+    client.send(command + "\r\n");
+    awaitBlocked(1);
+    admin.send("CLIENT UNPAUSE\r\n").expect("+OK\r\n");
+    client.expect(":0\r\n");
   }
 
   @Test
@@ -98,21 +134,19 @@ class PauseTest {
   void aSecondPause_makesTheFirstNeitherShorterNorWeaker() {
     ManualClock clock = new ManualClock(0);
     Pause pause = new Pause(clock);
-    var get = Commands.table().find("get");
-    var set = Commands.table().find("set");
     pause.begin(100, true);
     pause.begin(50, false);
     clock.advance(99);
-    assertTrue(pause.holds(get) && pause.holds(set));
+    assertTrue(pause.holdsAll() && pause.holdsWrites());
     clock.advance(1);
-    assertFalse(pause.holds(set));
+    assertFalse(pause.holdsWrites());
     pause.begin(50, false);
-    assertTrue(pause.holds(set) && !pause.holds(get));
+    assertTrue(pause.holdsWrites() && !pause.holdsAll());
     pause.begin(Long.MAX_VALUE, true);
     clock.advance(1_000_000_000);
-    assertTrue(pause.holds(get));
+    assertTrue(pause.holdsAll());
     pause.end();
-    assertFalse(pause.holds(get));
+    assertFalse(pause.holdsAll());
   }
 
   @Test

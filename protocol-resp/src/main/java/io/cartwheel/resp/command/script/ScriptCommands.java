@@ -55,6 +55,18 @@ public final class ScriptCommands {
     return List.of(ScriptUpdate.opcode(new Engine(table)));
   }
 
+  /** Whether a call is an EVAL or EVALSHA whose script is not known to be {@code no-writes}. */
+  public static boolean mayWrite(Call call) {
+    return switch (call.name()) {
+      case "eval" -> !Source.declaresNoWrites(call.arg(1));
+      case "evalsha" -> {
+        Source source = known(call, call.arg(1));
+        yield source == null || !Source.declaresNoWrites(source.body());
+      }
+      default -> false;
+    };
+  }
+
   private CommandSpec evaluating(String name, String summary) {
     boolean isBySha = name.startsWith("evalsha");
     boolean isReadOnly = name.endsWith("_ro");

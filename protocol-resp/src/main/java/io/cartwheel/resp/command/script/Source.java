@@ -35,6 +35,15 @@ record Source(String sha, byte[] body) {
     return isCalledSo || flags.contains(NO_WRITES);
   }
 
+  /** False also if the first line is wrong. */
+  static boolean declaresNoWrites(byte[] body) {
+    try {
+      return new Source("", body).flags().contains(NO_WRITES);
+    } catch (ReplyException wrong) {
+      return false;
+    }
+  }
+
   /**
    * @throws ReplyException if that first line is wrong
    */
