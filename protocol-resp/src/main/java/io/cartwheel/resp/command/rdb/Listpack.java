@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.rdb;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -42,11 +41,20 @@ public final class Listpack {
       int before = in.remaining();
       entries.add(entry(in));
       RdbInput.requireFewEntries(entries.size());
-      byte[] size = backwards(before - in.remaining());
-      RdbInput.require(Arrays.equals(size, in.raw(size.length)));
+      requireBackLength(in, before - in.remaining());
     }
     RdbInput.require(in.u8() == END && (count == UNCOUNTED || count == entries.size()));
     return entries;
+  }
+
+  /** Takes either form of {@link #backLength}; only the padded one can begin with 0. */
+  private static void requireBackLength(RdbInput in, int size) throws ReplyException {
+    int first = in.u8();
+    byte[] expected = backLength(size, first == 0);
+    RdbInput.require(first == expected[0]);
+    for (int i = 1; i < expected.length; i++) {
+      RdbInput.require((byte) in.u8() == expected[i]);
+    }
   }
 
   private static byte[] entry(RdbInput in) throws ReplyException {
@@ -67,14 +75,14 @@ public final class Listpack {
     return RdbInput.digits(in.signed(INT_BYTES[first - INT_16]));
   }
 
-  /** Byte for byte as Redis packs them. */
+  /** Byte for byte as Redis 7.0 packs them, whose format DUMP announces. */
   public static byte[] encode(List<byte[]> entries) {
     RdbOutput out = new RdbOutput();
     for (byte[] entry : entries) {
       int before = out.sizeBytes();
       RedisNumbers.parseLong(entry)
           .ifPresentOrElse(number -> putInteger(out, number), () -> putString(out, entry));
-      out.raw(backwards(out.sizeBytes() - before));
+      out.raw(backLength(out.sizeBytes() - before, true));
     }
     return new RdbOutput()
         .signed(FRAME_BYTES + (long) out.sizeBytes(), Integer.BYTES)
@@ -110,9 +118,15 @@ public final class Listpack {
     out.raw(entry);
   }
 
-  /** Seven bits in each byte. From two bytes on, Redis takes another one number too early. */
-  private static byte[] backwards(int size) {
-    int bits = Integer.SIZE - Integer.numberOfLeadingZeros(size < 1 << 7 ? size : size + 1);
+  /**
+   * An entry's size, seven bits in each byte.
+   *
+   * @param isPadded whether 16,383, 2,097,151 and 268,435,455 get a leading 0, as they do before
+   *     Redis 8.8 and Valkey 9.1. No form suits both, and a string that long has no other encoding.
+   */
+  private static byte[] backLength(int size, boolean isPadded) {
+    int bits =
+        Integer.SIZE - Integer.numberOfLeadingZeros(isPadded && size >= 1 << 7 ? size + 1 : size);
     byte[] bytes = new byte[(bits + 6) / 7];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) ((size >> (7 * (bytes.length - 1 - i)) & 0x7f) | (i == 0 ? 0 : 0x80));

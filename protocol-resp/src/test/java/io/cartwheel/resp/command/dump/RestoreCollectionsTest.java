@@ -144,6 +144,25 @@ class RestoreCollectionsTest {
         Listpack.decode(packed).stream().map(entry -> new String(entry, ISO_8859_1)).toList());
   }
 
+  /** The back-lengths are those that Redis 7.0.15 dumps, and those of Redis 8.8 and Valkey 9.1. */
+  @ParameterizedTest
+  @CsvSource({"16378, 00ffff", "16378, 7fff", "2097146, 00ffffff", "2097146, 7fffff"})
+  void listpackEntryAtABorder_isReadWithEitherBackLength(int length, String backLength)
+      throws ReplyException {
+    byte[] value = "x".repeat(length).getBytes(ISO_8859_1);
+    byte[] entries =
+        new RdbOutput()
+            .u8(0xf0)
+            .signed(length, 4)
+            .raw(value)
+            .raw(HexFormat.of().parseHex(backLength + "0701ff"))
+            .toBytes();
+    byte[] packed =
+        new RdbOutput().signed(6L + entries.length, 4).signed(2, 2).raw(entries).toBytes();
+
+    assertArrayEquals(new byte[][] {value, {'7'}}, Listpack.decode(packed).toArray());
+  }
+
   @Test
   void listpackOfTooManyEntries_isRefused() {
     console.maxValueBytes = 4 << 20;
