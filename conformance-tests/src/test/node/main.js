@@ -1,4 +1,4 @@
-// One client of ioredis or node-redis, driven by NodeDriver.java: node main.js LIBRARY TARGET-AS-JSON
+// One client of ioredis or node-redis, driven by ProcessDriver.java: node main.js LIBRARY TARGET-AS-JSON
 // Each line of the input is [method, ...arguments], and is answered by a line {result} or {error}. Lines {message} come
 // in between.
 import { createInterface } from "node:readline";

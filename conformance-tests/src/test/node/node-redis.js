@@ -9,8 +9,10 @@ const px = (value) => ({ type: "PX", value });
 export async function connect({ host, port, cluster, protocol, name }, onMessage) {
   function open(options) {
     const socket = { host, port };
+    // One of the two clients of a cluster would read from replicas, and must cope with finding none.
+    const useReplicas = protocol === 3;
     const client = cluster
-      ? createCluster({ rootNodes: [{ socket }], defaults: { name }, RESP: protocol, ...options })
+      ? createCluster({ rootNodes: [{ socket }], defaults: { name }, RESP: protocol, useReplicas, ...options })
       : createClient({ socket, name, RESP: protocol, ...options });
     return client.connect();
   }

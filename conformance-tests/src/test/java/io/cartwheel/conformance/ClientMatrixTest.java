@@ -74,8 +74,9 @@ class ClientMatrixTest {
     List<Arguments> cells = new ArrayList<>();
     for (Library library : Library.values()) {
       for (boolean clusterMode : List.of(false, true)) {
-        cells.add(Arguments.of(library, clusterMode, 2));
-        cells.add(Arguments.of(library, clusterMode, 3));
+        for (int protocol = 2; protocol <= library.latestProtocol(); protocol++) {
+          cells.add(Arguments.of(library, clusterMode, protocol));
+        }
       }
     }
     return cells;
@@ -138,7 +139,8 @@ class ClientMatrixTest {
 
     assertEquals(values, client.getAll(keys));
     // A scan goes through all that other tests have left in the cluster.
-    if ((clusterMode && protocol == 3) || Boolean.getBoolean("cartwheel.long")) {
+    if ((clusterMode && protocol == library.latestProtocol())
+        || Boolean.getBoolean("cartwheel.long")) {
       assertEquals(keys, client.scan(key + "*").stream().sorted().toList());
     }
     assertLives(SHORT, keys.get(0));

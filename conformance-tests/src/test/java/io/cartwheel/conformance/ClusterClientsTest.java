@@ -3,6 +3,9 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.clients.Driver;
+import io.cartwheel.conformance.clients.Library;
+import io.cartwheel.conformance.clients.Target;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -19,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -221,6 +225,22 @@ class ClusterClientsTest {
       assertEquals(":0", b.ask("DBSIZE"));
       assertEquals("+OK", a.ask("SET", "all:1", "again"));
       assertEquals("$5 again", b.ask("GET", "all:1"));
+    }
+  }
+
+  @Test
+  @Order(4)
+  void redisPy_scansAndFlushesEveryMaster() throws IOException {
+    Target target = new Target("127.0.0.1", cluster.node(0).port(), true, 2, "redis-py");
+    try (Driver client = Library.REDIS_PY.connect(target);
+        RawClient observer = new RawClient(cluster.node(1).port())) {
+      List<String> keys = IntStream.range(100, 160).mapToObj(i -> "py:" + i).toList();
+      keys.forEach(key -> client.put(key, "v", Duration.ofHours(1)));
+
+      assertEquals(keys, client.scan("py:*").stream().sorted().toList());
+      client.flushAll();
+
+      assertEquals("*0", observer.ask("KEYS", "*"));
     }
   }
 

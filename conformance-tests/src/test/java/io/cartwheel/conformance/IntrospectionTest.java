@@ -239,7 +239,7 @@ class IntrospectionTest {
     int slots = 0;
     for (String run : RawClient.elements(client.call("CLUSTER", "SLOTS"))) {
       List<String> parts = RawClient.elements(run);
-      assertEquals(5, parts.size(), run);
+      assertEquals(3, parts.size(), run);
       slots += number(parts.get(1)) - number(parts.get(0)) + 1;
     }
     assertEquals(16384, slots);

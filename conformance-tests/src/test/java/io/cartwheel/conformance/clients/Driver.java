@@ -29,6 +29,11 @@ public interface Driver extends AutoCloseable {
   /** The keys that match, of the whole cluster. */
   List<String> scan(String pattern);
 
+  /** Deletes the keys of the whole cluster, if the library has a call for that. */
+  default void flushAll() {
+    throw new UnsupportedOperationException("this library is not asked to flush");
+  }
+
   /** SET NX PX. */
   boolean lock(String key, String token, Duration lease);
 

@@ -85,7 +85,7 @@ public final class ClusterCommands {
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
-                "Returns runs of slots with those of their owners that can be reached.",
+                "Returns runs of slots with the member that heads each.",
                 local(call -> ring.slots(call.services().ring()))));
     all.add(
         cluster("shards", 2, "7.0.0")
@@ -241,7 +241,7 @@ public final class ClusterCommands {
                 "SHARDS",
                 "Show each member with the slots it heads.",
                 "SLOTS",
-                "Show runs of slots with those of their owners that can be reached."));
+                "Show runs of slots with the member that heads each."));
   }
 
   private static Handler unsupported(String name) {

@@ -15,7 +15,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The ring in Redis Cluster's words: nodes with ids, and runs of slots. A snapshot. */
@@ -37,20 +36,19 @@ final class ClusterMap {
       boolean myself) {}
 
   /**
-   * Adjacent slots of the same owners, both ends included.
+   * Adjacent slots of one master, both ends included. Their other owners are not shown as replicas:
+   * they are masters of other slots, and clients give each node only one role.
    *
-   * @param owners those that can be reached, in the order of the preference list; if none can, the
-   *     first of all
+   * @param master the first owner that can be reached; if none can, the first of all
    */
-  record Run(int firstSlot, int lastSlot, List<Node> owners) {}
+  record Run(int firstSlot, int lastSlot, Node master) {}
 
   private final Map<NodeName, Node> nodes = new LinkedHashMap<>();
 
   /** The owners of each partition in turn; none while there is no table. */
   private final List<Owners> partitions;
 
-  private final List<Run> ownedRuns = new ArrayList<>();
-  private final Map<NodeName, List<Run>> headedRuns = new LinkedHashMap<>();
+  private final List<Run> runs = new ArrayList<>();
 
   /**
    * @param ownership null while there is no table
@@ -72,11 +70,9 @@ final class ClusterMap {
               member.name().equals(ring.self())));
     }
     for (Owners owners : partitions) {
-      append(ownedRuns, owners.partition(), shown(owners));
       Node head = nodes.get(owners.head(this::isReachable));
       if (head != null) {
-        List<Run> headed = headedRuns.computeIfAbsent(head.name, name -> new ArrayList<>());
-        append(headed, owners.partition(), List.of(head));
+        append(owners.partition(), head);
       }
     }
   }
@@ -118,9 +114,9 @@ final class ClusterMap {
         : 1 + partitions.stream().mapToLong(owners -> owners.epoch() - 1).sum();
   }
 
-  /** All slots with their owners, none while there is no table. */
+  /** All slots with their masters, none while there is no table. */
   List<Run> runs() {
-    return List.copyOf(ownedRuns);
+    return List.copyOf(runs);
   }
 
   /**
@@ -128,28 +124,21 @@ final class ClusterMap {
    * that learn the topology from this would go on sending a dead node the keys of its slots.
    */
   List<Run> headedBy(Node node) {
-    return List.copyOf(headedRuns.getOrDefault(node.name, List.of()));
+    return runs.stream().filter(run -> run.master.equals(node)).toList();
   }
 
   private boolean isReachable(NodeName name) {
     return nodes.containsKey(name) && nodes.get(name).reachable;
   }
 
-  private void append(List<Run> runs, int partition, List<Node> owners) {
+  private void append(int partition, Node master) {
     int width = Position.SLOTS / partitions.size();
     int first = partition * width;
     Run before = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-    if (before != null && before.lastSlot + 1 == first && before.owners.equals(owners)) {
-      runs.set(runs.size() - 1, new Run(before.firstSlot, first + width - 1, owners));
+    if (before != null && before.lastSlot + 1 == first && before.master.equals(master)) {
+      runs.set(runs.size() - 1, new Run(before.firstSlot, first + width - 1, master));
     } else {
-      runs.add(new Run(first, first + width - 1, owners));
+      runs.add(new Run(first, first + width - 1, master));
     }
-  }
-
-  /** As in Redis, nodes that are down are left out: some clients ask every node that is listed. */
-  private List<Node> shown(Owners owners) {
-    List<NodeName> reachable = owners.committed().stream().filter(this::isReachable).toList();
-    return (reachable.isEmpty() ? List.of(owners.first()) : reachable)
-        .stream().map(nodes::get).filter(Objects::nonNull).toList();
   }
 }

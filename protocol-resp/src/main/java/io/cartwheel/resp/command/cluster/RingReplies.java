@@ -78,18 +78,15 @@ final class RingReplies {
     Map<String, Reply> addresses = new HashMap<>();
     List<Reply> runs = new ArrayList<>();
     for (ClusterMap.Run run : map.runs()) {
-      List<Reply> items = new ArrayList<>();
-      items.add(Reply.integer(run.firstSlot()));
-      items.add(Reply.integer(run.lastSlot()));
-      for (ClusterMap.Node owner : run.owners()) {
-        items.add(addresses.computeIfAbsent(owner.id(), id -> address(owner)));
-      }
-      runs.add(new Reply.Array(items));
+      Reply master = addresses.computeIfAbsent(run.master().id(), id -> address(run.master()));
+      runs.add(
+          new Reply.Array(
+              List.of(Reply.integer(run.firstSlot()), Reply.integer(run.lastSlot()), master)));
     }
     return new Reply.Array(runs);
   }
 
-  /** Encoded, because it comes again with each run that the node owns. */
+  /** Encoded, because it comes again with each run that the node heads. */
   private static Reply address(ClusterMap.Node node) {
     return RespEncoder.ahead(
         new Reply.Array(
@@ -169,7 +166,7 @@ final class RingReplies {
     for (ClusterMap.Run run : map.runs()) {
       int slots = run.lastSlot() - run.firstSlot() + 1;
       assigned += slots;
-      unserved += run.owners().stream().anyMatch(ClusterMap.Node::reachable) ? 0 : slots;
+      unserved += run.master().reachable() ? 0 : slots;
     }
     long heads = map.nodes().stream().filter(node -> !map.headedBy(node).isEmpty()).count();
     return String.join(

@@ -30,21 +30,31 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void slots_listOwnersInOrder() {
+  void slots_listOneMasterEach_andNoReplicas() {
     String slots = console.line("CLUSTER SLOTS");
-    assertTrue(slots.startsWith("*16\r\n*5\r\n:0\r\n:1023\r\n" + node("a", 2) + node("b", 2)));
-    assertTrue(slots.endsWith(":15360\r\n:16383\r\n" + node("a", 2) + node("b", 2) + node("c", 2)));
+    assertTrue(slots.startsWith("*16\r\n*3\r\n:0\r\n:1023\r\n" + node("a", 2) + "*3\r\n:1024"));
+    assertTrue(slots.endsWith("*3\r\n:15360\r\n:16383\r\n" + node("a", 2)));
     assertTrue(new Console(3).line("CLUSTER SLOTS").contains(node("c", 3)));
   }
 
   @Test
-  void slots_listReachableOwners_andJoinAdjacentRunsOfEqualOwners() {
-    console.ring.unreachable("a");
-    // Partitions 0 and 1, a's and b's, have the same list now: b, c.
-    assertTrue(
-        console
-            .line("CLUSTER SLOTS")
-            .startsWith("*11\r\n*4\r\n:0\r\n:2047\r\n" + node("b", 2) + node("c", 2)));
+  void slots_agreeWithNodes_whileAMemberIsDown() {
+    console.ring.unreachable("c");
+    String slots = console.line("CLUSTER SLOTS");
+    String[] lines = console.line("CLUSTER NODES").split("\n", -1);
+
+    int runs = 0;
+    for (int member = 0; member < 3; member++) {
+      String[] words = lines[1 + member].strip().split(" ", -1);
+      for (String range : Arrays.copyOfRange(words, 8, words.length)) {
+        String master = node(Character.toString('a' + member), 2);
+        assertTrue(
+            slots.contains("*3\r\n:" + range.replace("-", "\r\n:") + "\r\n" + master), range);
+        runs++;
+      }
+    }
+    assertEquals(11, runs);
+    assertTrue(slots.startsWith("*11\r\n"));
   }
 
   @Test

@@ -20,9 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A library of Node.js, in a process of its own: see {@code src/test/node/main.js}. */
-final class NodeDriver implements Driver {
-  private static final Path SCRIPTS = Path.of("src/test/node");
+/**
+ * A library of Node.js or Python, in a process of its own. The process reads lines of JSON, {@code
+ * [method, ...arguments]}, and answers each with a {@link Line}; messages come in between.
+ */
+final class ProcessDriver implements Driver {
+  private static final Path NODE_SCRIPTS = Path.of("src/test/node");
   private static final Gson JSON = new Gson();
 
   /** What the process prints: one of the three. */
@@ -32,15 +35,23 @@ final class NodeDriver implements Driver {
   private final BlockingQueue<Line> answers = new LinkedBlockingQueue<>();
   private volatile Consumer<String> inbox;
 
-  NodeDriver(String library, Target target) {
+  static Driver ofNode(String library, Target target) {
     assumeTrue(
-        Files.isDirectory(SCRIPTS.resolve("node_modules")), "deploy/bin/test installs " + library);
+        Files.isDirectory(NODE_SCRIPTS.resolve("node_modules")),
+        "deploy/bin/test installs " + library);
+    return new ProcessDriver(
+        library, "node", NODE_SCRIPTS.resolve("main.js").toString(), library, JSON.toJson(target));
+  }
+
+  /** Debian's python3-redis is for Debian's own interpreter, whichever is first on the path. */
+  static Driver ofRedisPy(Target target) {
+    return new ProcessDriver(
+        "redis-py", "/usr/bin/python3", "src/test/python/redis_py.py", JSON.toJson(target));
+  }
+
+  private ProcessDriver(String library, String... command) {
     try {
-      process =
-          new ProcessBuilder("node", "main.js", library, JSON.toJson(target))
-              .directory(SCRIPTS.toFile())
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
+      process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -107,6 +118,11 @@ final class NodeDriver implements Driver {
   @Override
   public List<String> scan(String pattern) {
     return texts(call("scan", pattern, PAGE_KEYS));
+  }
+
+  @Override
+  public void flushAll() {
+    call("flushAll");
   }
 
   @Override
