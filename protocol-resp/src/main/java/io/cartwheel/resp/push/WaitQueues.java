@@ -64,6 +64,14 @@ public final class WaitQueues {
     /** When the coordinator last confirmed the place; 0 for never. */
     private long confirmedMicros;
 
+    /** Whether the last reply served a client, so that the next is likely to be served, too. */
+    private boolean hasServed;
+
+    /** How many requests for this key are under way, and who awaits the first of their replies. */
+    private int requests;
+
+    private final List<Runnable> followers = new ArrayList<>(0);
+
     Queue(Lines.Line line, Lines.Place place, boolean isShared) {
       this.line = line;
       this.place = place;
@@ -72,6 +80,12 @@ public final class WaitQueues {
 
     boolean isFresh(long nowMicros) {
       return Math.abs(nowMicros - confirmedMicros) < FRESH_MICROS;
+    }
+
+    void onRequestEnded() {
+      requests--;
+      followers.forEach(Runnable::run);
+      followers.clear();
     }
   }
 
@@ -152,6 +166,9 @@ public final class WaitQueues {
     /** The next key of the first pass. */
     private int cursor;
 
+    /** The last key at which it has awaited another client's reply. */
+    private int followedAt = -1;
+
     private boolean hasSkipped;
     private @Nullable Attempt attempt;
 
@@ -159,6 +176,31 @@ public final class WaitQueues {
       this.queues = queues;
       this.arrivalMicros = arrivalMicros;
       this.wake = wake;
+    }
+
+    /**
+     * Whether the first pass pauses because another client is asking for its next key, which is
+     * probably empty. Else workers whose timeouts end together would each ask for every key.
+     *
+     * @param resume run when that request has ended; must only hand a task to a loop
+     */
+    public boolean follows(Runnable resume) {
+      synchronized (WaitQueues.this) {
+        long nowMicros = nowMicros();
+        for (; cursor < queues.size() && maySkip(queues.get(cursor), nowMicros); cursor++) {
+          hasSkipped = true;
+        }
+        if (queues.size() == 1 || cursor == queues.size() || cursor == followedAt) {
+          return false;
+        }
+        Queue queue = queues.get(cursor);
+        if (queue.requests == 0 || queue.hasServed || queue.isCalled) {
+          return false;
+        }
+        followedAt = cursor;
+        queue.followers.add(resume);
+        return true;
+      }
     }
 
     /** The next keys that it must ask for itself, as many as are in one slot; null at the end. */
@@ -206,6 +248,8 @@ public final class WaitQueues {
           Queue queue = queues.get(ended.keys.get(i));
           Lines.Claim claim = ended.claims.get(i);
           queue.isOpen = open.get(i);
+          queue.hasServed = !waits;
+          queue.onRequestEnded();
           if (waits || (claim.isCalled() && claim.nextMicros() != Lines.Claim.NOBODY)) {
             queue.mayHavePlace = true;
             queue.confirmedMicros = nowMicros();
@@ -244,6 +288,7 @@ public final class WaitQueues {
           Queue queue = queues.get(attempt.keys.get(i));
           queue.mayHavePlace = true;
           queue.isCalled |= attempt.claims.get(i).isCalled();
+          queue.onRequestEnded();
         }
         Map<Integer, Lines.Place> released = new LinkedHashMap<>(0);
         for (int key = 0; key < queues.size(); key++) {
@@ -281,6 +326,7 @@ public final class WaitQueues {
     private Lines.Claim claim(Queue queue) {
       boolean isCalled = queue.isCalled;
       queue.isCalled = false;
+      queue.requests++;
       long nextMicros = queue.idle.isEmpty() ? nowMicros() : queue.idle.first().arrivalMicros;
       if (isCalled && queue.members == 1) {
         // The request gives the place up if it is served, so nobody may join meanwhile.

@@ -3,6 +3,7 @@ package io.cartwheel.resp.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.ring.Key;
@@ -38,6 +39,20 @@ class WaitQueuesTest {
     assertAttempts("first[0]", "first[1]", "first[2]");
     assertEquals(Map.of(), first.leave());
     assertEquals(Set.of(0, 1, 2), second.leave().keySet());
+  }
+
+  @Test
+  void clientsThatArriveTogether_shareOneRequestForAKey() {
+    WaitQueues.Member first = queues.join(new NodeName("self"), LINES, true, attempt -> {});
+    WaitQueues.Member second = queues.join(new NodeName("self"), LINES, true, attempt -> {});
+    first.nextOfFirstPass();
+
+    assertTrue(second.follows(() -> attempts.add("resumed")));
+    assertAttempts();
+    first.onAnswered(true, new BitSet());
+
+    assertAttempts("resumed");
+    assertEquals(List.of(1), second.nextOfFirstPass().keys());
   }
 
   @Test

@@ -108,6 +108,9 @@ final class Waiter {
 
   /** Begins or continues the first pass, and waits after it. */
   void proceed() {
+    if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
+      return;
+    }
     WaitQueues.Attempt attempt = member.nextOfFirstPass();
     if (attempt != null) {
       send(attempt);
@@ -161,6 +164,10 @@ final class Waiter {
       answer(reply);
       return;
     }
+    proceedUnlessOver();
+  }
+
+  private void proceedUnlessOver() {
     if (lastWord != null || call.client().blocking().isClosed()) {
       answer(lastWord != null ? lastWord : Reply.NULL_ARRAY);
     } else {
