@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,24 +22,45 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutantTest {
   private static final Path ROOT = Path.of("..");
 
-  static Stream<String> names() {
-    return Mutant.all(Mutants.directory(ROOT)).stream().map(Mutant::name);
+  static Stream<Named<Mutant>> mutants() {
+    return Mutant.all(Mutants.directory(ROOT)).stream().map(one -> Named.of(one.name(), one));
   }
 
   @ParameterizedTest
-  @MethodSource("names")
-  void everyMutant_appliesToTheSources(String name) throws IOException {
-    Mutant mutant =
-        Mutant.all(Mutants.directory(ROOT)).stream()
-            .filter(one -> one.name().equals(name))
-            .findFirst()
-            .orElseThrow();
+  @MethodSource("mutants")
+  void everyMutant_appliesToTheSources(Mutant mutant) throws IOException {
     assertTrue(mutant.breaks().endsWith("."), mutant.breaks());
     var sources = mutant.applied(ROOT);
     assertTrue(!sources.isEmpty());
     for (String path : sources.keySet()) {
       assertNotEquals(Files.readString(ROOT.resolve(path)), sources.get(path));
     }
+  }
+
+  @Tag("long")
+  @Tag("mutants")
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void everyMutant_isCaught(Mutant mutant) throws InterruptedException {
+    Optional<Mutants.Failure> failure =
+        new Mutants(ROOT, 0, Mutants.DEFAULT_SEEDS - 1).search(mutant);
+
+    assertTrue(failure.isPresent(), mutant.name() + " survives: " + mutant.breaks());
+    System.out.println(mutant.name() + " is caught by " + failure.get());
+  }
+
+  @Test
+  void recordedSeeds_areReadAgain_whileTheirMutantsExist(@TempDir Path directory)
+      throws IOException {
+    Files.write(directory.resolve("kept.patch"), List.of("# breaks nothing."));
+    MutantSeeds written = new MutantSeeds(directory);
+    written.put("kept", 7);
+    written.put("deleted", 8);
+
+    MutantSeeds read = new MutantSeeds(directory);
+
+    assertEquals(7L, read.get("kept"));
+    assertNull(read.get("deleted"));
   }
 
   @Test

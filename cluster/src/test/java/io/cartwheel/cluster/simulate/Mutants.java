@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.simulate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -8,7 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -16,22 +22,39 @@ import javax.tools.ToolProvider;
 
 /**
  * Runs seeds against {@link Mutant}s of the production's sources, each in a process of its own,
- * until one fails: a mutant that passes them all shows what the simulator cannot see.
+ * until one fails: a mutant that passes them all shows what the simulator cannot see. The seed that
+ * {@link MutantSeeds} has recorded is tried first.
  */
 final class Mutants {
+  /** How many seeds are searched unless a command names others. */
+  static final long DEFAULT_SEEDS = 5_000;
+
+  private static final Pattern FAILED_SEED =
+      Pattern.compile("^seed (-?\\d+) nodes .*?" + Report.FAIL + "(.*)$", Pattern.MULTILINE);
+
   private final Path root;
   private final long from;
   private final long to;
+  private final MutantSeeds recorded;
+
+  /** A seed that fails, and the first line of its report's reason. */
+  record Failure(long seed, String reason) {
+    @Override
+    public String toString() {
+      return "seed " + seed + ": " + reason;
+    }
+  }
 
   /**
    * @param root of the checkout
-   * @param from first seed
-   * @param to last seed
+   * @param from first seed of a search
+   * @param to last seed of a search
    */
   Mutants(Path root, long from, long to) {
     this.root = root;
     this.from = from;
     this.to = to;
+    this.recorded = new MutantSeeds(directory(root));
   }
 
   static Path directory(Path root) {
@@ -42,9 +65,10 @@ final class Mutants {
    * Prints a line for each.
    *
    * @param names of those to be run; empty for all
+   * @param records whether the seeds that catch them are recorded for the next run
    * @return whether all were caught
    */
-  boolean run(List<String> names) throws InterruptedException {
+  boolean run(List<String> names, boolean records) throws InterruptedException {
     List<Mutant> mutants = new ArrayList<>(Mutant.all(directory(root)));
     List<String> known = mutants.stream().map(Mutant::name).toList();
     for (String name : names) {
@@ -55,28 +79,60 @@ final class Mutants {
     mutants.removeIf(mutant -> !names.isEmpty() && !names.contains(mutant.name()));
     boolean allCaught = true;
     for (Mutant mutant : mutants) {
-      String failure = firstFailure(mutant);
-      System.out.printf(
-          "%-42s %s%n",
-          mutant.name(), failure == null ? "NOT CAUGHT: " + mutant.breaks() : failure);
-      allCaught &= failure != null;
+      Optional<Failure> failure = Optional.empty();
+      String outcome;
+      try {
+        failure = search(mutant);
+        outcome = failure.map(Failure::toString).orElse("NOT CAUGHT: " + mutant.breaks());
+      } catch (IllegalStateException broken) {
+        outcome = "BROKEN: " + broken.getMessage();
+      }
+      System.out.printf("%-42s %s%n", mutant.name(), outcome);
+      if (records && failure.isPresent()) {
+        recorded.put(mutant.name(), failure.get().seed());
+      }
+      allCaught &= failure.isPresent();
     }
     return allCaught;
   }
 
-  /** The first seed that fails with it, and how; null where none does. */
-  private String firstFailure(Mutant mutant) throws InterruptedException {
+  /**
+   * Looks for a seed that fails with the mutant and passes without it.
+   *
+   * @throws IllegalStateException if the mutant does not apply or compile, or if the seed fails
+   *     without it, too
+   */
+  Optional<Failure> search(Mutant mutant) throws InterruptedException {
     try {
       Path classes = Files.createTempDirectory("cartwheel-mutant");
       try {
         compile(mutant, classes);
-        return failureOf(simulate(classes, mutant.options()));
+        return search(mutant, classes + File.pathSeparator + classPath());
       } finally {
         delete(classes);
       }
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+  }
+
+  private Optional<Failure> search(Mutant mutant, String mutatedClassPath)
+      throws IOException, InterruptedException {
+    Long hint = recorded.get(mutant.name());
+    Optional<Failure> failure =
+        hint == null ? Optional.empty() : simulate(mutatedClassPath, mutant, hint, hint);
+    if (failure.isEmpty()) {
+      failure = simulate(mutatedClassPath, mutant, from, to);
+    }
+    if (failure.isPresent()) {
+      long seed = failure.get().seed();
+      Optional<Failure> unmutated = simulate(classPath(), mutant, seed, seed);
+      if (unmutated.isPresent()) {
+        throw new IllegalStateException(
+            "the unchanged sources fail, too, with " + mutant.options() + ": " + unmutated.get());
+      }
+    }
+    return failure;
   }
 
   private void compile(Mutant mutant, Path classes) throws IOException {
@@ -111,44 +167,31 @@ final class Mutants {
     return System.getProperty("java.class.path");
   }
 
-  private List<String> simulate(Path classes, List<String> options)
+  /** Runs seeds with the mutant's options until one fails. */
+  private static Optional<Failure> simulate(String classPath, Mutant mutant, long first, long last)
       throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseParallelGC",
-                "-Xmx1g",
-                "-cp",
-                classes + System.getProperty("path.separator") + classPath(),
-                Simulate.class.getName(),
-                "--once",
-                "--first",
-                "--seeds",
-                from + ".." + to));
-    command.addAll(options);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    if (first == last) {
+      // One seed is over before the optimizing compiler pays.
+      command.add("-XX:TieredStopAtLevel=1");
+    }
+    command.addAll(List.of("-XX:+UseParallelGC", "-Xmx1g", "-cp", classPath));
+    command.addAll(
+        List.of(Simulate.class.getName(), "--once", "--first", "--seeds", first + ".." + last));
+    command.addAll(mutant.options());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    List<String> lines;
-    try (Stream<String> output = process.inputReader().lines()) {
-      lines = output.toList();
-    }
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     int code = process.waitFor();
-    if (code > 1) {
-      throw new IllegalStateException("the simulator ended with " + code + ": " + lines);
+    if (code == 0) {
+      return Optional.empty();
     }
-    return lines;
-  }
-
-  private static String failureOf(List<String> lines) {
-    return lines.stream()
-        .filter(line -> line.contains(Report.FAIL))
-        .map(
-            line ->
-                line.substring(0, line.indexOf(" nodes"))
-                    + ": "
-                    + line.substring(line.indexOf(Report.FAIL) + Report.FAIL.length()))
-        .findFirst()
-        .orElse(null);
+    Matcher failed = FAILED_SEED.matcher(output);
+    if (!failed.find()) {
+      String end = output.substring(Math.max(0, output.length() - 2_000));
+      throw new IllegalStateException("the simulator ended with " + code + ": " + end);
+    }
+    return Optional.of(new Failure(Long.parseLong(failed.group(1)), failed.group(2)));
   }
 
   private static void delete(Path directory) throws IOException {

@@ -51,12 +51,13 @@ record Plan(
    * @param steps 0 for as many as usual
    * @param moves whether partitions move in every run that is not calm, and dead nodes are removed
    * @param collections whether every run is one of collections
+   * @param faults those of every run; empty to draw them
    */
-  record Given(int nodes, int steps, boolean moves, boolean collections) {
+  record Given(int nodes, int steps, boolean moves, boolean collections, Set<Fault> faults) {
     static final Given NOTHING = new Given(0, 0, false);
 
     Given(int nodes, int steps, boolean moves) {
-      this(nodes, steps, moves, false);
+      this(nodes, steps, moves, false, Set.of());
     }
   }
 
@@ -181,12 +182,22 @@ record Plan(
   /** The faults whose traces are gone when they end: what they do not excuse is seen. */
   private static final Set<Fault> MILD = EnumSet.of(Fault.SLOW_LINK, Fault.PAUSE);
 
+  /** The faults that a command can ask for. */
+  static Set<Fault> injectable() {
+    Set<Fault> all =
+        EnumSet.of(Fault.SLOW_LINK, Fault.UNMERGED, Fault.STALLED_ENGINE, Fault.LOW_DISK);
+    all.addAll(DRAWN);
+    return all;
+  }
+
   static Plan draw(long seed, Given given) {
     SplittableRandom random = new SplittableRandom(seed ^ 0x51ab_0c7e_55aa_1234L);
     int drawnNodes = SIZES.get(random.nextInt(SIZES.size()));
     int size = given.nodes == 0 ? drawnNodes : given.nodes;
     Set<Fault> faults = EnumSet.noneOf(Fault.class);
-    boolean calm = random.nextInt(CALM_ONE_IN) == 0;
+    faults.addAll(given.faults);
+    // A calm run draws no faults.
+    boolean calm = random.nextInt(CALM_ONE_IN) == 0 || !faults.isEmpty();
     int kinds = 1 + random.nextInt(8);
     for (int i = 0; i < kinds && !calm; i++) {
       faults.add(DRAWN.get(random.nextInt(DRAWN.size())));

@@ -4,7 +4,11 @@ import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.StorageException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs seeds and prints a line for each. Every seed is run twice and must leave the same trace.
@@ -14,8 +18,8 @@ public final class Simulate {
   private static final String USAGE =
       """
       usage: deploy/bin/simulate [--seed S | --seeds FROM..TO] [--nodes N] [--steps M] [--moves] \
-      [--collections] [--once] [--first] [--engine E] [--log]
-             deploy/bin/simulate mutants [--seeds FROM..TO] [NAME...]
+      [--collections] [--faults F,...] [--once] [--first] [--engine E] [--log]
+             deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
              deploy/bin/simulate claim""";
 
   private static final String HELP =
@@ -29,19 +33,20 @@ public final class Simulate {
         --moves           partitions move in all runs but calm ones, else in one of five
         --collections     clients work on collections in all runs, else in one of five; with seeds
                           that end in 3 they always work on counters
-            --engine E        storage engine behind the logs of the machines, with real files; else all
+        --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
+        --engine E        storage engine behind the logs of the machines, with real files; else all
                           is in memory
         --once            runs each once, else twice, to see that it does the same
         --first           ends with the first that fails
         --log             prints what happens; only with --seed
-        mutants           changes the sources for the worse, one way after the other, and demands
-                          that a seed fails: what each breaks stands in cluster/src/test/mutants
+        mutants           applies each patch in cluster/src/test/mutants, and demands that a seed
+                          fails; tries the seed in seeds.properties there first, and then searches
+        --record          writes the seeds that caught the mutants to seeds.properties
         claim             prints how evenly the load lies on the nodes, by the way the ring is given
                           out, with Dynamo's three strategies
       """;
 
   private static final long DEFAULT_SEEDS = 200;
-  private static final long DEFAULT_SEEDS_OF_MUTANTS = 5_000;
   private static final int MAX_NODES = 20;
   private static final int MAX_STEPS = 1_000_000;
 
@@ -55,6 +60,8 @@ public final class Simulate {
   private boolean first;
   private boolean moves;
   private boolean collections;
+  private boolean records;
+  private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
   /** Names of mutants to be run, null where the sources are run as they are. */
   private List<String> mutants;
@@ -85,7 +92,7 @@ public final class Simulate {
     int begin = 0;
     if (arguments.length > 0 && arguments[0].equals("mutants")) {
       mutants = new ArrayList<>();
-      to = DEFAULT_SEEDS_OF_MUTANTS - 1;
+      to = Mutants.DEFAULT_SEEDS - 1;
       begin = 1;
     }
     for (int i = begin; i < arguments.length; i++) {
@@ -100,7 +107,8 @@ public final class Simulate {
         case "--first" -> first = true;
         case "--moves" -> moves = true;
         case "--collections" -> collections = true;
-        case "--seed", "--seeds", "--nodes", "--steps", "--engine" -> {
+        case "--record" -> records = true;
+        case "--seed", "--seeds", "--nodes", "--steps", "--engine", "--faults" -> {
           i++;
           if (i == arguments.length) {
             throw new IllegalArgumentException("option '" + option + "' needs a value");
@@ -117,6 +125,12 @@ public final class Simulate {
     }
     if (logs && from != to) {
       throw new IllegalArgumentException("--log goes with --seed only");
+    }
+    if (records && mutants == null) {
+      throw new IllegalArgumentException("--record goes with mutants only");
+    }
+    if (moves && !faults.isEmpty()) {
+      throw new IllegalArgumentException("--moves draws its own faults; leave out --faults");
     }
     return true;
   }
@@ -145,9 +159,24 @@ public final class Simulate {
           throw new IllegalArgumentException(unknown.getMessage(), unknown);
         }
       }
+      case "--faults" -> Stream.of(value.split(",", -1)).map(Simulate::fault).forEach(faults::add);
       case "--nodes" -> nodes = (int) number(option, value, 1, MAX_NODES);
       default -> steps = (int) number(option, value, 1, MAX_STEPS);
     }
+  }
+
+  private static Fault fault(String label) {
+    return Plan.injectable().stream()
+        .filter(fault -> fault.label().equals(label))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "--faults '" + label + "': some of " + labels(Plan.injectable())));
+  }
+
+  private static String labels(Set<Fault> some) {
+    return some.stream().map(Fault::label).collect(Collectors.joining(","));
   }
 
   private static long number(String option, String value, long least, long most) {
@@ -165,7 +194,7 @@ public final class Simulate {
 
   private boolean runMutants() throws InterruptedException {
     Path home = Path.of(System.getProperty("cartwheel.home", "."));
-    return new Mutants(home, from, to).run(mutants);
+    return new Mutants(home, from, to).run(mutants, records);
   }
 
   private boolean runAll() throws InterruptedException {
@@ -176,7 +205,7 @@ public final class Simulate {
     long begunNanos = System.nanoTime();
     Seeds seeds =
         new Seeds(
-            new Plan.Given(nodes, steps, moves, collections),
+            new Plan.Given(nodes, steps, moves, collections, faults),
             engine,
             !once,
             logs ? System.out::println : Run.SILENT);
@@ -207,6 +236,7 @@ public final class Simulate {
         + (steps == 0 ? "" : " --steps " + steps)
         + (moves ? " --moves" : "")
         + (collections ? " --collections" : "")
+        + (faults.isEmpty() ? "" : " --faults " + labels(faults))
         + (engine.equals(Backing.IN_MEMORY) ? "" : " --engine " + engine);
   }
 }
