@@ -70,6 +70,8 @@
     <surefire.version>3.6.1</surefire.version>
     <!-- Most tests are over before the optimizing compiler has paid for the core that it takes. -->
     <test.compiler.tier>1</test.compiler.tier>
+    <!-- The JUnit tags that Surefire runs: the quick tier. See deploy/bin/test for the others. -->
+    <groups>!long</groups>
   </properties>
 
   <dependencyManagement>
@@ -169,6 +171,12 @@
   </build>
 
   <profiles>
+    <!-- A test that is asked for by name (-Dtest) runs whatever its tags. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><groups>long | !long</groups></properties>
+    </profile>
     <!-- What deploy/bin/bench fetches when it is asked to measure other stores; no build turns it on. -->
     <profile>
       <id>peers</id>

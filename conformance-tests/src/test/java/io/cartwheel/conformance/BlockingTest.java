@@ -10,12 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients that block at different nodes. */
 @ExtendWith(SharedCluster.class)
+@Tag("faults")
 class BlockingTest {
   private final List<RawClient> clients = new ArrayList<>();
 
@@ -165,7 +166,7 @@ class BlockingTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
+  @Tag("long")
   void nodeDies_waitersOfOtherNodesGoOn_whetherItHadTheirKeyOrWaitersBeforeThem()
       throws IOException {
     try (TestCluster cluster = TestCluster.start(3, "cartwheel.request-timeout=5s")) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Timeout;
  * it can serve: it slows down, and does not fail.
  */
 @Timeout(600)
+@Tag("long")
+@Tag("load")
 class BusyMachineTest {
   private static final int SECONDS = Boolean.getBoolean("cartwheel.long") ? 30 : 3;
 

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that change what stores their bytes, while clients write and read. */
 @Timeout(240)
+@Tag("long")
+@Tag("storage")
 class EnginesTest {
 
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");

@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node whose disk is full, because it does not stop before, while the others have room. */
 @Timeout(120)
+@Tag("long")
+@Tag("faults")
 class FullDiskTest {
   private static final String SMALL = "32m";
   private static final String LARGE = "512m";

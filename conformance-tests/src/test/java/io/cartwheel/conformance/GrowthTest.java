@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes join and leave while clients write, read and scan. */
 @Timeout(1_800)
+@Tag("long")
+@Tag("load")
 class GrowthTest {
   private static final int KEYS = Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 20_000;
 

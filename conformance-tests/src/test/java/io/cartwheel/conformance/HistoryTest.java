@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * machine.
  */
 @Timeout(1_800)
+@Tag("faults")
 class HistoryTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int ROUNDS = LONG ? 10 : 1;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.conformance.LinkProxy.Flow;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Timeout;
  * them: each node still reaches another, or is reached by it.
  */
 @Timeout(120)
+@Tag("long")
+@Tag("faults")
 class LinkFaultsTest {
   /** Longer than it takes to see that a connected peer is silent, and to give its connection up. */
   private static final long SILENCE_MILLIS = 7_000;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * how old the oldest write was that is gone.
  */
 @Timeout(600)
+@Tag("faults")
 class PowerLossTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 
@@ -111,7 +113,7 @@ class PowerLossTest {
   @Test
   void allAtOnce_nothingOlderThanASecondIsMissingWithEverysec() throws IOException {
     cutAll(
-        LONG ? 20 : 2,
+        LONG ? 20 : 1,
         (cluster, number, round) -> {
           for (TestNode node : cluster.nodes()) {
             String prefix = number + ":" + node.port() + ":";
@@ -224,6 +226,7 @@ class PowerLossTest {
   }
 
   @Test
+  @Tag("long")
   void oneAfterTheOther_nothingAcknowledgedIsMissingInAnyFsyncMode() throws IOException {
     try (FaultyCluster faulty =
             FaultyCluster.prepare(

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Timeout;
  * each time unless many rounds are asked for; what happens under it also depends on the machine.
  */
 @Timeout(600)
+@Tag("long")
+@Tag("faults")
 class RandomFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int ROUNDS = LONG ? 60 : 4;

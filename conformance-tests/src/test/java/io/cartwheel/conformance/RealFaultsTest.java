@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Timeout;
  * than they should be, for the machine may be busy.
  */
 @Timeout(120)
+@Tag("long")
+@Tag("faults")
 class RealFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The programs with which people watch and measure a Redis. No node answers them with an error. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("long")
+@Tag("compatibility")
 class RedisToolsTest {
   private static final Path EXPORTER = Path.of("/usr/bin/prometheus-redis-exporter");
 

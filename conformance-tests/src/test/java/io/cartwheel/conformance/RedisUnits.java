@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** Redis's own tests, unpacked from its source archive, and run by its own {@code runtest}. */
 final class RedisUnits {
-  /** Where {@code deploy/bin/test --long} puts it. */
+  /** Where {@code deploy/bin/test --only compatibility} puts it. */
   static final Path ARCHIVE = LocalCluster.CHECKOUT.resolve(".cartwheel/redis_7.0.15.orig.tar.gz");
 
   private static final String OPTIONS =

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -24,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass(name = "{0} nodes")
 @ValueSource(ints = {3, 1})
-@EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
 @Timeout(3600)
+@Tag("long")
+@Tag("compatibility")
 class RedisUnitsTest {
   private static final int SEED = Integer.getInteger("seed", 1);
 
@@ -41,7 +42,8 @@ class RedisUnitsTest {
   @BeforeParameterizedClassInvocation
   static void start(int nodeCount) throws Exception {
     assertTrue(
-        Files.exists(RedisUnits.ARCHIVE), "deploy/bin/test --long fetches " + RedisUnits.ARCHIVE);
+        Files.exists(RedisUnits.ARCHIVE),
+        "deploy/bin/test --only compatibility fetches " + RedisUnits.ARCHIVE);
     cluster =
         TestCluster.start(
             nodeCount,

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Timeout;
  * nobody reads: what it missed through hints, what it lost through an exchange.
  */
 @Timeout(240)
+@Tag("long")
+@Tag("faults")
 class ReturnTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int KEYS = LONG ? 100_000 : 10_000;

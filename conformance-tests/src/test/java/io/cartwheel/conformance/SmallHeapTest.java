@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Timeout;
  * Whatever clients send or do not read, nodes with small heaps live, serve the others, and bring
  * what is within the limits to its end.
  */
+@Tag("long")
+@Tag("load")
 class SmallHeapTest {
   private static final int MIB = 1 << 20;
 

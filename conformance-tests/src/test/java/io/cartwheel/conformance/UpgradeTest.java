@@ -13,12 +13,15 @@ import java.util.Map;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster are upgraded one after the other, while clients write and read. */
 @Timeout(240)
+@Tag("long")
+@Tag("faults")
 class UpgradeTest {
   private static final Path SOURCES =
       Path.of("..", "cluster", "src", "main", "java", "io", "cartwheel", "cluster");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
  * A machine whose clock is set wrong, among others that are right: libfaketime shows it to a node.
  */
 @Timeout(120)
+@Tag("long")
+@Tag("faults")
 class WrongClockTest {
   private static final long TOLERANCE_MILLIS = 2_000;
   private static final long TTL_MILLIS = 5_000;

@@ -19,11 +19,12 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class OneNode implements AutoCloseable {
   /**
-   * Below the ports that the system gives to outgoing connections, like the ports derived from it.
+   * With the ports derived from it, below those of outgoing connections and of the conformance
+   * tests, which run at the same time.
    */
-  private static final int FIRST_PORT = 12_000;
+  private static final int FIRST_PORT = 1_100;
 
-  private static final int PORTS = 8_000;
+  private static final int PORTS = 900;
   private static final int TIMEOUT_MILLIS = 20_000;
 
   final Server server;

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Drafts, rows, floors and indexes keep their promises in a {@link ModelWorld}, whatever happens
  * there.
  */
+@Tag("simulation")
 class CollectionModelTest {
   private static final boolean IS_LONG = Boolean.getBoolean("cartwheel.long");
   private static final int DEPTH = IS_LONG ? 5 : 4;

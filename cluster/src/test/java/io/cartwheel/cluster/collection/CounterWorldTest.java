@@ -8,10 +8,12 @@ import io.cartwheel.cluster.collection.CounterWorld.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No increment counts twice, and none is lost unless a writer has seen and overwritten it. */
+@Tag("simulation")
 class CounterWorldTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final List<Action> ACTIONS = List.of(Action.values());

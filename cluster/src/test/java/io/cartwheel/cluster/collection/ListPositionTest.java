@@ -16,8 +16,10 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class ListPositionTest {
   private static final int WALKS = Boolean.getBoolean("cartwheel.long") ? 40_000 : 2_000;
   private static final long[] PROCESSES = {

@@ -23,9 +23,12 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thousand nodes hear of a newcomer. Only what they tell each other of the ring is simulated. */
+@Tag("long")
+@Tag("simulation")
 class GossipTest {
   private static final int NODES = 1_000;
   private static final int PARTITIONS = 16_384;

@@ -13,11 +13,14 @@ import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to stop, while peers still forward writes to it. */
+@Tag("simulation")
 class CleanStopTest {
+  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int KEYS = 24;
 
   @TempDir Path directory;
@@ -28,7 +31,7 @@ class CleanStopTest {
    */
   @Test
   void writesMeanwhile_leaveNoSiblingsWhenItReturns() {
-    for (int seed = 1; seed <= 20; seed++) {
+    for (int seed = 1; seed <= (LONG ? 20 : 3); seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, 3, 2)) {
         cluster.startAll();
         cluster.time.advanceMillis(3_000);
@@ -61,7 +64,7 @@ class CleanStopTest {
   /** Its answer would be lost with the connection, and it could not be sent again. */
   @Test
   void appendsMeanwhile_areAllAnswered_andSoon() {
-    for (int seed = 1; seed <= 8; seed++) {
+    for (int seed = 1; seed <= (LONG ? 8 : 2); seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, 3, 2)) {
         cluster.startAll();
         cluster.time.advanceMillis(1_000);

@@ -21,9 +21,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is sent and stored for a large collection follows what changes in it, not its size. */
+@Tag("simulation")
 class ElementCostsTest extends OneCollection {
   private static final int FIELDS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 6_000;
 

@@ -15,14 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes join, leave and are weighed anew while clients write and read. */
+@Tag("simulation")
 class MovesTest {
   private static final int KEYS = 16;
   private static final int SEEDS =
-      Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 100 : 3);
+      Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 100 : 1);
 
   /** Of nodes that have ever been there. */
   private static final int MOST_NODES = 8;

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cache that keeps what it reads until it is told otherwise, in a cluster with random faults. */
+@Tag("simulation")
 class TrackedCacheTest {
   private static final int SEEDS =
       Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 300 : 10);

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.simulate.ClaimTable.Line;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
+@Tag("simulation")
 class ClaimTableTest {
   /** With as many parts, as in the line before. */
   @Test

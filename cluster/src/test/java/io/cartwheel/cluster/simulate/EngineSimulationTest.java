@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The faults that the simulator knows of disks, with each storage engine behind the logs of the
  * machines: whatever a process finds there must be what was written, to the last row.
  */
+@Tag("storage")
 class EngineSimulationTest {
   private static final long SEEDS = Boolean.getBoolean("cartwheel.long") ? 200 : 3;
 

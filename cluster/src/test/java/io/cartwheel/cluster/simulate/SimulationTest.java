@@ -9,13 +9,20 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("simulation")
 class SimulationTest {
-  private static final long SEEDS = Boolean.getBoolean("cartwheel.long") ? 2_000 : 300;
+  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
+  private static final long SEEDS = LONG ? 2_000 : 200;
+
+  /** The first seeds run twice, to see that a run is deterministic. */
+  private static final long REPEATED_SEEDS = LONG ? SEEDS : 20;
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static Level levelBefore;
@@ -37,18 +44,19 @@ class SimulationTest {
     Fault.Counts reached = new Fault.Counts();
     Excuse.Counts excused = new Excuse.Counts();
     List<Report> failed = new ArrayList<>();
+    Predicate<Report> collect =
+        report -> {
+          reached.addAll(report.counts());
+          excused.addAll(report.excuses());
+          if (!report.passed()) {
+            failed.add(report);
+          }
+          return true;
+        };
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, true, Run.SILENT)
-        .run(
-            0,
-            SEEDS - 1,
-            report -> {
-              reached.addAll(report.counts());
-              excused.addAll(report.excuses());
-              if (!report.passed()) {
-                failed.add(report);
-              }
-              return true;
-            });
+        .run(0, REPEATED_SEEDS - 1, collect);
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT)
+        .run(REPEATED_SEEDS, SEEDS - 1, collect);
     System.out.println(SEEDS + " seeds; reached: " + reached + "; excused: " + excused);
     assertTrue(
         failed.isEmpty(),

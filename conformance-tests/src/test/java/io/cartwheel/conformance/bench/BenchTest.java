@@ -10,15 +10,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code deploy/bin/bench} as a user calls it, for as short a time as there is something to see.
  */
 @Timeout(600)
+@Tag("long")
+@Tag("bench")
 class BenchTest {
   private static final Path COMMAND = Path.of("..", "deploy", "bin", "bench").toAbsolutePath();
 
@@ -76,7 +78,6 @@ class BenchTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
   void allParts_meetNoErrorsThoughNodesAreKilled() throws Exception {
     Ended ended =
         run("--quick --seconds 0.5 --keys 1000 --rates 200 --out " + directory.resolve("out"));
@@ -91,7 +92,6 @@ class BenchTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
   void latency_isAlsoMeasuredWhileNodesCompactAndExchangeRows() throws Exception {
     Ended ended =
         run(
@@ -105,7 +105,6 @@ class BenchTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "cartwheel.long", matches = "true")
   void footprintAndLargeData_printTheirTables() throws Exception {
     Ended ended =
         run(

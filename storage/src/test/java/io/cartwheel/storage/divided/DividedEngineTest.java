@@ -19,9 +19,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three engines as one. */
+@Tag("long")
+@Tag("storage")
 class DividedEngineTest extends StorageEngineContract {
   private static final int ROWS_COUNT = 300;
 

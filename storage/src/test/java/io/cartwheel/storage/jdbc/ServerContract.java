@@ -4,17 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.WriteBatch;
-import io.cartwheel.storage.contract.LifecycleContract;
-import io.cartwheel.storage.contract.StorageEngineContract;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,16 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /** What holds for a database on a server, which can be away. */
+@Tag("long")
+@Tag("storage")
 abstract class ServerContract extends JdbcContract {
   static DatabaseServer server;
-
-  static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 
   private static int prefixes;
 
@@ -52,18 +47,6 @@ abstract class ServerContract extends JdbcContract {
       server.close();
       server = null;
     }
-  }
-
-  /** What is a matter of the directory, or of amounts, the tests of a file show as well. */
-  @BeforeEach
-  void skipUnlessLong(TestInfo test) {
-    Method method = test.getTestMethod().orElseThrow();
-    Class<?> declaring = method.getDeclaringClass();
-    boolean isShownByFile =
-        declaring == LifecycleContract.class
-            || declaring == StorageEngineContract.class
-            || method.getName().startsWith("approximate");
-    assumeTrue(LONG || !isShownByFile, "with -Dcartwheel.long=true");
   }
 
   /** Also for the tests after one that has failed. */
@@ -91,7 +74,7 @@ abstract class ServerContract extends JdbcContract {
     Path directory = temporary.resolve("db");
     StorageEngine engine = open(directory);
     int round = 1;
-    for (boolean isKilled : LONG ? new boolean[] {false, true} : new boolean[] {false}) {
+    for (boolean isKilled : new boolean[] {false, true}) {
       int before = fill(engine, round++, 20);
       if (isKilled) {
         server.kill();

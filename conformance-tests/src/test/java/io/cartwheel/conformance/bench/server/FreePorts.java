@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /** Ports of loopback on which nobody listens. */
 public final class FreePorts {
   /** Below what the system gives to outgoing connections, and so are the ports for peers. */
-  private static final int FIRST = 11_000;
+  private static final int FIRST = 12_000;
 
   private static final int RANGE = 10_000;
 

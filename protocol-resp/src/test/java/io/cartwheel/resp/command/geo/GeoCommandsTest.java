@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("compatibility")
 class GeoCommandsTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int ROUNDS = Boolean.getBoolean("cartwheel.long") ? 1_000 : 40;

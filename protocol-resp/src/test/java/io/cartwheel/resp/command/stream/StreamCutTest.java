@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that each coordinate, and get each other's rows late, twice and in any order. */
+@Tag("simulation")
 class StreamCutTest {
   private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 3_000 : 150;
   private static final Pattern VALUE = Pattern.compile("v\\d+");

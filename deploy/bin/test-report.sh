@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# Sourced by deploy/bin/test: times its stages, and sums up Surefire's reports. Runs in the root of the checkout.
+
+stage_lines=()
+all_stages_passed=true
+# A line for each test class that has run: seconds, passed, failed, skipped, name.
+class_lines=""
+
+run_stage() { # name, command...
+  local started=$SECONDS outcome=ok
+  echo "== $1"
+  "${@:2}" || { outcome=FAILED all_stages_passed=false; }
+  stage_lines+=("$(printf '%7d s  %-14s %s' $((SECONDS - started)) "$1" "$outcome")")
+  echo "== $1: $outcome after $((SECONDS - started)) s"
+  [ "$outcome" = ok ]
+}
+
+delete_reports() { rm -rf ./*/target/surefire-reports; }
+
+# Adds the reports of the last run to class_lines. Fails if a test has failed, or if none has run.
+collect_reports() { # [note to the names]
+  local lines
+  lines="$(
+    find ./*/target -path '*/surefire-reports/TEST-*.xml' -exec grep -h -m 1 '<testsuite ' {} + | awk -v note="${1:-}" '
+      function attribute(name) {
+        match($0, " " name "=\"[^\"]*")
+        return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+      }
+      {
+        failed = attribute("failures") + attribute("errors")
+        passed = attribute("tests") - failed - attribute("skipped")
+        print attribute("time"), passed, failed, attribute("skipped"), attribute("name") (note ? " (" note ")" : "")
+      }'
+  )"
+  if [ -z "$lines" ]; then
+    echo "cartwheel: no test has run" >&2
+    return 1
+  fi
+  class_lines+="$lines"$'\n'
+  awk '$3 > 0 { exit 1 }' <<<"$lines"
+}
+
+# Fails if a stage has failed.
+print_summary() {
+  if [ -n "$class_lines" ]; then
+    echo "== slowest classes"
+    printf %s "$class_lines" | LC_ALL=C sort -rn | awk 'NR <= 20 { printf "%7.0f s  %s %s\n", $1, $5, $6 }'
+  fi
+  echo "== stages"
+  printf '%s\n' "${stage_lines[@]}"
+  printf '%7d s  in all\n' "$SECONDS"
+  printf %s "$class_lines" | awk '
+    $3 > 0 { print "FAILED:", $5, $6 }
+    { passed += $2; failed += $3; skipped += $4 }
+    END { if (NR) printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped }'
+  $all_stages_passed
+}

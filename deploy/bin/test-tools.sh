@@ -1,0 +1,121 @@
+# shellcheck shell=bash
+# Sourced by deploy/bin/test after toolchain.sh: finds or installs what the tests need.
+: "${home:?}" "${tools:?}"
+
+find_jdk() { # major
+  local candidate
+  for candidate in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v javac || echo /)")")")" \
+    /usr/lib/jvm/*; do
+    if [ -n "$candidate" ] && [ -x "$candidate/bin/javac" ] && [ "$(java_major "$candidate/bin/java")" = "$1" ]; then
+      echo "$candidate"
+      return
+    fi
+  done
+}
+
+# The checks (Error Prone, formatter) want exactly JDK 17.
+need_jdk17() {
+  local jdk17
+  jdk17="$(find_jdk 17)"
+  if [ -z "$jdk17" ]; then
+    apt_install "JDK 17 is" openjdk-17-jdk-headless maven
+    jdk17="$(find_jdk 17)"
+  fi
+  [ -n "$jdk17" ] || die 3 "the tests need a JDK 17; install one, or set JAVA_HOME to it"
+  export JAVA_HOME="$jdk17"
+}
+
+has() { command -v "$1" >/dev/null 2>&1; }
+
+install_tools_for() { # the quick tier or a group
+  install_common_packages
+  install_node_clients
+  case "$1" in
+    compatibility)
+      has tclsh8.6 || apt_install "Tcl is" tcl8.6
+      # Without it one test is skipped.
+      if can_apt && [ ! -x /usr/bin/prometheus-redis-exporter ]; then
+        apt_install "redis_exporter is" prometheus-redis-exporter
+      fi
+      fetch_redis_source
+      ;;
+    storage) install_databases ;;
+  esac
+}
+
+install_common_packages() {
+  local missing=()
+  has redis-cli || missing+=(redis-tools)
+  has redis-server || missing+=(redis-server)
+  has shellcheck || missing+=(shellcheck)
+  has npm || missing+=(npm)
+  # Without these the tests of wrong clocks and of redis-py are skipped.
+  if can_apt; then
+    compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || missing+=(faketime)
+    /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
+  fi
+  [ ${#missing[@]} = 0 ] || apt_install "tools for the tests are" "${missing[@]}"
+}
+
+install_node_clients() {
+  # ioredis and node-redis need Node 20. Where the system's is older, npm has one.
+  if [ "$(node -p 'parseInt(process.versions.node)')" -lt 20 ]; then
+    [ -x "$tools/node/node_modules/.bin/node" ] ||
+      npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@20.20.2 ||
+      die 3 "npm could not install Node 20; install it, or a later one"
+    export PATH="$tools/node/node_modules/.bin:$PATH"
+  fi
+  local clients="$home/conformance-tests/src/test/node"
+  if ! [ "$clients/node_modules/.package-lock.json" -nt "$clients/package-lock.json" ]; then
+    (cd "$clients" && npm ci --loglevel=error) || die 3 "npm could not install ioredis and node-redis"
+  fi
+}
+
+# The tests start servers of their own, and skip a database that is not installed.
+install_databases() {
+  if can_apt && ! { [ -x /usr/sbin/mariadbd ] && compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null; }; then
+    apt_install "database servers are" mariadb-server postgresql
+  fi
+  # Debian has no MySQL, conda-forge has.
+  local mysql="$home/.cartwheel/mysql"
+  if [ ! -x "$mysql/bin/mysqld" ] && has micromamba; then
+    echo "cartwheel: installing mysql-server from conda-forge" >&2
+    micromamba create -y -q -p "$mysql" -c conda-forge mysql-server=9.6.0 ||
+      echo "cartwheel: MySQL could not be installed; its tests are skipped" >&2
+  fi
+}
+
+# Redis's own tests, for RedisUnitsTest, which counts on exactly this release.
+fetch_redis_source() {
+  local archive="$home/.cartwheel/redis_7.0.15.orig.tar.gz" scratch
+  local checksum="4b1dc4ee6d622a09fff9c6777191209750fb5e5a725ef78ea012d6eef4c22982  $archive"
+  sha256sum -c <<<"$checksum" >/dev/null 2>&1 && return
+  echo "cartwheel: fetching Redis's source through apt" >&2
+  scratch="$(mktemp -d)"
+  mkdir -p "$home/.cartwheel"
+  if apt_source redis "$scratch" >"$scratch/log" 2>&1 && [ -f "$scratch/${archive##*/}" ]; then
+    mv "$scratch/${archive##*/}" "$archive"
+  else
+    tail -n 20 "$scratch/log" >&2
+  fi
+  rm -rf "$scratch"
+  sha256sum -c <<<"$checksum" >/dev/null 2>&1 ||
+    die 3 "apt's sources gave no ${archive##*/} with the expected checksum (Debian 12 has it); put it at $archive"
+}
+
+# Downloads the archives of a source package. Few systems configure deb-src, so apt gets copies of the configured sources
+# with that type, and its own index and cache: the system's stay as they are, and root is not needed.
+apt_source() { # package, scratch directory
+  local list="" parts="" file
+  eval "$(apt-config shell list Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"
+  mkdir -p "$2/sources" "$2/lists/partial" "$2/cache"
+  for file in "$list" "$parts"*.list "$parts"*.sources; do
+    [ ! -f "$file" ] ||
+      sed -E 's/^\s*deb\s/deb-src /; s/^Types:.*/Types: deb-src/I' "$file" >>"$2/sources/${file##*/}"
+  done
+  local apt=(apt-get -q -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts="$2/sources"
+    -o Dir::State::Lists="$2/lists" -o Dir::Cache="$2/cache")
+  # A source that has no source packages fails the update; the others are enough.
+  "${apt[@]}" update
+  (cd "$2" && "${apt[@]}" source --download-only "$1")
+}
