@@ -11,11 +11,6 @@
   <artifactId>cluster</artifactId>
   <description>The Dynamo layer: ring, versions, coordination, transport</description>
 
-  <properties>
-    <!-- The simulator runs for long enough. -->
-    <test.compiler.tier>4</test.compiler.tier>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.cartwheel</groupId><artifactId>storage</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
