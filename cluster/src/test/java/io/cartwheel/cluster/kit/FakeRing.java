@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ public class FakeRing implements Ring {
 
   /** Whether this node's own disk is low on space. */
   public boolean isDiskLow;
+
+  /** That of this node; all others are members. */
+  public Seat.Status ownStatus = Seat.Status.MEMBER;
 
   /** Whom it has asked for a later table. */
   public final List<NodeName> asked = new ArrayList<>();
@@ -113,17 +117,17 @@ public class FakeRing implements Ring {
 
   @Override
   public final boolean isWaiting(NodeName node) {
-    return false;
+    return node.equals(self) && ownStatus == Seat.Status.WAITING;
   }
 
   @Override
   public final boolean isToGo(NodeName node) {
-    return false;
+    return isGone(node) || (node.equals(self) && ownStatus == Seat.Status.LEAVING);
   }
 
   @Override
   public final boolean isGone(NodeName node) {
-    return false;
+    return isWaiting(node) || (node.equals(self) && ownStatus == Seat.Status.GONE);
   }
 
   @Override

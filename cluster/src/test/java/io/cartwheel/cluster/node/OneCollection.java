@@ -11,6 +11,7 @@ import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ElementId;
@@ -141,6 +142,24 @@ abstract class OneCollection {
   }
 
   Result<byte[]> attempt(int node, Kind kind, ToLongFunction<Draft> command) {
+    return cluster.write(nodes.get(node).index, KEY, kind, update(command), VersionVector.EMPTY);
+  }
+
+  /** Begins a write at the first owner, and does not wait for its answer. */
+  void begin(Consumer<Draft> command) {
+    Update update =
+        update(
+            key -> {
+              command.accept(key);
+              return 0;
+            });
+    WriteRequest request =
+        new WriteRequest(
+            List.of(TestUpdates.key(KEY)), Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY, 0);
+    nodes.get(0).node.coordinator().write(request, result -> {});
+  }
+
+  private Update update(ToLongFunction<Draft> command) {
     int number = updates.size();
     updates.add(
         new Update.OfElements() {
@@ -156,8 +175,7 @@ abstract class OneCollection {
             return name(number);
           }
         });
-    return cluster.write(
-        nodes.get(node).index, KEY, kind, updates.get(number), VersionVector.EMPTY);
+    return updates.get(number);
   }
 
   static byte[] name(int number) {

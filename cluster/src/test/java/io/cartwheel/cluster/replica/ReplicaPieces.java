@@ -25,6 +25,11 @@ public final class ReplicaPieces {
     return new ReplicaShard(shard, on.disk, on.rows, hints, freshness, oldestMergeMillis);
   }
 
+  /** The shard's rows, by ranges of the ring. */
+  public static RowRanges ranges(OneShard on) {
+    return new RowRanges(on.rows, on.disk, on.loop);
+  }
+
   /** What is kept for others; once. */
   public static Hints hints(OneShard on, Shard shard, HintBudget budget) {
     Hints hints = new Hints(shard, shard.ring().table().partitions(), on.rows, on.disk, budget);

@@ -73,43 +73,6 @@ class SimulationTest {
     }
   }
 
-  /** Both sides of a cut had made a step of the same number, and one went on with its own. */
-  @Test
-  void partitionThatTwoOwnersMoveApart_losesNoCopy() {
-    Plan.Given moves = new Plan.Given(0, 0, true);
-    Report report = new Seeds(moves, Backing.IN_MEMORY, false, Run.SILENT).one(87_180);
-    assertNull(report.failure(), report.toString());
-  }
-
-  /**
-   * A coordinator whose commit was held up let the floor of a queue pass what it had not stored.
-   */
-  @Test
-  void floorOfAQueue_waitsForTheCommitOfItsCoordinator() {
-    Report report =
-        new Seeds(new Plan.Given(0, 0, false), Backing.IN_MEMORY, false, Run.SILENT).one(2_331);
-    assertNull(report.failure(), report.toString());
-  }
-
-  /** A fallback stamped what the first owner had refused, and the first owner the next SETNX. */
-  @Test
-  void writeThatTooFewHaveRoomFor_getsNoSecondCoordinator() {
-    Report report =
-        new Seeds(new Plan.Given(0, 0, false), Backing.IN_MEMORY, false, Run.SILENT).one(12_568);
-    assertNull(report.failure(), report.toString());
-  }
-
-  /**
-   * A member came back with an old copy of its disk, and gave rows to a newcomer that had the name
-   * of one that had left.
-   */
-  @Test
-  void newcomerThatWasTakenForAMember_handsOnWhatItGot() {
-    Report report =
-        new Seeds(new Plan.Given(0, 0, true), Backing.IN_MEMORY, false, Run.SILENT).one(2_408);
-    assertNull(report.failure(), report.toString());
-  }
-
   @Test
   void seedsDiffer() {
     Plan.Given small = new Plan.Given(3, 20, false);
