@@ -44,7 +44,6 @@
     <postgresql-client.version>42.7.15</postgresql-client.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <hash4j.version>0.31.0</hash4j.version>
-    <luaj.version>3.0.1</luaj.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -99,7 +98,6 @@
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
-      <dependency><groupId>org.luaj</groupId><artifactId>luaj-jse</artifactId><version>${luaj.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

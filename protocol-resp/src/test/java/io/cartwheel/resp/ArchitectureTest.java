@@ -49,13 +49,16 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  /** They reach files, classes and threads. */
+  /** Scripts have no way to files, sockets, classes, processes or the node's state. */
   @Test
-  void scriptsGetNoLibraryOfLuaJ() {
+  void luaReachesNothingOutside() {
     noClasses()
+        .that()
+        .resideInAPackage("io.cartwheel.resp.lua..")
         .should()
         .dependOnClassesThat()
-        .haveNameMatching("org\\.luaj\\.vm2\\.lib\\.(?!VarArgFunction|DebugLib|jse\\.JseMathLib).*")
+        .haveNameMatching(
+            "java\\.(net|nio\\.(file|channels)|lang\\.(reflect|Process|ClassLoader)|io\\.File).*|io\\.cartwheel\\.(?!resp\\.(lua|protocol)\\.).*")
         .check(CLASSES);
   }
 

@@ -1,61 +1,87 @@
 package io.cartwheel.resp.lua;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.luaj.vm2.LocVars;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Prototype;
-import org.luaj.vm2.compiler.LuaC;
-import org.luaj.vm2.lib.jse.JseMathLib;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** Compiled Lua. Immutable, and safe for use by all threads. */
+import io.cartwheel.resp.lua.compiler.Instruction;
+import io.cartwheel.resp.lua.compiler.Name;
+import io.cartwheel.resp.lua.compiler.Prototype;
+import io.cartwheel.resp.lua.compiler.SyntaxError;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Compiled Lua, ready to run: a function and those inside it. Safe for use by all threads. */
 public final class Chunk {
   /** It is compiled on a loop, and travels with each call. */
   public static final int MAX_SOURCE_BYTES = 256 << 10;
 
-  /** How LuaJ says where the compiler has stopped. */
-  private static final Pattern PLACE = Pattern.compile("(?s).*?:(\\d+): (.*)");
+  /** What errors call a script, as in Redis. */
+  private static final String SCRIPT = "user_script";
 
-  static {
-    // LuaJ's ^ is only a rough guess until one of these has been made.
-    var unused = new JseMathLib();
-  }
+  private static final int WORK_PER_SOURCE_BYTE = 4;
 
-  final Prototype main;
+  final String name;
+  final Prototype prototype;
+  final Instruction[] code;
+  final LuaValue[] constants;
+  final Chunk[] functions;
+
   private final long sizeBytes;
 
-  private Chunk(Prototype main) {
-    this.main = main;
-    this.sizeBytes = sizeBytes(main);
+  private Chunk(String name, Prototype prototype, Map<String, LuaString> strings) {
+    this.name = name;
+    this.prototype = prototype;
+    code = prototype.code().toArray(new Instruction[0]);
+    constants = new LuaValue[prototype.constants().size()];
+    functions = new Chunk[prototype.functions().size()];
+    for (int i = 0; i < constants.length; i++) {
+      constants[i] = valueOf(prototype.constants().get(i), strings);
+    }
+    for (int i = 0; i < functions.length; i++) {
+      functions[i] = new Chunk(name, prototype.functions().get(i), strings);
+    }
+    sizeBytes = measure();
+  }
+
+  /** Equal strings become one object, which tables recognise without comparing bytes. */
+  private static LuaValue valueOf(Object constant, Map<String, LuaString> strings) {
+    if (constant instanceof String text) {
+      return strings.computeIfAbsent(text, LuaValue::valueOf);
+    } else if (constant instanceof Double number) {
+      return LuaValue.valueOf(number);
+    }
+    return constant instanceof Boolean truth ? LuaValue.valueOf(truth) : LuaValue.NIL;
   }
 
   /**
-   * Takes only text: nobody checks precompiled code.
+   * Compiles a script, whose first line may be a shebang.
    *
    * @throws ScriptError with a string, if it is no Lua
    * @throws Halt beyond a bound
    */
   public static Chunk compile(byte[] source, Meter meter) {
-    if (source.length > MAX_SOURCE_BYTES) {
-      throw Halt.beyond(MAX_SOURCE_BYTES + " bytes of source");
-    }
-    InputStream in = new CompilerInput(source, meter);
-    try {
-      Chunk chunk = new Chunk(LuaC.instance.compile(in, "@" + Frame.SOURCE));
-      meter.onBytes(chunk.sizeBytes());
-      return chunk;
-    } catch (NumberFormatException wrong) {
-      throw refusal(" malformed number");
-    } catch (IOException | RuntimeException | StackOverflowError wrong) {
-      Matcher place = PLACE.matcher(String.valueOf(wrong.getMessage()));
-      throw refusal(place.matches() ? place.group(1) + ": " + place.group(2) : " syntax error");
-    }
+    String text = new String(source, ISO_8859_1);
+    int from = text.startsWith("#!") ? Math.max(0, text.indexOf('\n')) : 0;
+    return compile(text.substring(from), SCRIPT, 0, meter);
   }
 
-  private static ScriptError refusal(String reason) {
-    return new ScriptError(Coercion.string(Frame.SOURCE + ":" + reason), 0);
+  /**
+   * @param nesting of the calls that are on the thread's stack; as in Lua, the source may nest that
+   *     much less
+   */
+  static Chunk compile(String source, String name, int nesting, Meter meter) {
+    if (source.length() > MAX_SOURCE_BYTES) {
+      throw Halt.beyond(MAX_SOURCE_BYTES + " bytes of source");
+    }
+    meter.onWork((long) WORK_PER_SOURCE_BYTE * source.length());
+    try {
+      return new Chunk(name, Prototype.compile(source, nesting), new HashMap<>());
+    } catch (SyntaxError wrong) {
+      throw new ScriptError(LuaValue.valueOf(name + ":" + wrong.getMessage()), 0);
+    }
   }
 
   /** About what it takes on the heap. */
@@ -63,18 +89,24 @@ public final class Chunk {
     return sizeBytes;
   }
 
-  private static long sizeBytes(Prototype function) {
-    long objects = 4L + function.k.length + 2L * function.locvars.length + function.upvalues.length;
-    long bytes = objects * Meter.OBJECT_BYTES + 2L * Integer.BYTES * function.code.length;
-    for (LuaValue constant : function.k) {
-      bytes += Coercion.isString(constant) ? constant.rawlen() : 0;
+  private long measure() {
+    long objects = 8L + code.length + 2L * constants.length;
+    long bytes = (long) Integer.BYTES * prototype.upvalues().length;
+    for (LuaValue constant : constants) {
+      bytes += constant instanceof LuaString string ? 2L * string.length() : 0;
     }
-    for (LocVars local : function.locvars) {
-      bytes += local.varname.m_length;
+    Set<List<Name>> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Instruction instruction : code) {
+      if (counted.add(instruction.operandNames())) {
+        for (Name operand : instruction.operandNames()) {
+          objects += 2;
+          bytes += operand.text().length();
+        }
+      }
     }
-    for (Prototype inner : function.p) {
-      bytes += sizeBytes(inner);
+    for (Chunk function : functions) {
+      bytes += function.sizeBytes;
     }
-    return bytes;
+    return bytes + objects * Meter.OBJECT_BYTES;
   }
 }

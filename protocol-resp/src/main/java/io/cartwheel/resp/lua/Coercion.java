@@ -1,77 +1,80 @@
 package io.cartwheel.resp.lua;
 
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
 
 import io.cartwheel.resp.protocol.RedisNumbers;
-import java.util.Arrays;
 import java.util.OptionalDouble;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
+import java.util.regex.Pattern;
 
-/** Lua 5.1's conversions. LuaJ's own take strings for UTF-8, and write numbers as floats. */
+/** Lua 5.1's conversions between strings and numbers. */
 public final class Coercion {
   /** A longer string is no number: it would take long to find out. */
   private static final int MAX_NUMERAL_BYTES = 512;
 
+  private static final Pattern NAN = Pattern.compile("(?i)[+-]?nan");
+
   private Coercion() {}
-
-  /** Whether it is a string, and not just a number that could be one. */
-  public static boolean isString(LuaValue value) {
-    return value.type() == LuaValue.TSTRING;
-  }
-
-  /** The reverse. */
-  public static boolean isNumber(LuaValue value) {
-    return value.type() == LuaValue.TNUMBER;
-  }
-
-  public static LuaString string(String text) {
-    return LuaString.valueUsing(text.getBytes(ISO_8859_1));
-  }
 
   /** Of a string or a number. */
   public static LuaString string(LuaValue value) {
-    return value instanceof LuaString string ? string : string(text(value));
+    return value instanceof LuaString string ? string : valueOf(text(value));
   }
 
-  /** Of a string or a number. */
+  /** As {@code tostring} shows a value that has no metatable. */
   public static String text(LuaValue value) {
-    return value instanceof LuaString string
-        ? new String(string.m_bytes, string.m_offset, string.m_length, ISO_8859_1)
-        : Numerals.general(value.todouble(), Numerals.LUA_DIGITS);
-  }
-
-  /** A copy. */
-  public static byte[] bytes(LuaString string) {
-    return Arrays.copyOfRange(string.m_bytes, string.m_offset, string.m_offset + string.m_length);
-  }
-
-  /** By unsigned bytes. */
-  public static int compare(LuaString a, LuaString b) {
-    return Arrays.compareUnsigned(
-        a.m_bytes,
-        a.m_offset,
-        a.m_offset + a.m_length,
-        b.m_bytes,
-        b.m_offset,
-        b.m_offset + b.m_length);
+    if (value instanceof LuaString) {
+      return value.toString();
+    } else if (value instanceof LuaNumber number) {
+      return Numerals.general(number.value(), Numerals.LUA_DIGITS);
+    } else if (value.isNil() || value.isBoolean()) {
+      return value.isNil() ? "nil" : Boolean.toString(value.isTrue());
+    }
+    return value.typeName()
+        + (value == LuaValue.NULL ? ": (nil)" : ": 0x" + Integer.toHexString(value.hashCode()));
   }
 
   /** The number that a value is or spells; else nil. */
   public static LuaValue number(LuaValue value) {
-    if (!isString(value) || value.rawlen() > MAX_NUMERAL_BYTES) {
-      return isNumber(value) ? value : NIL;
+    if (!(value instanceof LuaString string) || string.length() > MAX_NUMERAL_BYTES) {
+      return value instanceof LuaNumber ? value : NIL;
     }
-    String text = text(value).strip();
-    if (text.isEmpty() || text.charAt(0) == 0) {
+    String text = numeral(string);
+    if (text.isEmpty()) {
       return NIL;
     }
-    if (text.equalsIgnoreCase("nan") || text.equalsIgnoreCase("-nan")) {
-      return valueOf(Double.NaN);
-    }
     OptionalDouble number = RedisNumbers.parseDoubleLoosely(text.getBytes(ISO_8859_1), 0);
-    return number.isPresent() ? valueOf(number.getAsDouble()) : NIL;
+    if (number.isPresent()) {
+      return valueOf(number.getAsDouble());
+    }
+    return NAN.matcher(text).matches()
+        ? valueOf(text.startsWith("-") ? Numerals.NEGATIVE_NAN : Double.NaN)
+        : NIL;
+  }
+
+  /** What C reads of a string as a number: up to a zero byte, without the space around it. */
+  public static String numeral(LuaString string) {
+    String text = cString(string);
+    int from = 0;
+    int to = text.length();
+    while (from < to && isSpace(text.charAt(from))) {
+      from++;
+    }
+    while (from < to && isSpace(text.charAt(to - 1))) {
+      to--;
+    }
+    return text.substring(from, to);
+  }
+
+  /** Up to the first zero byte, where functions that are written in C take a string to end. */
+  public static String cString(LuaString string) {
+    String text = string.toString();
+    int end = text.indexOf(0);
+    return end < 0 ? text : text.substring(0, end);
+  }
+
+  public static boolean isSpace(int c) {
+    return c == ' ' || (c >= '\t' && c <= '\r');
   }
 }

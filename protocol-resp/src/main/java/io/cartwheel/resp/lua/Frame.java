@@ -1,101 +1,160 @@
 package io.cartwheel.resp.lua;
 
-import static org.luaj.vm2.LuaValue.NIL;
-
+import io.cartwheel.resp.lua.compiler.Instruction;
+import io.cartwheel.resp.lua.compiler.Name;
+import io.cartwheel.resp.lua.compiler.Opcode;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.luaj.vm2.Lua;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Prototype;
 
-/** A call that is under way. */
+/** A call that is under way, or the bottom of a call stack. */
 final class Frame {
-  /** What errors call the script, as in Redis. */
-  static final String SOURCE = "user_script";
+  private static final LuaValue[] NO_VALUES = {};
+  private static final Instruction[] NO_CODE = {};
+  private static final Upvalue[] NO_UPVALUES = {};
 
-  private static final Prototype JAVA = new Prototype();
+  /** A reference, and the number behind it. */
+  private static final int VALUE_BYTES = 28;
 
   final @Nullable Frame caller;
   final int depth;
-  final Prototype function;
-  final LuaValue[] registers;
+  final long sizeBytes;
 
-  /** The index of its present instruction. */
+  /** None for a builtin. */
+  private final @Nullable Chunk chunk;
+
+  final Instruction[] code;
+  final LuaValue[] registers;
+  final Upvalue[] upvalues;
+  private final LuaValue[] constants;
+
+  /** The index of the next instruction. */
   int pc;
 
-  /** Of a function that is written in Java. */
-  Frame(@Nullable Frame caller) {
-    this(caller, JAVA, LuaValue.NOVALS);
+  /** How many calls have given up their frames for this one. */
+  int tailCalls;
+
+  Varargs varargs = Varargs.none();
+  private Varargs pending = Varargs.none();
+
+  /** The upvalues that point at registers, by register. */
+  private @Nullable Upvalue[] captured = NO_UPVALUES;
+
+  /**
+   * @param closure none for a builtin
+   * @param extraValues how many arguments it keeps beside its registers
+   */
+  Frame(@Nullable Frame caller, @Nullable Closure closure, int extraValues) {
+    this.caller = caller;
+    depth = caller == null ? 0 : caller.depth + 1;
+    Chunk function = closure == null ? null : closure.chunk;
+    chunk = function;
+    upvalues = closure == null ? NO_UPVALUES : closure.upvalues;
+    code = function == null ? NO_CODE : function.code;
+    constants = function == null ? NO_VALUES : function.constants;
+    registers = function == null ? NO_VALUES : new LuaValue[function.prototype.registers()];
+    sizeBytes = 2 * Meter.OBJECT_BYTES + (long) VALUE_BYTES * (registers.length + extraValues);
   }
 
-  Frame(@Nullable Frame caller, Prototype function, LuaValue[] registers) {
-    this.caller = caller;
-    this.depth = caller == null ? 0 : caller.depth + 1;
-    this.function = function;
-    this.registers = registers;
+  /** A register or a constant. */
+  LuaValue value(int operand) {
+    return operand >= 0 ? registers[operand] : constants[~operand];
+  }
+
+  /** Reads a list of registers, whose count is encoded as {@link Opcode} says. */
+  Varargs list(int first, int count) {
+    if (count >= 0) {
+      return count == 1
+          ? registers[first]
+          : Varargs.of(Arrays.copyOfRange(registers, first, first + count));
+    }
+    Varargs rest = pending;
+    pending = Varargs.none();
+    return count == Instruction.ALL
+        ? rest
+        : rest.after(Arrays.copyOfRange(registers, first, first + ~count));
+  }
+
+  /** Takes the results of its current call or {@code ...}. */
+  void receive(Varargs results) {
+    Instruction instruction = current();
+    if (instruction.c() == Instruction.ALL) {
+      pending = results;
+    } else {
+      results.copyTo(registers, instruction.a(), instruction.c());
+    }
+  }
+
+  Closure closureOf(int function) {
+    Chunk inner = Objects.requireNonNull(chunk).functions[function];
+    int[] sources = inner.prototype.upvalues();
+    Upvalue[] own = new Upvalue[sources.length];
+    for (int i = 0; i < own.length; i++) {
+      own[i] = sources[i] >= 0 ? capture(sources[i]) : upvalues[~sources[i]];
+    }
+    return new Closure(inner, own);
+  }
+
+  private Upvalue capture(int register) {
+    if (captured.length == 0) {
+      captured = new Upvalue[registers.length];
+    }
+    Upvalue upvalue = captured[register];
+    if (upvalue == null) {
+      upvalue = new Upvalue(registers, register);
+      captured[register] = upvalue;
+    }
+    return upvalue;
+  }
+
+  void closeUpvalues(int from) {
+    for (int register = from; register < captured.length; register++) {
+      Upvalue upvalue = captured[register];
+      if (upvalue != null) {
+        upvalue.close();
+        captured[register] = null;
+      }
+    }
+  }
+
+  private Instruction current() {
+    return code[Math.max(0, pc - 1)];
+  }
+
+  /** What an error calls an operand of the current instruction. */
+  Name operandName(int index) {
+    return chunk == null ? Name.NONE : current().operandName(index);
+  }
+
+  /** What an error calls the function that this frame is calling. */
+  Name calleeName() {
+    return switch (chunk == null ? Opcode.RETURN : current().opcode()) {
+      case CALL, TAIL_CALL -> operandName(0);
+      case ITERATE -> new Name("local", "(for generator)");
+      default -> Name.NONE;
+    };
   }
 
   /** Of the innermost function that is written in Lua. */
   int line() {
-    return function != JAVA ? function.lineinfo[pc] : caller == null ? 0 : caller.line();
-  }
-
-  /** What comes before a message that blames this call (0), its caller (1), and so on. */
-  String place(int level) {
-    if (level > 0) {
-      return caller == null ? "" : caller.place(level - 1);
+    Frame frame = this;
+    while (frame != null && frame.chunk == null) {
+      frame = frame.caller;
     }
-    return function == JAVA ? "" : SOURCE + ":" + line() + ": ";
+    return frame == null ? 0 : frame.current().line();
   }
 
+  /** An error that blames this call (level 0), its caller (1), and so on. */
   ScriptError error(int level, String message) {
-    return new ScriptError(Coercion.string(place(level) + message), line());
-  }
-
-  /** A register or a constant. */
-  LuaValue operand(int index) {
-    return Lua.ISK(index) ? function.k[Lua.INDEXK(index)] : registers[index];
-  }
-
-  /** The present instruction cannot do this to an operand. */
-  ScriptError attemptTo(String verb, int index) {
-    String type = "a " + operand(index).typename() + " value";
-    String name = Lua.ISK(index) ? null : nameOf(index);
-    return error(0, "attempt to " + verb + " " + (name == null ? type : name + " (" + type + ")"));
-  }
-
-  /** By the instruction that has last written the register. */
-  private @Nullable String nameOf(int register) {
-    LuaString local = function.getlocalname(register + 1, pc);
-    if (local != null) {
-      return named("local", local);
+    Frame blamed = this;
+    for (long left = level; blamed != null && left > 0; ) {
+      left -= 1L + blamed.tailCalls;
+      blamed = left < 0 ? null : blamed.caller;
     }
-    for (int at = pc - 1; at >= 0; at--) {
-      int instruction = function.code[at];
-      int opcode = Lua.GET_OPCODE(instruction);
-      if (Lua.GETARG_A(instruction) == register && Lua.testAMode(opcode)) {
-        int b = Lua.GETARG_B(instruction);
-        int c = Lua.GETARG_C(instruction);
-        return switch (opcode) {
-          case Lua.OP_MOVE -> b < register ? nameOf(b) : null;
-          case Lua.OP_GETUPVAL -> named("upvalue", function.upvalues[b].name);
-          case Lua.OP_GETTABUP ->
-              named(
-                  function.upvalues[b].name.raweq(LuaValue.ENV) ? "global" : "field", constant(c));
-          case Lua.OP_GETTABLE -> named("field", constant(c));
-          case Lua.OP_SELF -> named("method", constant(c));
-          default -> null;
-        };
-      }
-    }
-    return null;
-  }
-
-  private LuaValue constant(int index) {
-    return Lua.ISK(index) ? operand(index) : NIL;
-  }
-
-  private static String named(String kind, LuaValue name) {
-    return kind + " '" + (Coercion.isString(name) ? Coercion.text(name) : "?") + "'";
+    String place =
+        blamed == null || blamed.chunk == null
+            ? ""
+            : blamed.chunk.name + ":" + blamed.line() + ": ";
+    return new ScriptError(LuaValue.valueOf(place + message), line());
   }
 }

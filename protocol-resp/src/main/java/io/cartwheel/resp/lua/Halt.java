@@ -1,8 +1,8 @@
 package io.cartwheel.resp.lua;
 
 /**
- * Ends a script, whatever it does about errors. It is an {@link Error} because LuaJ turns every
- * exception into one that {@code pcall} catches.
+ * Ends a script, whatever it does about errors. It is an {@link Error}, so that the commands that a
+ * script calls do not catch it.
  */
 public final class Halt extends Error {
   private static final long serialVersionUID = 1;
@@ -26,7 +26,9 @@ public final class Halt extends Error {
     return new Halt("ERR script exceeds " + bound + "; nothing was written");
   }
 
-  /** LuaJ or a library has failed. They hold nothing but this run, so the node goes on. */
+  /**
+   * The interpreter or a library has failed. They hold nothing but this run, so the node goes on.
+   */
   public static Halt ofFault(RuntimeException fault) {
     return new Halt(
         "ERR internal error of the interpreter ("

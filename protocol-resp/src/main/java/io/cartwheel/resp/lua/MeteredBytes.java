@@ -1,7 +1,6 @@
 package io.cartwheel.resp.lua;
 
 import java.io.ByteArrayOutputStream;
-import org.luaj.vm2.LuaString;
 
 /** A string that is being made; the meter hears of each part before it is added. */
 public final class MeteredBytes {
@@ -21,17 +20,17 @@ public final class MeteredBytes {
   }
 
   public MeteredBytes add(String text) {
-    return add(Coercion.string(text));
+    return add(LuaValue.valueOf(text));
   }
 
   public MeteredBytes add(LuaString string) {
-    return add(string, 0, string.m_length);
+    return add(string, 0, string.length());
   }
 
   public MeteredBytes add(LuaString string, int from, int to) {
     meter.onBytes(to - from);
     meter.onWork(1);
-    bytes.write(string.m_bytes, string.m_offset + from, to - from);
+    bytes.write(string.bytes, from, to - from);
     return this;
   }
 
@@ -53,6 +52,6 @@ public final class MeteredBytes {
   }
 
   public LuaString toLua() {
-    return LuaString.valueUsing(toBytes());
+    return new LuaString(toBytes());
   }
 }

@@ -10,17 +10,25 @@ public final class Numerals {
   /** Of a number that Lua turns into a string. */
   public static final int LUA_DIGITS = 14;
 
+  /** What x86-64 makes of {@code 0/0}. */
+  static final double NEGATIVE_NAN = Double.longBitsToDouble(0xfff8L << 48);
+
   private Numerals() {}
+
+  /** As Redis 7.2 passes a number to a command: the fewest digits that read back the same. */
+  public static String shortest(double value) {
+    return Double.isFinite(value) ? RedisNumbers.format(value == 0 ? 0 : value) : notFinite(value);
+  }
 
   /** {@code %.<digits>g} */
   public static String general(double value, int digits) {
     if (!Double.isFinite(value)) {
-      return RedisNumbers.format(value);
+      return notFinite(value);
     }
     if (value == Math.rint(value) && Math.abs(value) < 1e18) {
-      String whole = Long.toString((long) value);
-      if (whole.length() <= digits) {
-        return whole;
+      String whole = Long.toString(Math.abs((long) value));
+      if (whole.length() <= Math.max(1, digits)) {
+        return sign(value) + whole;
       }
     }
     BigDecimal rounded = rounded(value, Math.max(1, digits)).stripTrailingZeros();
@@ -33,18 +41,18 @@ public final class Numerals {
   /** {@code %.<decimals>f} */
   public static String fixed(double value, int decimals) {
     return Double.isFinite(value)
-        ? (value < 0 ? "-" : "")
+        ? sign(value)
             + new BigDecimal(Math.abs(value))
                 .setScale(decimals, RoundingMode.HALF_EVEN)
                 .toPlainString()
-        : RedisNumbers.format(value);
+        : notFinite(value);
   }
 
   /** {@code %.<decimals>e} */
   public static String scientific(double value, int decimals) {
     return Double.isFinite(value)
-        ? scientific(rounded(value, decimals + 1), decimals)
-        : RedisNumbers.format(value);
+        ? sign(value) + scientific(rounded(Math.abs(value), decimals + 1), decimals)
+        : notFinite(value);
   }
 
   private static String scientific(BigDecimal rounded, int decimals) {
@@ -58,8 +66,22 @@ public final class Numerals {
         + Math.abs(exponent);
   }
 
+  private static String notFinite(double value) {
+    return sign(value) + (Double.isNaN(value) ? "nan" : "inf");
+  }
+
+  /** Zero and NaN have one too. */
+  private static String sign(double value) {
+    return Double.doubleToRawLongBits(value) < 0 ? "-" : "";
+  }
+
   private static BigDecimal rounded(double value, int digits) {
     return new BigDecimal(value).round(new MathContext(digits, RoundingMode.HALF_EVEN));
+  }
+
+  /** C's {@code pow}, which has a result in a few cases where Java's has none. */
+  public static double power(double base, double exponent) {
+    return base == 1 || (base == -1 && Double.isInfinite(exponent)) ? 1 : Math.pow(base, exponent);
   }
 
   /** C's cast to {@code long} on x86-64: what does not fit becomes the least. */

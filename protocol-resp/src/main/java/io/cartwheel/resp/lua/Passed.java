@@ -1,25 +1,22 @@
 package io.cartwheel.resp.lua;
 
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
+import io.cartwheel.resp.lua.compiler.Name;
 
 /**
  * The arguments of a {@link Builtin}, counted from 1. Who asks for one that is missing or of the
  * wrong type gets Lua's {@link ScriptError}.
  */
-public record Passed(Sandbox sandbox, String function, Varargs all) {
+public record Passed(Sandbox sandbox, Varargs all) {
   /** So many values a function may return, as in Lua. */
   public static final int MAX_VALUES = 8_000;
 
   public int count() {
-    return all.narg();
+    return all.count();
   }
 
   /** Nil if it is missing. */
   public LuaValue at(int index) {
-    return all.arg(index);
+    return all.at(index);
   }
 
   public LuaValue any(int index) {
@@ -29,39 +26,49 @@ public record Passed(Sandbox sandbox, String function, Varargs all) {
 
   public double number(int index) {
     sandbox.meter().onWork(1);
-    LuaValue number = Coercion.number(at(index));
-    expect(!number.isnil(), index, "number");
-    return number.todouble();
+    if (Coercion.number(at(index)) instanceof LuaNumber number) {
+      return number.value();
+    }
+    throw expected(index, "number");
   }
 
-  /** Cut to the range of an int. */
+  /** Converted as C does, and cut to the range of an int. */
   public int integer(int index) {
-    return (int) number(index);
+    return (int) (double) Numerals.signed(number(index));
   }
 
   public int integer(int index, int ifNil) {
-    return at(index).isnil() ? ifNil : integer(index);
+    return at(index).isNil() ? ifNil : integer(index);
   }
 
   public LuaString string(int index) {
-    expect(at(index).isstring(), index, "string");
-    return Coercion.string(at(index));
+    if (at(index).isStringOrNumber()) {
+      return Coercion.string(at(index));
+    }
+    throw expected(index, "string");
   }
 
   public String text(int index) {
-    return Coercion.text(string(index));
+    return string(index).toString();
   }
 
   public LuaTable table(int index) {
-    expect(at(index).istable(), index, "table");
-    return at(index).checktable();
+    if (at(index) instanceof LuaTable table) {
+      return table;
+    }
+    throw expected(index, "table");
   }
 
-  public void expect(boolean isSo, int index, String type) {
-    if (!isSo) {
-      throw bad(
-          index, type + " expected, got " + (index > count() ? "no value" : at(index).typename()));
+  public LuaFunction function(int index) {
+    if (at(index) instanceof LuaFunction function) {
+      return function;
     }
+    throw expected(index, "function");
+  }
+
+  private ScriptError expected(int index, String type) {
+    return bad(
+        index, type + " expected, got " + (index > count() ? "no value" : at(index).typeName()));
   }
 
   public void check(boolean isRight, int index, String otherwise) {
@@ -70,7 +77,14 @@ public record Passed(Sandbox sandbox, String function, Varargs all) {
     }
   }
 
+  /** Names the function as its caller does, and does not count the object of a method. */
   public ScriptError bad(int index, String why) {
-    return sandbox.error("bad argument #" + index + " to '" + function + "' (" + why + ")");
+    Frame caller = sandbox.frame().caller;
+    Name name = caller == null ? Name.NONE : caller.calleeName();
+    int shown = name.isMethod() ? index - 1 : index;
+    return sandbox.error(
+        name.isMethod() && shown == 0
+            ? "calling '" + name.text() + "' on bad self (" + why + ")"
+            : "bad argument #" + shown + " to '" + name.text() + "' (" + why + ")");
   }
 }

@@ -1,103 +1,91 @@
 package io.cartwheel.resp.lua;
 
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import org.luaj.vm2.Globals;
-import org.luaj.vm2.LuaClosure;
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a script, and all that it can change: the libraries are shared, and read-only. They
- * make their strings and tables here, so that these are counted. For one thread.
+ * make their strings and tables here, so that these are counted. For one thread at a time.
  */
 public final class Sandbox {
   /** So deep tables may nest where they are converted, which is done on the thread's stack. */
   public static final int MAX_NESTING = 128;
 
-  /**
-   * LuaJ has one metatable for all strings of the process, so its functions must find their run.
-   */
-  private static final ThreadLocal<Sandbox> RUNNING = new ThreadLocal<>();
-
-  private static final Pattern LUAJ_PLACE = Pattern.compile("^@\\w+:\\d+ ");
-
   private final Meter meter;
-  private final Supervisor supervisor;
-  private final Globals hooks = new Globals();
+  private final Operators operators;
+  private final Machine machine;
   private final Map<Class<?>, Object> states = new HashMap<>();
   private final long seed;
-  private LuaValue globals = NIL;
 
   /**
    * @param seed of {@code math.random}
    */
-  public Sandbox(Meter meter, long seed) {
+  public Sandbox(Meter meter, long seed, ReadOnlyTable stringMetatable) {
     this.meter = meter;
     this.seed = seed;
-    this.supervisor = new Supervisor(meter);
-    hooks.debuglib = supervisor;
-  }
-
-  static Sandbox running() {
-    return Objects.requireNonNull(RUNNING.get());
+    this.operators = new Operators(this, meter, stringMetatable);
+    this.machine = new Machine(this, meter, operators);
   }
 
   /**
    * Returns the first result of a script.
    *
-   * @param names all that it can reach
+   * @param globals all that it can reach
    * @throws ScriptError that it has not caught
    * @throws Halt if it was ended
    */
-  public LuaValue run(Chunk chunk, LuaTable names) {
+  public LuaValue run(Chunk chunk, ReadOnlyTable globals) {
     // Its constants are among what an instruction may go through.
     meter.onBytes(chunk.sizeBytes());
-    globals = names;
-    RUNNING.set(this);
-    try {
-      return call(functionOf(chunk), LuaValue.NONE).arg1();
-
-    } finally {
-      RUNNING.remove();
-    }
+    machine.globals = globals;
+    return call(new Closure(chunk), Varargs.none()).first();
   }
 
-  public LuaValue functionOf(Chunk chunk) {
-    LuaClosure closure = new LuaClosure(chunk.main, hooks);
-    closure.upValues[0].setValue(globals);
-    return closure;
+  /**
+   * Compiles a source that the script has made.
+   *
+   * @param name what errors call it
+   * @throws ScriptError if it is no Lua
+   */
+  public LuaFunction load(String source, String name) {
+    Chunk chunk = Chunk.compile(source, name, machine.nesting(), meter);
+    meter.onBytes(chunk.sizeBytes() + name.length());
+    return new Closure(chunk);
   }
 
   /**
    * @throws ScriptError for whatever error
    */
   public Varargs call(LuaValue function, Varargs arguments) {
-    if (!Operands.isCallable(function)) {
-      throw error(0, "attempt to call a " + function.typename() + " value");
-    }
-    try {
-      return function.invoke(arguments);
-    } catch (ScriptError own) {
-      throw own;
-    } catch (LuaError ofLuaJ) {
-      meter.onSlowCall();
-      throw supervisor
-          .latest()
-          .error(
-              0, LUAJ_PLACE.matcher(String.valueOf(ofLuaJ.getMessage())).replaceFirst("").strip());
-    }
+    return machine.call(function, arguments);
+  }
+
+  /**
+   * Runs a suspended coroutine, and returns what it yields or returns.
+   *
+   * @throws ScriptError that has ended it
+   */
+  public Varargs resume(Coroutine coroutine, Varargs arguments) {
+    return machine.resume(coroutine, arguments);
+  }
+
+  /** Makes the running coroutine yield the results of the builtin that calls this. */
+  public void suspend() {
+    machine.suspend();
+  }
+
+  /** The running coroutine, or nil. */
+  public LuaValue coroutine() {
+    Coroutine running = machine.running();
+    return running == null ? NIL : running;
   }
 
   public Meter meter() {
@@ -108,8 +96,8 @@ public final class Sandbox {
     return seed;
   }
 
-  Supervisor supervisor() {
-    return supervisor;
+  Frame frame() {
+    return machine.top();
   }
 
   /** What a library remembers during this run. */
@@ -124,17 +112,26 @@ public final class Sandbox {
 
   /** Blames the function that runs (0), its caller (1), and so on. */
   public ScriptError error(int level, String message) {
-    return supervisor.frame().error(level, message);
+    return frame().error(level, message);
   }
 
   /** An error that is this very value. */
   public ScriptError raise(LuaValue value) {
-    return new ScriptError(value, supervisor.frame().line());
+    return new ScriptError(value, frame().line());
+  }
+
+  /** The value of an error, which is the script's to keep from here on. */
+  public LuaValue caught(ScriptError error) {
+    LuaValue value = error.value();
+    meter.onSlowCall();
+    meter.onBytes(
+        (long) Meter.OBJECT_BYTES + (value instanceof LuaString text ? text.length() : 0));
+    return value;
   }
 
   public LuaString string(String text) {
     meter.onBytes((long) Meter.OBJECT_BYTES + text.length());
-    return Coercion.string(text);
+    return valueOf(text);
   }
 
   /**
@@ -142,18 +139,17 @@ public final class Sandbox {
    */
   public LuaString string(byte[] bytes) {
     meter.onBytes((long) Meter.OBJECT_BYTES + bytes.length);
-    return LuaString.valueUsing(bytes);
+    return new LuaString(bytes);
   }
 
   /** From one index up to another, exclusive, both counted from 0. */
   public LuaString part(LuaString string, int from, int to) {
     meter.onBytes((long) Meter.OBJECT_BYTES + to - from);
-    return LuaString.valueOf(string.m_bytes, string.m_offset + from, to - from);
+    return new LuaString(Arrays.copyOfRange(string.bytes, from, to));
   }
 
   public LuaTable table() {
-    meter.onBytes(Meter.OBJECT_BYTES);
-    return new MendedTable(0, 0);
+    return machine.newTable(0, 0);
   }
 
   /** A table with one field. */
@@ -165,36 +161,62 @@ public final class Sandbox {
 
   /** Without metamethods. */
   public void put(LuaTable table, LuaValue key, LuaValue value) {
-    Operands.checkKey(supervisor.frame(), key);
     meter.onInstruction();
-    meter.onBytes(Meter.OBJECT_BYTES);
-    table.rawset(key, value);
+    operators.put(table, key, value);
   }
 
   /** Without metamethods. */
-  public LuaValue get(LuaValue table, int index) {
+  public LuaValue get(LuaTable table, int index) {
     meter.onInstruction();
-    return table.rawget(index);
+    return table.get(index);
+  }
+
+  /** With metamethods. */
+  public LuaValue index(LuaValue indexed, LuaValue key) {
+    meter.onInstruction();
+    return operators.index(indexed, key);
+  }
+
+  /** Lua's {@code next}. */
+  public Varargs next(LuaTable table, LuaValue key) {
+    meter.onInstruction();
+    Varargs entry = table.next(key);
+    if (entry == null) {
+      throw error(0, "invalid key to 'next'");
+    }
+    return entry;
   }
 
   /** Its keys and values in turn. */
-  public List<LuaValue> entries(LuaValue table) {
+  public List<LuaValue> entries(LuaTable table) {
     List<LuaValue> entries = new ArrayList<>();
-    for (Varargs entry = table.next(NIL); !entry.isnil(1); entry = table.next(entry.arg1())) {
-      meter.onInstruction();
+    for (Varargs entry = next(table, NIL); entry != NIL; entry = next(table, entry.first())) {
       meter.onBytes(Meter.OBJECT_BYTES);
-      entries.add(entry.arg1());
-      entries.add(entry.arg(2));
+      entries.add(entry.first());
+      entries.add(entry.at(2));
     }
     return entries;
+  }
+
+  /** Nil if it has none. */
+  public LuaValue metatable(LuaValue value) {
+    LuaTable metatable = operators.metatable(value);
+    return metatable == null ? NIL : metatable;
+  }
+
+  public void setMetatable(LuaTable table, @Nullable LuaTable metatable) {
+    operators.requireWritable(table);
+    table.metatable = metatable;
+  }
+
+  /** A field of its metatable, or nil. */
+  public LuaValue metamethod(LuaValue value, LuaString event) {
+    return operators.metamethod(value, event);
   }
 
   /** Lua's {@code <}. */
   public boolean isLess(LuaValue left, LuaValue right) {
     meter.onInstruction();
-    Operands.checkOrder(supervisor.frame(), left, right);
-    return (left instanceof LuaString a && right instanceof LuaString b)
-        ? Coercion.compare(a, b) < 0
-        : left.lt_b(right);
+    return operators.isLess(left, right);
   }
 }

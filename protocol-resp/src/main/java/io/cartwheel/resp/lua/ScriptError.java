@@ -1,17 +1,14 @@
 package io.cartwheel.resp.lua;
 
-import org.luaj.vm2.LuaError;
-import org.luaj.vm2.LuaValue;
-
 /** A Lua error, which the script may catch. Cheap: it has no stack trace. */
-public final class ScriptError extends LuaError {
+public final class ScriptError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient LuaValue value;
   private final int line;
 
   ScriptError(LuaValue value, int line) {
-    super("");
+    super(null, null, false, false);
     this.value = value;
     this.line = line;
   }
@@ -23,10 +20,5 @@ public final class ScriptError extends LuaError {
 
   public int line() {
     return line;
-  }
-
-  @Override
-  public synchronized Throwable fillInStackTrace() {
-    return this;
   }
 }

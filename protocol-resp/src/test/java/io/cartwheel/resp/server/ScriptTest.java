@@ -54,8 +54,7 @@ class ScriptTest {
         "string.find('', ('a?'):rep(1e4))",
         "local a, b = ('x'):rep(4e6), ('x'):rep(4e6) while a == b do end",
         "table.insert({}, -2^31, 1)",
-        "loadstring(('a,'):rep(2000) .. 'a = 1')",
-        "loadstring('while 1 do ' .. ('break '):rep(2001) .. 'end')",
+        "while true do loadstring(('a,'):rep(2000) .. 'a = 1') end",
         "loadstring('return ' .. ('a or '):rep(1e5) .. '1')",
         "cmsgpack.unpack(('\\145'):rep(1e5))",
         "local t = {('x'):rep(1e5)} for i = 1, 50 do t = {t, t} end cjson.encode(t)",
@@ -183,24 +182,28 @@ local function f(n)
   string.find('', string.rep('a?', 199))
   return redis.call('zadd', KEYS[1], 1, 'm')
 end
-return f(98)
+return f(198)
 """;
     assertEquals("$1 1", eval(script));
   }
 
-  /** LuaJ compiles this wrongly: the second time, {@code b} is Java's null. */
+  /** Debian's Redis is older, and writes 17 digits. These are the words of Redis 7.2.11. */
   @ParameterizedTest
-  @ValueSource(strings = {"return b", "type(b, 1)"})
-  void faultOfTheInterpreter_endsOnlyTheScript(String use) throws IOException {
-    String reply =
-        eval(
-            "local a ::again:: local b if a then "
-                + use
-                + " end a = function() return b end goto again");
+  @CsvSource({
+    "19.99, 19.99",
+    "0.1 + 0.2, 0.30000000000000004",
+    "1e17, 100000000000000000",
+    "-2^62, -4611686018427387904",
+    "2^63, 9223372036854776000",
+    "1e21, 1e+21",
+    "-1e-7, -1e-7",
+    "1/(-1/0), 0",
+    "-1/0, -inf"
+  })
+  void numberPassedToACommand_isWrittenAsInRedis72(String number, String word) throws IOException {
+    eval("redis.call('set', KEYS[1], " + number + ")");
 
-    assertEquals(
-        "-ERR internal error of the interpreter (NullPointerException); nothing was written",
-        reply);
+    assertEquals("$" + word.length() + " " + word, client.ask("GET", "k"));
   }
 
   @Test

@@ -5,7 +5,7 @@ import io.cartwheel.resp.command.RecentlyUsed;
 import io.cartwheel.resp.lua.Chunk;
 
 /**
- * What all runs of scripts share. Making one loads nothing of LuaJ. Safe for use by all threads.
+ * What all runs of scripts share. Making one loads no library. Safe for use by all threads.
  *
  * @param compiled by the SHA-1 of their sources
  */

@@ -5,6 +5,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.lua.Chunk;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.ReadOnlyTable;
@@ -13,7 +14,6 @@ import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.lua.library.Libraries;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
-import org.luaj.vm2.LuaValue;
 
 /** One run of a script. */
 final class Interpreter {
@@ -86,7 +86,7 @@ final class Interpreter {
     Effects effects = new Effects();
     RedisLibrary redis =
         new RedisLibrary(new InnerCommands(engine.commands(), call, keys, scout, effects), effects);
-    Sandbox sandbox = new Sandbox(meter, call.caller().seed());
+    Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
     ReplyToLua values = new ReplyToLua(sandbox, false);
     List<Reply> words = call.words().stream().map(Reply::bulk).toList();
     ReadOnlyTable globals =
@@ -110,7 +110,7 @@ final class Interpreter {
     } catch (RuntimeException fault) {
       throw Halt.ofFault(fault);
     } catch (StackOverflowError deep) {
-      // Calls and nesting are bounded: this is LuaJ in a chain of arguments or keys of this run.
+      // Calls and nesting are bounded, so this thread has an unusually small stack.
       throw Halt.beyond("the stack");
     }
   }

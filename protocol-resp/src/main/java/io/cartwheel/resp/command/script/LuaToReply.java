@@ -1,10 +1,14 @@
 package io.cartwheel.resp.command.script;
 
-import static org.luaj.vm2.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.NIL;
 
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaNumber;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Sandbox;
@@ -12,9 +16,6 @@ import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
 import java.util.List;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
 
 /**
  * What a client gets of a script's result. It is written as RESP at once, so that the meter sees
@@ -42,35 +43,35 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
     LuaValue value = error.value();
     LuaValue own = field(value, "err");
     String text =
-        own.isstring()
+        own.isStringOrNumber()
             ? errorText(own)
             : "ERR "
-                + (value.isstring()
+                + (value.isStringOrNumber()
                     ? errorText(value)
-                    : value.isnil() || value.isboolean() ? value.tojstring() : "unknown error");
+                    : value.isNil() || value.isBoolean() ? Coercion.text(value) : "unknown error");
     return new Reply.Error(text + " script: " + sha + ", on @user_script:" + error.line() + ".");
   }
 
   private static String errorText(LuaValue text) {
-    return Words.quoted(Coercion.bytes(Coercion.string(text)), MAX_ERROR_BYTES);
+    return Words.quoted(Coercion.string(text).toBytes(), MAX_ERROR_BYTES);
   }
 
   private void write(LuaValue value, int depth) {
     sandbox.meter().onInstruction();
-    switch (value.type()) {
-      case LuaValue.TSTRING -> blob('$', "", value.checkstring());
-      case LuaValue.TNUMBER -> line(':', Long.toString(Numerals.signed(value.todouble())));
-      case LuaValue.TBOOLEAN ->
-          encode(
-              hasBooleans
-                  ? new Reply.Bool(value.toboolean())
-                  : value.toboolean() ? Reply.ONE : Reply.NULL);
-      case LuaValue.TTABLE -> table(value, depth + 1);
-      default -> encode(Reply.NULL);
+    if (value instanceof LuaString string) {
+      blob('$', "", string);
+    } else if (value instanceof LuaNumber number) {
+      line(':', Long.toString(Numerals.signed(number.value())));
+    } else if (value instanceof LuaTable table) {
+      table(table, depth + 1);
+    } else if (value.isBoolean() && hasBooleans) {
+      encode(new Reply.Bool(value.isTrue()));
+    } else {
+      encode(value == LuaValue.TRUE ? Reply.ONE : Reply.NULL);
     }
   }
 
-  private void table(LuaValue table, int depth) {
+  private void table(LuaTable table, int depth) {
     if (depth > Sandbox.MAX_NESTING) {
       throw Halt.beyond(Sandbox.MAX_NESTING + " nested tables");
     }
@@ -78,9 +79,9 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
     if (field(table, "err") instanceof LuaString text) {
       encode(new Reply.Error(errorText(text)));
     } else if (field(table, "ok") instanceof LuaString text) {
-      encode(new Reply.Simple(Words.quoted(Coercion.bytes(text), text.m_length)));
-    } else if (Coercion.isNumber(field(table, "double"))) {
-      encode(new Reply.Double(field(table, "double").todouble()));
+      encode(new Reply.Simple(Words.quoted(text.toBytes(), text.length())));
+    } else if (field(table, "double") instanceof LuaNumber number) {
+      encode(new Reply.Double(number.value()));
     } else if (field(table, "big_number") instanceof LuaString digits) {
       bigNumber(Coercion.text(digits).replace('\r', ' ').replace('\n', ' '));
     } else if (field(verbatim, "format") instanceof LuaString format
@@ -96,14 +97,14 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
     }
   }
 
-  private void array(LuaValue table, int depth) {
+  private void array(LuaTable table, int depth) {
     int count = 0;
-    while (!sandbox.get(table, count + 1).isnil()) {
+    while (!sandbox.get(table, count + 1).isNil()) {
       count++;
     }
     line('*', Integer.toString(count));
     for (int i = 1; i <= count; i++) {
-      write(table.rawget(i), depth);
+      write(table.get(i), depth);
     }
   }
 
@@ -120,12 +121,12 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
     if (version == 3) {
       line('(', digits);
     } else {
-      blob('$', "", Coercion.string(digits));
+      blob('$', "", LuaValue.valueOf(digits));
     }
   }
 
   private void blob(char type, String prefix, LuaString bytes) {
-    line(type, Integer.toString(prefix.length() + bytes.m_length));
+    line(type, Integer.toString(prefix.length() + bytes.length()));
     out.add(prefix).add(bytes).add("\r\n");
   }
 
@@ -134,10 +135,10 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
   }
 
   private void encode(Reply reply) {
-    out.add(LuaString.valueUsing(RespEncoder.encode(reply, version)));
+    out.add(new LuaString(RespEncoder.encode(reply, version)));
   }
 
-  private static LuaValue field(LuaValue table, String name) {
-    return table.istable() ? table.rawget(name) : NIL;
+  private static LuaValue field(LuaValue value, String name) {
+    return value instanceof LuaTable table ? table.get(LuaValue.valueOf(name)) : NIL;
   }
 }

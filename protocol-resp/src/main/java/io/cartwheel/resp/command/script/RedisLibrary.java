@@ -1,27 +1,27 @@
 package io.cartwheel.resp.command.script;
 
-import static org.luaj.vm2.LuaValue.valueOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaNumber;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
 import io.cartwheel.resp.lua.ScriptError;
+import io.cartwheel.resp.lua.Varargs;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** The table {@code redis} of one run. */
 final class RedisLibrary {
-  /** With so many digits a number comes through as it is. */
-  private static final int EXACT_DIGITS = 17;
 
   private static final int LOG_NOTICE = 2;
   private static final int LOG_WARNING = 3;
@@ -55,7 +55,7 @@ final class RedisLibrary {
           .function("replicate_commands", in -> LuaValue.TRUE)
           // As in Redis without its debugger.
           .function("breakpoint", in -> LuaValue.FALSE)
-          .function("debug", in -> LuaValue.NONE);
+          .function("debug", in -> Varargs.none());
 
   private final InnerCommands commands;
   private final Effects effects;
@@ -67,13 +67,12 @@ final class RedisLibrary {
   }
 
   ReadOnlyTable table() {
-    return new ReadOnlyTable()
+    return new ReadOnlyTable(SHARED)
         .function("call", this::call)
         .function("pcall", this::protectedCall)
         .function("setresp", this::setProtocol)
         .function("log", this::log)
-        .function("acl_check_cmd", this::isPermitted)
-        .orElse(SHARED);
+        .function("acl_check_cmd", this::isPermitted);
   }
 
   boolean isResp3() {
@@ -111,13 +110,16 @@ final class RedisLibrary {
     byte[][] words = new byte[in.count()][];
     for (int i = 0; i < words.length; i++) {
       LuaValue value = in.at(i + 1);
-      require(in, value.isstring(), "Lua redis lib command arguments must be strings or integers");
-      LuaString word =
-          value instanceof LuaString string
-              ? string
-              : Coercion.string(Numerals.general(value.todouble(), EXACT_DIGITS));
-      in.sandbox().meter().onBytes((long) Meter.OBJECT_BYTES + word.m_length);
-      words[i] = Coercion.bytes(word);
+      require(
+          in,
+          value.isStringOrNumber(),
+          "Lua redis lib command arguments must be strings or integers");
+      byte[] word =
+          value instanceof LuaNumber number
+              ? Numerals.shortest(number.value()).getBytes(ISO_8859_1)
+              : in.string(i + 1).toBytes();
+      in.sandbox().meter().onBytes((long) Meter.OBJECT_BYTES + word.length);
+      words[i] = word;
     }
     return words;
   }
@@ -130,27 +132,27 @@ final class RedisLibrary {
 
   private Varargs setProtocol(Passed in) {
     require(in, in.count() == 1, "redis.setresp() requires one argument.");
-    int version = Coercion.number(in.at(1)).toint();
+    int version = integerOrZero(in);
     require(in, version == 2 || version == 3, "RESP version must be 2 or 3.");
     protocolVersion = version;
-    return LuaValue.NONE;
+    return Varargs.none();
   }
 
   private Varargs log(Passed in) {
     require(in, in.count() >= 2, "redis.log() requires two arguments or more.");
-    require(in, !Coercion.number(in.at(1)).isnil(), "First argument must be a number (log level).");
+    require(in, !Coercion.number(in.at(1)).isNil(), "First argument must be a number (log level).");
     int level = in.integer(1);
     require(in, level >= 0 && level <= LOG_WARNING, "Invalid debug level.");
     if (level >= LOG_NOTICE) {
       StringJoiner line = new StringJoiner(" ");
       for (int i = 2; i <= in.count() && line.length() < Effects.MAX_LINE_BYTES; i++) {
-        if (in.at(i).isstring()) {
+        if (in.at(i).isStringOrNumber()) {
           line.add(in.text(i));
         }
       }
       effects.log(line.toString(), level == LOG_WARNING);
     }
-    return LuaValue.NONE;
+    return Varargs.none();
   }
 
   /** Has no effect: every owner gets every write. */
@@ -158,15 +160,16 @@ final class RedisLibrary {
     require(in, in.count() == 1, "redis.set_repl() requires two arguments.");
     require(
         in,
-        (Coercion.number(in.at(1)).toint() & ~REPL_ALL) == 0,
+        (integerOrZero(in) & ~REPL_ALL) == 0,
         "Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
-    return LuaValue.NONE;
+    return Varargs.none();
   }
 
   private static Varargs sha1(Passed in) {
     require(in, in.count() == 1, "wrong number of arguments");
     return in.sandbox()
-        .string(ScriptCache.sha1(in.at(1).isstring() ? Coercion.bytes(in.string(1)) : new byte[0]));
+        .string(
+            ScriptCache.sha1(in.at(1).isStringOrNumber() ? in.string(1).toBytes() : new byte[0]));
   }
 
   private static Varargs errorReply(Passed in) {
@@ -179,8 +182,12 @@ final class RedisLibrary {
         : error(in, text);
   }
 
+  private static int integerOrZero(Passed in) {
+    return Coercion.number(in.at(1)).isNil() ? 0 : in.integer(1);
+  }
+
   private static boolean isOneString(Passed in) {
-    return in.count() == 1 && Coercion.isString(in.at(1));
+    return in.count() == 1 && in.at(1) instanceof LuaString;
   }
 
   private static LuaValue error(Passed in, String text) {

@@ -1,16 +1,16 @@
 package io.cartwheel.resp.command.script;
 
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
 
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Sandbox;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Iterator;
 import java.util.List;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
 
 /** What a script sees of a command's reply. */
 record ReplyToLua(Sandbox sandbox, boolean isResp3) {

@@ -1,12 +1,12 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.valueOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.HexFormat;
 import java.util.function.IntBinaryOperator;
-import org.luaj.vm2.Varargs;
 
 /** {@code bit}: LuaBitOp's operations on signed numbers of 32 bits. */
 final class BitLibrary {

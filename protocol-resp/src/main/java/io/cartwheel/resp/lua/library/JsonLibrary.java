@@ -1,13 +1,13 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
 import io.cartwheel.resp.lua.Sandbox;
-import org.luaj.vm2.Varargs;
+import io.cartwheel.resp.lua.Varargs;
 
 /** {@code cjson} */
 final class JsonLibrary {
@@ -15,7 +15,7 @@ final class JsonLibrary {
 
   static ReadOnlyTable table() {
     return new ReadOnlyTable()
-        .with("null", JsonSettings.NULL)
+        .with("null", LuaValue.NULL)
         .function("encode", JsonWriter::encode)
         .function("decode", JsonReader::decode)
         .function("encode_max_depth", JsonLibrary::encodeDepth)
@@ -58,7 +58,7 @@ final class JsonLibrary {
     settings.convertsSparse = flag(in, settings.convertsSparse);
     settings.sparseRatio = in.integer(2, settings.sparseRatio);
     settings.sparseSafe = in.integer(3, settings.sparseSafe);
-    return varargsOf(
+    return Varargs.of(
         valueOf(settings.convertsSparse),
         valueOf(settings.sparseRatio),
         valueOf(settings.sparseSafe));
@@ -71,8 +71,8 @@ final class JsonLibrary {
   }
 
   private static boolean flag(Passed in, boolean present) {
-    if (in.at(1).isnil() || in.at(1).isboolean()) {
-      return in.at(1).optboolean(present);
+    if (in.at(1).isNil() || in.at(1).isBoolean()) {
+      return in.at(1).isNil() ? present : in.at(1).isTrue();
     }
     String word = in.text(1);
     in.check(word.equals("on") || word.equals("off"), 1, "invalid option '" + word + "'");

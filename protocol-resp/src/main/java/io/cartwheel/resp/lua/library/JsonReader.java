@@ -1,22 +1,22 @@
 package io.cartwheel.resp.lua.library;
 
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
 
 import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.Sandbox;
 import io.cartwheel.resp.lua.ScriptError;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code cjson.decode}. Strings are any bytes, and numbers whatever C reads as one. */
 final class JsonReader {
@@ -128,12 +128,12 @@ final class JsonReader {
     if (takes("true", LuaValue.TRUE) || takes("false", LuaValue.FALSE)) {
       return Token.T_BOOLEAN;
     }
-    if (takes("null", JsonSettings.NULL)) {
+    if (takes("null", LuaValue.NULL)) {
       return Token.T_NULL;
     }
     Matcher number = NUMBER.matcher(text).region(start, text.length());
-    scalar = number.lookingAt() ? Coercion.number(Coercion.string(number.group())) : NIL;
-    if (scalar.isnil()) {
+    scalar = number.lookingAt() ? Coercion.number(valueOf(number.group())) : NIL;
+    if (scalar.isNil()) {
       throw found(charAt(start) == '-' ? "invalid number" : "invalid token", start);
     }
     at = number.end();

@@ -3,12 +3,9 @@ package io.cartwheel.resp.lua.library;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.Sandbox;
-import org.luaj.vm2.LuaValue;
 
 /** What a script has set of {@code cjson}; unlike in Redis, it ends with the script. */
 final class JsonSettings {
-  /** JSON's null, which a table can hold. */
-  static final LuaValue NULL = LuaValue.userdataOf("null");
 
   int encodeDepth = Sandbox.MAX_NESTING;
   int decodeDepth = Sandbox.MAX_NESTING;

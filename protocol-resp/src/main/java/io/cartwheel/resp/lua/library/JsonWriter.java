@@ -1,16 +1,18 @@
 package io.cartwheel.resp.lua.library;
 
 import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaNumber;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.Sandbox;
 import io.cartwheel.resp.lua.ScriptError;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.HexFormat;
 import java.util.List;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code cjson.encode} */
 record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
@@ -23,17 +25,22 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
 
   private void write(LuaValue value, int depth) {
     sandbox.meter().onInstruction();
-    switch (value.type()) {
-      case LuaValue.TSTRING -> string(value.checkstring());
-      case LuaValue.TNUMBER -> out.add(numeral(value));
-      case LuaValue.TBOOLEAN -> out.add(value.tojstring());
-      case LuaValue.TNIL, LuaValue.TUSERDATA -> out.add("null");
-      case LuaValue.TTABLE -> table(value, depth);
-      default -> throw refusal(value, "type not supported");
+    if (value instanceof LuaString string) {
+      string(string);
+    } else if (value instanceof LuaNumber number) {
+      out.add(numeral(number));
+    } else if (value instanceof LuaTable table) {
+      table(table, depth);
+    } else if (value.isBoolean()) {
+      out.add(Coercion.text(value));
+    } else if (value.isNil() || value == LuaValue.NULL) {
+      out.add("null");
+    } else {
+      throw refusal(value, "type not supported");
     }
   }
 
-  private void table(LuaValue table, int depth) {
+  private void table(LuaTable table, int depth) {
     if (depth > settings.encodeDepth) {
       throw sandbox.error("Cannot serialise, excessive nesting (" + depth + ")");
     }
@@ -42,7 +49,7 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
     if (length > 0) {
       for (int i = 0; i < length; i++) {
         out.add(i == 0 ? '[' : ',');
-        write(table.rawget(i + 1), depth + 1);
+        write(table.get(i + 1), depth + 1);
       }
       out.add(']');
       return;
@@ -50,11 +57,11 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
     out.add('{');
     for (int i = 0; i < entries.size(); i += 2) {
       LuaValue key = entries.get(i);
-      if (!key.isstring()) {
+      if (!key.isStringOrNumber()) {
         throw refusal(key, "table key must be a number or string");
       }
       out.add(i == 0 ? "" : ",");
-      string(Coercion.isNumber(key) ? Coercion.string(numeral(key)) : key.checkstring());
+      string(key instanceof LuaNumber number ? LuaValue.valueOf(numeral(number)) : (LuaString) key);
       out.add(':');
       write(entries.get(i + 1), depth + 1);
     }
@@ -62,10 +69,10 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
   }
 
   /** 0 if it is an object. */
-  private int lengthAsArray(LuaValue table, List<LuaValue> entries) {
+  private int lengthAsArray(LuaTable table, List<LuaValue> entries) {
     int length = 0;
     for (int i = 0; i < entries.size(); i += 2) {
-      double key = Coercion.isNumber(entries.get(i)) ? entries.get(i).todouble() : 0;
+      double key = entries.get(i) instanceof LuaNumber number ? number.value() : 0;
       if (key < 1 || key != Math.rint(key)) {
         return 0;
       }
@@ -80,18 +87,18 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
     return isSparse ? 0 : length;
   }
 
-  private String numeral(LuaValue number) {
-    if (!Double.isFinite(number.todouble()) && !settings.encodesInvalidNumbers) {
+  private String numeral(LuaNumber number) {
+    if (!Double.isFinite(number.value()) && !settings.encodesInvalidNumbers) {
       throw refusal(number, "must not be NaN or Inf");
     }
-    return Numerals.general(number.todouble(), settings.digits);
+    return Numerals.general(number.value(), settings.digits);
   }
 
   private void string(LuaString string) {
     out.add('"');
     int copied = 0;
-    for (int i = 0; i < string.m_length; i++) {
-      int c = string.luaByte(i);
+    for (int i = 0; i < string.length(); i++) {
+      int c = string.byteAt(i);
       if (c < ' ' || c == '"' || c == '\\' || c == '/' || c == 0x7f) {
         int escape = JsonReader.ESCAPED.indexOf(c);
         out.add(string, copied, i).add('\\');
@@ -102,10 +109,10 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
         copied = i + 1;
       }
     }
-    out.add(string, copied, string.m_length).add('"');
+    out.add(string, copied, string.length()).add('"');
   }
 
   private ScriptError refusal(LuaValue value, String why) {
-    return sandbox.error("Cannot serialise " + value.typename() + ": " + why);
+    return sandbox.error("Cannot serialise " + value.typeName() + ": " + why);
   }
 }

@@ -1,16 +1,16 @@
 package io.cartwheel.resp.lua.library;
 
-import io.cartwheel.resp.lua.Builtin;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.Varargs;
+import io.cartwheel.resp.lua.Varargs;
 
 /** The global names of scripts. */
 public final class Libraries {
+  private static final ReadOnlyTable STRING = StringLibrary.table();
   private static final ReadOnlyTable SHARED =
       BaseLibrary.table()
-          .with("string", StringLibrary.table())
+          .with("string", STRING)
+          .with("coroutine", CoroutineLibrary.table())
           .with("table", TableLibrary.table())
           .with("math", MathLibrary.table())
           .with("bit", BitLibrary.table())
@@ -25,17 +25,16 @@ public final class Libraries {
                   .function(
                       "unpack_limit",
                       in -> MessagePackReader.unpack(in, in.integer(2), in.integer(3, 0))))
-          .orElse(new Builtin("__index", Libraries::refuse));
+          .orElse(Libraries::refuse);
 
-  static {
-    LuaString.s_metatable = new ReadOnlyTable().with("__index", SHARED.rawget("string"));
-  }
+  /** Gives strings their methods. */
+  public static final ReadOnlyTable STRING_METATABLE = new ReadOnlyTable().with("__index", STRING);
 
   private Libraries() {}
 
   /** For one run, which adds its own. */
   public static ReadOnlyTable globals() {
-    ReadOnlyTable globals = new ReadOnlyTable().orElse(SHARED);
+    ReadOnlyTable globals = new ReadOnlyTable(SHARED);
     return globals.with("_G", globals);
   }
 

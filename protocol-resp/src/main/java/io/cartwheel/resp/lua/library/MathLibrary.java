@@ -1,20 +1,20 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.Random;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code math} */
 final class MathLibrary {
+  private static final double RADIANS_PER_DEGREE = Math.PI / 180;
+
   private MathLibrary() {}
 
   static ReadOnlyTable table() {
@@ -37,10 +37,10 @@ final class MathLibrary {
         .function("sinh", unary(Math::sinh))
         .function("cosh", unary(Math::cosh))
         .function("tanh", unary(Math::tanh))
-        .function("deg", unary(Math::toDegrees))
-        .function("rad", unary(Math::toRadians))
+        .function("deg", unary(radians -> radians / RADIANS_PER_DEGREE))
+        .function("rad", unary(degrees -> degrees * RADIANS_PER_DEGREE))
         .function("atan2", in -> valueOf(Math.atan2(in.number(1), in.number(2))))
-        .function("pow", in -> valueOf(Math.pow(in.number(1), in.number(2))))
+        .function("pow", in -> valueOf(Numerals.power(in.number(1), in.number(2))))
         .function("fmod", in -> valueOf(in.number(1) % in.number(2)))
         .function("mod", in -> valueOf(in.number(1) % in.number(2)))
         .function("ldexp", in -> valueOf(Math.scalb(in.number(1), in.integer(2))))
@@ -70,12 +70,13 @@ final class MathLibrary {
       int shift = Math.abs(value) < Double.MIN_NORMAL ? Double.SIZE : 0;
       exponent = Math.getExponent(Math.scalb(value, shift)) - shift + 1;
     }
-    return varargsOf(valueOf(Math.scalb(value, -exponent)), valueOf(exponent));
+    return Varargs.of(valueOf(Math.scalb(value, -exponent)), valueOf(exponent));
   }
 
   private static Varargs wholeAndFraction(double value) {
     double fraction = Double.isInfinite(value) ? 0 : value % 1;
-    return varargsOf(valueOf(value - fraction), valueOf(fraction));
+    return Varargs.of(
+        valueOf(Math.copySign(value - fraction, value)), valueOf(Math.copySign(fraction, value)));
   }
 
   private static Varargs random(Passed in) {
@@ -96,7 +97,7 @@ final class MathLibrary {
   /** Java's generator is POSIX's {@code rand48}, which Redis uses; only it scrambles its seed. */
   private static Varargs seed(Passed in) {
     generator(in).setSeed((Numerals.signed(in.number(1)) << 16 | 0x330E) ^ 0x5DEECE66DL);
-    return LuaValue.NONE;
+    return Varargs.none();
   }
 
   private static Random generator(Passed in) {

@@ -1,18 +1,17 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.Sandbox;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.ArrayList;
 import java.util.List;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code cmsgpack.unpack} and its like; the tags are those of the MessagePack specification. */
 final class MessagePackReader {
@@ -33,7 +32,7 @@ final class MessagePackReader {
 
   /** The offset of the rest, or -1, and then up to so many values. */
   static Varargs unpack(Passed in, int most, int offset) {
-    int length = in.string(1).m_length;
+    int length = in.string(1).length();
     if (offset < 0 || most < 0) {
       throw in.sandbox()
           .error(
@@ -48,19 +47,19 @@ final class MessagePackReader {
     }
     MessagePackReader reader = new MessagePackReader(in, offset);
     Varargs values = reader.values(most);
-    return varargsOf(valueOf(reader.at == length ? -1 : reader.at), values);
+    return values.after(valueOf(reader.at == length ? -1 : reader.at));
   }
 
   private Varargs values(int most) {
     List<LuaValue> values = new ArrayList<>();
-    while (at < data.m_length && values.size() < most) {
+    while (at < data.length() && values.size() < most) {
       if (values.size() == Passed.MAX_VALUES) {
         throw sandbox.error(
             "stack overflow (too many return values at once; use unpack_one or unpack_limit instead.)");
       }
       values.add(value(0));
     }
-    return varargsOf(values.toArray(LuaValue[]::new));
+    return Varargs.of(values.toArray(LuaValue[]::new));
   }
 
   private LuaValue value(int depth) {
@@ -110,14 +109,14 @@ final class MessagePackReader {
   private long unsigned(int bytes) {
     long bits = 0;
     for (int i = take(bytes); i < at; i++) {
-      bits = bits << Byte.SIZE | data.luaByte(i);
+      bits = bits << Byte.SIZE | data.byteAt(i);
     }
     return bits;
   }
 
   /** Returns where they begin. */
   private int take(long bytes) {
-    if (bytes > data.m_length - at) {
+    if (bytes > data.length() - at) {
       throw sandbox.error("Missing bytes in input.");
     }
     at += (int) bytes;

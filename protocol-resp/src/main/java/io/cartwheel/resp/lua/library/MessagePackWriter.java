@@ -1,15 +1,16 @@
 package io.cartwheel.resp.lua.library;
 
-import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaNumber;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaTable;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.Sandbox;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code cmsgpack.pack}; the tags are those of the MessagePack specification. */
 record MessagePackWriter(Sandbox sandbox, MeteredBytes out) {
@@ -29,18 +30,18 @@ record MessagePackWriter(Sandbox sandbox, MeteredBytes out) {
   private void write(LuaValue value, int depth) {
     sandbox.meter().onInstruction();
     if (value instanceof LuaString string) {
-      if (string.m_length < 32) {
-        out.add(0xa0 | string.m_length);
+      if (string.length() < 32) {
+        out.add(0xa0 | string.length());
       } else {
-        shortest(0xd9, 1, string.m_length);
+        shortest(0xd9, 1, string.length());
       }
       out.add(string);
-    } else if (Coercion.isNumber(value)) {
-      number(value.todouble());
-    } else if (value.isboolean()) {
-      out.add(value.toboolean() ? 0xc3 : 0xc2);
-    } else if (value.istable() && depth < MAX_DEPTH) {
-      table(value, depth + 1);
+    } else if (value instanceof LuaNumber number) {
+      number(number.value());
+    } else if (value.isBoolean()) {
+      out.add(value.isTrue() ? 0xc3 : 0xc2);
+    } else if (value instanceof LuaTable table && depth < MAX_DEPTH) {
+      table(table, depth + 1);
     } else {
       out.add(0xc0);
     }
@@ -61,17 +62,17 @@ record MessagePackWriter(Sandbox sandbox, MeteredBytes out) {
     }
   }
 
-  private void table(LuaValue table, int depth) {
+  private void table(LuaTable table, int depth) {
     List<LuaValue> entries = sandbox.entries(table);
     int count = entries.size() / 2;
-    boolean isArray = IntStream.rangeClosed(1, count).noneMatch(i -> sandbox.get(table, i).isnil());
+    boolean isArray = IntStream.rangeClosed(1, count).noneMatch(i -> sandbox.get(table, i).isNil());
     if (count < 16) {
       out.add((isArray ? 0x90 : 0x80) | count);
     } else {
       shortest(isArray ? 0xdc : 0xde, 2, count);
     }
     for (int i = 0; i < (isArray ? count : entries.size()); i++) {
-      write(isArray ? table.rawget(i + 1) : entries.get(i), depth);
+      write(isArray ? table.get(i + 1) : entries.get(i), depth);
     }
   }
 

@@ -1,15 +1,15 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
+import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Sandbox;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.Arrays;
 import java.util.HexFormat;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /**
  * Matches one of Lua's patterns (reference manual, 5.4.1) by backtracking. That can take for ever,
@@ -49,7 +49,7 @@ final class PatternMatch {
 
   /** Looks for the first match from an index on; if it is anchored, only there. */
   boolean find(int from, boolean isAnchored) {
-    for (start = from; start <= (isAnchored ? from : subject.m_length); start++) {
+    for (start = from; start <= (isAnchored ? from : subject.length()); start++) {
       captures = 0;
       depth = 0;
       end = rest(start, isAnchored ? 1 : 0);
@@ -79,7 +79,7 @@ final class PatternMatch {
   Varargs captures(int least) {
     LuaValue[] values = new LuaValue[Math.max(least, captures)];
     Arrays.setAll(values, this::capture);
-    return varargsOf(values);
+    return Varargs.of(values);
   }
 
   LuaValue capture(int index) {
@@ -106,7 +106,7 @@ final class PatternMatch {
   private int sequence(int from, int firstItem) {
     int at = from;
     int item = firstItem;
-    while (at != FAILED && item < pattern.m_length) {
+    while (at != FAILED && item < pattern.length()) {
       sandbox.meter().onWork(1);
       int symbol = symbol(item);
       int escaped = symbol == '%' ? symbol(item + 1) : 0;
@@ -114,8 +114,8 @@ final class PatternMatch {
         return open(at, item + 1);
       } else if (symbol == ')') {
         return close(at, item + 1);
-      } else if (symbol == '$' && item + 1 == pattern.m_length) {
-        return at == subject.m_length ? at : FAILED;
+      } else if (symbol == '$' && item + 1 == pattern.length()) {
+        return at == subject.length() ? at : FAILED;
       } else if (escaped == 'b') {
         at = balanced(at, symbol(item + 2), symbol(item + 3));
         item += 4;
@@ -186,7 +186,7 @@ final class PatternMatch {
   private int balanced(int from, int opening, int closing) {
     require(closing >= 0, "unbalanced pattern");
     int open = 1;
-    for (int at = from + 1; byteAt(from) == opening && at < subject.m_length; at++) {
+    for (int at = from + 1; byteAt(from) == opening && at < subject.length(); at++) {
       sandbox.meter().onWork(1);
       open += byteAt(at) == closing ? -1 : byteAt(at) == opening ? 1 : 0;
       if (open == 0) {
@@ -199,16 +199,16 @@ final class PatternMatch {
   private int again(int at, int index) {
     require(index >= 0 && index < captures && ends[index] != OPEN, "invalid capture index");
     int length = ends[index] - starts[index];
-    if (ends[index] == POSITION || length > subject.m_length - at) {
+    if (ends[index] == POSITION || length > subject.length() - at) {
       return FAILED;
     }
     sandbox.meter().onWork(length);
-    return LuaString.equals(subject, starts[index], subject, at, length) ? at + length : FAILED;
+    return subject.repeats(starts[index], at, length) ? at + length : FAILED;
   }
 
   private int afterClass(int item) {
     if (symbol(item) == '%') {
-      require(item + 1 < pattern.m_length, "malformed pattern (ends with '%')");
+      require(item + 1 < pattern.length(), "malformed pattern (ends with '%')");
       return item + 2;
     }
     int last = item;
@@ -216,7 +216,7 @@ final class PatternMatch {
       last += symbol(item + 1) == '^' ? 2 : 1;
       do {
         sandbox.meter().onWork(1);
-        require(last < pattern.m_length, "malformed pattern (missing ']')");
+        require(last < pattern.length(), "malformed pattern (missing ']')");
         last += symbol(last) == '%' ? 2 : 1;
       } while (symbol(last) != ']');
     }
@@ -225,7 +225,7 @@ final class PatternMatch {
 
   private boolean fits(int at, int item, int after) {
     sandbox.meter().onWork(after - item);
-    return at < subject.m_length
+    return at < subject.length()
         && switch (symbol(item)) {
           case '.' -> true;
           case '%' -> isInClass(byteAt(at), symbol(item + 1));
@@ -262,7 +262,7 @@ final class PatternMatch {
               case 'd' -> Character.isDigit(c);
               case 'l' -> Character.isLowerCase(c);
               case 'p' -> c > ' ' && c <= '~' && !Character.isLetterOrDigit(c);
-              case 's' -> c == ' ' || (c >= '\t' && c <= '\r');
+              case 's' -> Coercion.isSpace(c);
               case 'u' -> Character.isUpperCase(c);
               case 'w' -> Character.isLetterOrDigit(c);
               case 'x' -> HexFormat.isHexDigit(c);
@@ -273,12 +273,12 @@ final class PatternMatch {
 
   /** -1 after the end. */
   private int symbol(int index) {
-    return index < pattern.m_length ? pattern.luaByte(index) : -1;
+    return index < pattern.length() ? pattern.byteAt(index) : -1;
   }
 
   /** 0 outside. */
   private int byteAt(int at) {
-    return at >= 0 && at < subject.m_length ? subject.luaByte(at) : 0;
+    return at >= 0 && at < subject.length() ? subject.byteAt(at) : 0;
   }
 
   private void require(boolean isSo, String otherwise) {

@@ -1,14 +1,16 @@
 package io.cartwheel.resp.lua.library;
 
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
+
 import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaString;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.Varargs;
 
 /**
  * One directive of {@code string.format}.
@@ -19,6 +21,8 @@ record StringFormat(String flags, int width, int precision, char conversion) {
   private static final Pattern DIRECTIVE =
       Pattern.compile("(?s)%([-+ #0]{0,5})(\\d{0,2})(?:\\.(\\d{0,2}))?(.?)");
   private static final int DEFAULT_PRECISION = 6;
+  private static final int MAX_FLAGS = 5;
+  private static final int LONG_STRING_BYTES = 100;
 
   static Varargs format(Passed in) {
     LuaString format = in.string(1);
@@ -34,7 +38,7 @@ record StringFormat(String flags, int width, int precision, char conversion) {
         of(found).write(in, index++, out);
       }
     }
-    return out.add(format, from, format.m_length).toLua();
+    return out.add(format, from, format.length()).toLua();
   }
 
   private static StringFormat of(Matcher found) {
@@ -42,38 +46,66 @@ record StringFormat(String flags, int width, int precision, char conversion) {
         found.group(1),
         Integer.parseInt("0" + found.group(2)),
         found.group(3) == null ? -1 : Integer.parseInt("0" + found.group(3)),
-        (found.group(4) + " ").charAt(0));
+        (found.group(4) + "\0").charAt(0));
   }
 
   private void write(Passed in, int index, MeteredBytes out) {
     in.check(index <= in.count(), index, "no value");
-    int digits = precision < 0 ? DEFAULT_PRECISION : precision;
+
     switch (conversion) {
       case 'd', 'i' -> out.add(signed(Long.toString(Numerals.signed(in.number(index)))));
-      case 'u' -> out.add(unsigned(in.number(index), 10, ""));
-      case 'o' -> out.add(unsigned(in.number(index), 8, "0"));
-      case 'x', 'X' -> out.add(unsigned(in.number(index), 16, "0x"));
-      case 'e', 'E' -> out.add(signed(Numerals.scientific(in.number(index), digits)));
-      case 'f' -> out.add(signed(Numerals.fixed(in.number(index), digits)));
-      case 'g', 'G' -> out.add(signed(Numerals.general(in.number(index), digits)));
-      case 'c' -> out.add(padded(Character.toString(in.integer(index) & 0xff)));
-      case 's' -> {
-        LuaString string = in.string(index);
-        out.add(
-            padded(
-                Coercion.text(
-                    precision < 0
-                        ? string
-                        : string.substring(0, Math.min(precision, string.m_length)))));
-      }
+      case 'u' -> out.add(unsigned(in.number(index), 10));
+      case 'o' -> out.add(unsigned(in.number(index), 8));
+      case 'x', 'X' -> out.add(unsigned(in.number(index), 16));
+      case 'e', 'E', 'f', 'g', 'G' -> out.add(signed(floating(in.number(index))));
+      case 'c' ->
+          out.add(Coercion.cString(valueOf(padded(Character.toString(in.integer(index) & 0xff)))));
+      case 's' -> out.add(string(in.string(index)));
       case 'q' -> quote(in.string(index), out);
-      default ->
-          throw in.sandbox()
-              .error(
-                  Character.isDigit(conversion)
-                      ? "invalid format (width or precision too long)"
-                      : "invalid option '%" + conversion + "' to 'format'");
+      default -> throw in.sandbox().error(complaint());
     }
+  }
+
+  private String complaint() {
+    if (flags.length() == MAX_FLAGS && "-+ #0".indexOf(conversion) >= 0) {
+      return "invalid format (repeated flags)";
+    }
+    return Character.isDigit(conversion)
+        ? "invalid format (width or precision too long)"
+        : "invalid option '%" + (conversion == 0 ? "" : conversion) + "' to 'format'";
+  }
+
+  /** Lua hands short strings to C, for which a zero byte ends them. */
+  private String string(LuaString string) {
+    if (precision < 0 && string.length() >= LONG_STRING_BYTES) {
+      return string.toString();
+    }
+    String text = Coercion.cString(string);
+    return padded(precision < 0 ? text : text.substring(0, Math.min(precision, text.length())));
+  }
+
+  private String floating(double value) {
+    int digits = precision < 0 ? DEFAULT_PRECISION : precision;
+    boolean keepsPoint = flags.contains("#") && Double.isFinite(value);
+    String numeral =
+        switch (conversion) {
+          case 'f' -> Numerals.fixed(value, digits);
+          case 'e', 'E' -> Numerals.scientific(value, digits);
+          default ->
+              keepsPoint
+                  ? withTrailingZeros(value, Math.max(1, digits))
+                  : Numerals.general(value, digits);
+        };
+    return keepsPoint && !numeral.contains(".") ? numeral.replaceFirst("e|$", ".$0") : numeral;
+  }
+
+  /** {@code %#g} */
+  private static String withTrailingZeros(double value, int digits) {
+    String scientific = Numerals.scientific(value, digits - 1);
+    int exponent = Integer.parseInt(scientific.substring(scientific.indexOf('e') + 1));
+    return exponent < -4 || exponent >= digits
+        ? scientific
+        : Numerals.fixed(value, digits - 1 - exponent);
   }
 
   private String signed(String numeral) {
@@ -82,16 +114,26 @@ record StringFormat(String flags, int width, int precision, char conversion) {
         : number(flags.contains("+") ? "+" : flags.contains(" ") ? " " : "", numeral);
   }
 
-  private String unsigned(double value, int base, String mark) {
+  private String unsigned(double value, int base) {
     long bits = Numerals.unsigned(value);
-    return number(flags.contains("#") && bits != 0 ? mark : "", Long.toUnsignedString(bits, base));
+    String digits = Long.toUnsignedString(bits, base);
+    if (base == 8 && flags.contains("#")) {
+      return number("", bits == 0 ? "0" : "0" + digits);
+    }
+    return number(base == 16 && flags.contains("#") && bits != 0 ? "0x" : "", digits);
   }
 
-  private String number(String prefix, String digits) {
+  private String number(String prefix, String numeral) {
+    String digits = numeral;
     int least = 0;
     if (precision >= 0 && "diuoxX".indexOf(conversion) >= 0) {
       least = precision;
-    } else if (flags.contains("0") && !flags.contains("-")) {
+      // A precision of 0 gives 0 no digit, unless "#o" asks for one.
+      digits =
+          precision == 0 && digits.equals("0") && !(conversion == 'o' && flags.contains("#"))
+              ? ""
+              : digits;
+    } else if (flags.contains("0") && !flags.contains("-") && !digits.contains("n")) {
       least = width - prefix.length();
     }
     String text = padded(prefix + "0".repeat(Math.max(0, least - digits.length())) + digits);
@@ -105,8 +147,8 @@ record StringFormat(String flags, int width, int precision, char conversion) {
 
   private static void quote(LuaString string, MeteredBytes out) {
     out.add('"');
-    for (int i = 0; i < string.m_length; i++) {
-      int c = string.luaByte(i);
+    for (int i = 0; i < string.length(); i++) {
+      int c = string.byteAt(i);
       switch (c) {
         case '"', '\\', '\n' -> out.add('\\').add(c);
         case '\r' -> out.add("\\r");

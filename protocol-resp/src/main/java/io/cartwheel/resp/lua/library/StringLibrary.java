@@ -1,16 +1,15 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
-import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
+import io.cartwheel.resp.lua.Sandbox;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.Arrays;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /** {@code string} */
 final class StringLibrary {
@@ -18,8 +17,8 @@ final class StringLibrary {
 
   static ReadOnlyTable table() {
     return new ReadOnlyTable()
-        .function("len", in -> valueOf(in.string(1).m_length))
-        .function("sub", in -> part(in, in.integer(2), in.integer(3, -1)))
+        .function("len", in -> valueOf(in.string(1).length()))
+        .function("sub", in -> part(in.sandbox(), in.string(1), in.integer(2), in.integer(3, -1)))
         .function("byte", StringLibrary::codes)
         .function("char", StringLibrary::ofCodes)
         .function("lower", in -> withCase(in, 'A', 'a'))
@@ -37,22 +36,22 @@ final class StringLibrary {
   }
 
   /** Both count from 1, or from the end if they are negative. */
-  private static LuaString part(Passed in, int first, int last) {
-    LuaString string = in.string(1);
-    int from = Math.max(0, first < 0 ? string.m_length + first : first - 1);
-    int to = Math.min(string.m_length, last < 0 ? string.m_length + last + 1 : last);
-    return from < to ? in.sandbox().part(string, from, to) : LuaValue.EMPTYSTRING;
+  private static LuaString part(Sandbox sandbox, LuaString string, int first, int last) {
+    int from = Math.max(0, first < 0 ? string.length() + first : first - 1);
+    int to = Math.min(string.length(), last < 0 ? string.length() + last + 1 : last);
+    return from < to ? sandbox.part(string, from, to) : LuaString.EMPTY;
   }
 
   private static Varargs codes(Passed in) {
+    LuaString string = in.string(1);
     int first = in.integer(2, 1);
-    LuaString part = part(in, first, in.integer(3, first));
-    if (part.m_length > Passed.MAX_VALUES) {
+    LuaString part = part(in.sandbox(), string, first, in.integer(3, first));
+    if (part.length() > Passed.MAX_VALUES) {
       throw in.sandbox().error("stack overflow (string slice too long)");
     }
-    LuaValue[] codes = new LuaValue[part.m_length];
-    Arrays.setAll(codes, i -> valueOf(part.luaByte(i)));
-    return varargsOf(codes);
+    LuaValue[] codes = new LuaValue[part.length()];
+    Arrays.setAll(codes, i -> valueOf(part.byteAt(i)));
+    return Varargs.of(codes);
   }
 
   private static Varargs ofCodes(Passed in) {
@@ -66,7 +65,7 @@ final class StringLibrary {
   }
 
   private static Varargs withCase(Passed in, char fromA, char toA) {
-    byte[] bytes = Coercion.bytes(in.string(1));
+    byte[] bytes = in.string(1).toBytes();
     for (int i = 0; i < bytes.length; i++) {
       int letter = bytes[i] - fromA;
       if (letter >= 0 && letter <= 'z' - 'a') {
@@ -80,6 +79,6 @@ final class StringLibrary {
     String text = in.text(1);
     int times = Math.max(0, in.integer(2));
     in.sandbox().meter().onBytes(Meter.OBJECT_BYTES + (long) text.length() * times);
-    return Coercion.string(text.repeat(times));
+    return valueOf(text.repeat(times));
   }
 }

@@ -1,19 +1,19 @@
 package io.cartwheel.resp.lua.library;
 
-import static org.luaj.vm2.LuaValue.NIL;
-import static org.luaj.vm2.LuaValue.valueOf;
-import static org.luaj.vm2.LuaValue.varargsOf;
+import static io.cartwheel.resp.lua.LuaValue.NIL;
+import static io.cartwheel.resp.lua.LuaValue.valueOf;
 
 import io.cartwheel.resp.lua.Coercion;
+import io.cartwheel.resp.lua.LuaNumber;
+import io.cartwheel.resp.lua.LuaString;
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.Numerals;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
+import io.cartwheel.resp.lua.Varargs;
 import java.util.ArrayList;
 import java.util.List;
-import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaValue;
-import org.luaj.vm2.Varargs;
 
 /**
  * {@code struct}, with the sizes of x86-64. An instance goes through one format, field by field.
@@ -54,8 +54,8 @@ final class Struct {
         case 's' -> out.add(in.string(index++)).add(0);
         case 'c' -> {
           LuaString string = in.string(index++);
-          in.check(string.m_length >= sizeBytes, index, "string too short");
-          out.add(string, 0, sizeBytes == 0 ? string.m_length : sizeBytes);
+          in.check(string.length() >= sizeBytes, index, "string too short");
+          out.add(string, 0, sizeBytes == 0 ? string.length() : sizeBytes);
         }
         default -> out.addInteger(bitsOf(in.number(index++)), sizeBytes, isBigEndian);
       }
@@ -81,17 +81,17 @@ final class Struct {
       if (letter == 'c' && sizeBytes == 0) {
         LuaValue length =
             values.isEmpty() ? NIL : Coercion.number(values.remove(values.size() - 1));
-        require(!length.isnil(), "format 'c0' needs a previous size");
-        sizeBytes = (int) length.todouble();
+        require(!length.isNil(), "format 'c0' needs a previous size");
+        sizeBytes = (int) ((LuaNumber) length).value();
       }
-      in.check(sizeBytes >= 0 && at + sizeBytes <= data.m_length, 2, "data string too short");
+      in.check(sizeBytes >= 0 && at + sizeBytes <= data.length(), 2, "data string too short");
       require(values.size() < Passed.MAX_VALUES, "stack overflow (too many results)");
       if (letter != 'x') {
         values.add(read(data, (int) at));
       }
     }
     values.add(valueOf(at + 1.0));
-    return varargsOf(values.toArray(LuaValue[]::new));
+    return Varargs.of(values.toArray(LuaValue[]::new));
   }
 
   private LuaValue read(LuaString data, int at) {
@@ -99,14 +99,17 @@ final class Struct {
       return in.sandbox().part(data, at, at + sizeBytes);
     }
     if (letter == 's') {
-      int end = data.indexOf((byte) 0, at);
-      require(end >= 0, "unfinished string in data");
+      int end = at;
+      while (end < data.length() && data.byteAt(end) != 0) {
+        end++;
+      }
+      require(end < data.length(), "unfinished string in data");
       sizeBytes = end + 1 - at;
       return in.sandbox().part(data, at, end);
     }
     long bits = 0;
     for (int i = 0; i < sizeBytes; i++) {
-      bits = bits << Byte.SIZE | data.luaByte(at + (isBigEndian ? i : sizeBytes - 1 - i));
+      bits = bits << Byte.SIZE | data.byteAt(at + (isBigEndian ? i : sizeBytes - 1 - i));
     }
     int spare = Math.max(0, Long.SIZE - Byte.SIZE * sizeBytes);
     return switch (letter) {
@@ -128,9 +131,9 @@ final class Struct {
   }
 
   private boolean nextField() {
-    while (next < format.m_length) {
+    while (next < format.length()) {
       in.sandbox().meter().onWork(1);
-      letter = format.luaByte(next++);
+      letter = format.byteAt(next++);
       if (letter == '<' || letter == '>') {
         isBigEndian = letter == '>';
       } else if (letter == '!') {
@@ -166,8 +169,8 @@ final class Struct {
   private int count(int ifNone) {
     int from = next;
     long count = 0;
-    while (next < format.m_length && Character.isDigit(format.luaByte(next))) {
-      count = 10 * count + format.luaByte(next++) - '0';
+    while (next < format.length() && Character.isDigit(format.byteAt(next))) {
+      count = 10 * count + format.byteAt(next++) - '0';
       require(count <= Integer.MAX_VALUE, "integral size overflow");
     }
     return next == from ? ifNone : (int) count;
