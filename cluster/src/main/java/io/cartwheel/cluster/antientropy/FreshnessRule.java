@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -36,8 +37,9 @@ final class FreshnessRule {
     }
     for (Keyspace keyspace : keyspaces) {
       Owners owners = ownership.of(partition, keyspace.n());
-      long known = owners.committed().stream().filter(isKnown).count();
-      if (owners.include(self) && known < keyspace.quorums(owners.copies()).overlap()) {
+      List<NodeName> nodes = owners.committed();
+      Quorum overlap = keyspace.quorums(owners.copies()).overlap();
+      if (owners.include(self) && !overlap.isMetBy(nodes, i -> isKnown.test(nodes.get(i)))) {
         return false;
       }
     }

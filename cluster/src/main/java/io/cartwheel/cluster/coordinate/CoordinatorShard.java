@@ -6,20 +6,22 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
+import io.cartwheel.cluster.coordinate.read.Queries;
+import io.cartwheel.cluster.coordinate.read.QueryOperation;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
 import io.cartwheel.cluster.coordinate.walk.ScanOperation;
-import io.cartwheel.cluster.coordinate.write.ClientWrite;
-import io.cartwheel.cluster.coordinate.write.ForwardOperation;
-import io.cartwheel.cluster.coordinate.write.ForwardedWrites;
-import io.cartwheel.cluster.coordinate.write.Settler;
-import io.cartwheel.cluster.coordinate.write.WriteTurns;
+import io.cartwheel.cluster.coordinate.write.execute.CollectionMaintenance;
+import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
+import io.cartwheel.cluster.coordinate.write.forward.ForwardOperation;
+import io.cartwheel.cluster.coordinate.write.forward.ForwardedWrites;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -54,9 +56,10 @@ public final class CoordinatorShard implements Part {
   private final RequestShard shard;
   private final int index;
   private final long process;
-  private final WriteTurns writes;
+  private final WritePipeline writes;
+  private final Queries queries;
   private final ForwardedWrites forwarded;
-  private final Settler settler;
+  private final CollectionMaintenance maintenance;
   private long sequence;
   private boolean stopped;
 
@@ -72,9 +75,10 @@ public final class CoordinatorShard implements Part {
     this.process = process;
     this.index = ports.shard().index();
     this.shard = new RequestShard(ports, settings, registry);
-    this.writes = new WriteTurns(shard, this::forward);
+    this.writes = new WritePipeline(shard);
+    this.queries = new Queries(shard, decoder);
     this.forwarded = new ForwardedWrites(shard, writes, decoder);
-    this.settler = new Settler(ports.shard(), shard, writes, this::nextRequest);
+    this.maintenance = new CollectionMaintenance(ports.shard(), shard, writes, this::nextRequest);
     shard.underWay().whileRunning(forwarded::forget);
   }
 
@@ -96,11 +100,20 @@ public final class CoordinatorShard implements Part {
   }
 
   /** Writes keys of this shard, all of one slot. */
-  void write(WriteRequest request, Consumer<Result<byte[]>> done) {
+  <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
     if (admit(done)) {
       RequestId id = nextRequest();
       request.update().onNamed(id);
-      writes.take(new ClientWrite(shard, request, id, done));
+      new ForwardOperation<>(shard, writes, request, id, done).start();
+    }
+  }
+
+  /** Reads collections of this shard, all of one slot. */
+  <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    if (admit(done)) {
+      RequestId id = nextRequest();
+      request.update().onNamed(id);
+      new QueryOperation<>(shard, queries, request, id, done).start();
     }
   }
 
@@ -108,13 +121,9 @@ public final class CoordinatorShard implements Part {
     return new RequestId(process, ++sequence << Message.SHARD_BITS | index);
   }
 
-  /** As {@link Settler#settleAt}. */
+  /** As {@link CollectionMaintenance#settleAt}. */
   public void settleAt(Key key, long millis) {
-    settler.settleAt(key, millis);
-  }
-
-  private void forward(ClientWrite client) {
-    new ForwardOperation(shard, writes, client).start();
+    maintenance.settleAt(key, millis);
   }
 
   /** One page of live keys from any shards; this shard's loop only puts it together. */
@@ -159,7 +168,7 @@ public final class CoordinatorShard implements Part {
   void stop(long deadlineNanos, Runnable ended) {
     stopped = true;
     forwarded.stop();
-    settler.stop();
+    maintenance.stop();
     awaitEnd(deadlineNanos, ended);
   }
 
@@ -197,9 +206,15 @@ public final class CoordinatorShard implements Part {
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Message.Forward forward) {
       forwarded.onForward(from, forward);
-      return true;
+    } else if (message instanceof Message.Query query && stopped) {
+      shard.send(
+          from, Message.Forwarded.refusal(query.id(), Message.Forwarded.Outcome.NOT_SERVING));
+    } else if (message instanceof Message.Query query) {
+      queries.onQuery(from, query);
+    } else {
+      return false;
     }
-    return false;
+    return true;
   }
 
   @Override
@@ -213,6 +228,6 @@ public final class CoordinatorShard implements Part {
 
   /** Requests and writes under way, and what waits for them; 0 after a while of quiet. */
   public int inFlight() {
-    return shard.underWay().count() + shard.calls().size() + writes.size() + forwarded.size();
+    return shard.inFlight() + writes.size() + queries.size();
   }
 }

@@ -50,6 +50,15 @@ public final class ServingCoordinator implements Coordinator {
     behind.stop(node.clock().monotonicNanos() + patienceMillis * 1_000_000L, drained);
   }
 
+  /** Whether a request is let in; if not, answers it with the reason. */
+  private <T extends @Nullable Object> boolean admits(Consumer<Result<T>> done) {
+    Failure closed = closed();
+    if (closed != null) {
+      done.accept(new Result<>(null, closed));
+    }
+    return closed == null;
+  }
+
   /** Why no request is let in, or null. */
   private @Nullable Failure closed() {
     if (stopping) {
@@ -69,10 +78,7 @@ public final class ServingCoordinator implements Coordinator {
       done.accept(new Result<>(seen, null));
       return;
     }
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+    if (admits(done)) {
       behind.get(request, done);
     }
   }
@@ -83,51 +89,43 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
-  public void write(WriteRequest request, Consumer<Result<byte[]>> done) {
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
+    if (admits(done)) {
       behind.write(request, done);
     }
   }
 
   @Override
+  public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    if (admits(done)) {
+      behind.query(request, done);
+    }
+  }
+
+  @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+    if (admits(done)) {
       behind.scan(request, done);
     }
   }
 
   @Override
   public void count(PartitionSet partitions, Consumer<Result<Long>> done) {
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+    if (admits(done)) {
       behind.count(partitions, done);
     }
   }
 
   @Override
   public void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+    if (admits(done)) {
       behind.randomKey(partitions, done);
     }
   }
 
   @Override
   public void copies(CopiesRequest request, Consumer<Result<Copies>> done) {
-    Failure closed = closed();
-    if (closed != null) {
-      done.accept(new Result<>(null, closed));
-    } else {
+    if (admits(done)) {
       behind.copies(request, done);
     }
   }

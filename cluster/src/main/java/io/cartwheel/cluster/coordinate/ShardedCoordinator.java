@@ -87,7 +87,13 @@ public final class ShardedCoordinator implements Coordinator {
   }
 
   @Override
-  public void write(WriteRequest request, Consumer<Result<byte[]>> done) {
+  public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    CoordinatorShard shard = shardOf(request.keys().get(0));
+    onLoopOf(shard, () -> shard.query(request, done));
+  }
+
+  @Override
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
     List<? extends EntryId> entries = request.entries();
     if (entries.size() > 1 && entries.stream().distinct().count() < entries.size()) {
       throw new IllegalArgumentException("duplicate entries");

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.environment;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One thread's worth of work, in turns. In a turn the loop runs everything that has arrived (socket
  * input, tasks, timers), and then the tasks registered with {@link #atTurnEnd}, phase by phase in
@@ -9,12 +11,13 @@ public interface EventLoop {
 
   /** What happens at the end of a turn, in this order. */
   enum Phase {
-    /** Rows that peers have sent are merged, all together. */
-    MERGE,
+
     /** New work from clients begins, after everything that came from the peers has been handled. */
     TAKE,
     /** Writes that have arrived are stamped, all together. */
     STAMP,
+    /** What has been collected for each peer becomes one message. */
+    BATCH_REQUESTS,
     /**
      * Messages of this turn leave for the peers, even before the local commit: a dot is never used
      * twice.
@@ -24,6 +27,8 @@ public interface EventLoop {
     COMMIT,
     /** What waited for the commit goes on: acknowledgements, replies. */
     RELEASE,
+    /** What has been collected for each peer since then becomes one message. */
+    BATCH_REPLIES,
     /** Sockets written to since are flushed, once each. */
     FLUSH
   }
@@ -59,6 +64,9 @@ public interface EventLoop {
    * registers for its own phase or an earlier one is run in a further turn, which follows at once.
    */
   void atTurnEnd(Phase phase, Runnable task);
+
+  /** The phase that runs now, null while the turn takes its input; only on the loop. */
+  @Nullable Phase running();
 
   /** A scheduled task. */
   interface Timer {

@@ -32,12 +32,18 @@ final class Fields {
 
   static <T> void list(ByteWriter out, List<T> items, BiConsumer<ByteWriter, T> item) {
     out.writeVarint(items.size());
-    items.forEach(one -> item.accept(out, one));
+    for (int i = 0; i < items.size(); i++) {
+      item.accept(out, items.get(i));
+    }
   }
 
   static <T> List<T> list(ByteReader in, Function<ByteReader, T> item) {
+    int count = in.readCount(1);
+    if (count <= 1) {
+      return count == 0 ? List.of() : List.of(item.apply(in));
+    }
     List<T> items = new ArrayList<>();
-    for (int left = in.readCount(1); left > 0; left--) {
+    for (int left = count; left > 0; left--) {
       items.add(item.apply(in));
     }
     return List.copyOf(items);
@@ -122,6 +128,9 @@ final class Fields {
 
   static List<KeyedRow> rows(ByteReader in) {
     int count = in.readCount(LEAST_KEYED_ROW_BYTES);
+    if (count == 1) {
+      return List.of(new KeyedRow(entry(in), RowCodec.read(in)));
+    }
     List<KeyedRow> rows = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       rows.add(new KeyedRow(entry(in), RowCodec.read(in)));

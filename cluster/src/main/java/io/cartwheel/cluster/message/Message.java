@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Message
     permits Message.Request,
         Message.Reply,
+        Message.Batch,
         Control,
         Message.Count,
         Message.RandomKey,
@@ -28,6 +29,25 @@ public sealed interface Message
         Message.Notify,
         Message.CompareRoots {
   int SHARD_BITS = 10;
+
+  /** More than a message takes besides its keys, rows and results. */
+  int HEADER_BYTES = 80;
+
+  /** About how many bytes it adds to a {@link Batch}; more than any limit if it travels alone. */
+  default long batchedBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * The messages of the request path that a shard has for one peer in one turn of its loop. Each is
+   * handled, in order, as if it had come alone.
+   *
+   * @param messages 1 to {@link #MAX_MESSAGES}
+   */
+  record Batch(List<Message> messages) implements Message {
+    /** So many rows can be prefetched at once. */
+    public static final int MAX_MESSAGES = 64;
+  }
 
   /** A message that one partition's shard handles. */
   sealed interface Request extends Message {
@@ -49,27 +69,22 @@ public sealed interface Message
     }
   }
 
-  /**
-   * A reply that often says the same to many requests. Those of one turn then travel as one, see
-   * {@link MessageCodec#writeAlike}.
-   */
-  sealed interface Common extends Reply {
-    /** Whether it says nothing that only one request can be told. */
-    boolean isCommon();
-
-    /** Whether another one says the same to another request; both must be common. */
-    boolean isLike(Common other);
-
-    /** The same reply to another request. */
-    Common to(long otherId);
-  }
-
   /** Asks for an entry's row, without the values' bytes if {@code versionsOnly}. */
   record ReadRow(long id, int partition, long epoch, EntryId entry, boolean versionsOnly)
-      implements Request {}
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + KeyedRow.sizeOf(entry, Row.EMPTY);
+    }
+  }
 
   /** The row as the sender holds it, empty if it has none. */
-  record RowRead(long id, boolean current, Row row) implements Reply {}
+  record RowRead(long id, boolean current, Row row) implements Reply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + row.sizeBytes();
+    }
+  }
 
   /**
    * Asks whether the receiver holds one sibling of an entry, this one, and no other.
@@ -78,116 +93,92 @@ public sealed interface Message
    * @param counter of that dot; 0 to ask whether the receiver holds no sibling at all
    */
   record CheckRow(long id, int partition, long epoch, EntryId entry, long actor, long counter)
-      implements Request {}
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + KeyedRow.sizeOf(entry, Row.EMPTY);
+    }
+  }
 
   /** Whether it is as the asker says. */
-  record RowChecked(long id, boolean current, boolean same) implements Common {
+  record RowChecked(long id, boolean current, boolean same) implements Reply {
     @Override
-    public boolean isCommon() {
-      return true;
-    }
-
-    @Override
-    public boolean isLike(Common other) {
-      return other instanceof RowChecked that && current == that.current && same == that.same;
-    }
-
-    @Override
-    public Common to(long otherId) {
-      return new RowChecked(otherId, current, same);
+    public long batchedBytes() {
+      return HEADER_BYTES;
     }
   }
 
   /**
-   * Asks to merge a row into the receiver's.
+   * Asks to merge rows into the receiver's in one step, all or none. It is the one message that
+   * changes a replica: replication, read repair, hints and anti-entropy all send it.
    *
+   * @param rows of one write, or a single one
    * @param readTime hybrid time at which the sender read or made the row
    * @param passesOver whether the attempt that made the row has passed over owners that come before
    *     the sender; they may have missed it, and the receiver tells those that it can reach
    * @param hintFor the owner for which the receiver keeps the row until that owner has it; null for
    *     none
-   * @param toDisk whether to answer only once the row is on the disk, whatever its keyspace asks
-   *     for
+   * @param toDisk whether to answer only once the row is on the disk, whatever its keyspace asks;
+   *     for a single row
+   * @param replies to writes that the receiver has forwarded, and of which these are the rows. They
+   *     hold once the receiver has stored the rows
    */
   record Merge(
-      long id,
-      int partition,
-      long epoch,
-      EntryId entry,
-      Row row,
-      long readTime,
-      boolean passesOver,
-      @Nullable NodeName hintFor,
-      boolean toDisk)
-      implements Request {}
-
-  /**
-   * Offers an owner the rows that the first owner has just stamped, for writes that have nothing to
-   * do with each other. It means the same as a {@link Merge} of each, but the receiver answers only
-   * for those that it can store at once, and holds nothing beside.
-   *
-   * @param partition of the first row; the others should be of the same shard of the receiver
-   * @param readTime as of a {@link Merge}
-   * @param rows 1 to {@link #MOST_ROWS}
-   */
-  record Overwrite(long id, int partition, long readTime, List<NewRow> rows) implements Request {
-    /** The answer has a bit for each. */
-    public static final int MOST_ROWS = Long.SIZE;
-
-    @Override
-    public long epoch() {
-      return rows.get(0).epoch();
-    }
-  }
-
-  /**
-   * A row of an {@link Overwrite}.
-   *
-   * @param epoch of the entry of its partition at the sender
-   * @param forwarded the answer to a write that the receiver has forwarded to the sender, and of
-   *     which this is the row: it holds once the receiver has stored the row. Null for none
-   */
-  record NewRow(Key key, long epoch, Row row, @Nullable Forwarded forwarded) {}
-
-  /**
-   * What has become of an {@link Overwrite}.
-   *
-   * @param stored a bit for each row that the sender has stored, holding nothing beside it
-   * @param current a bit for each of these in whose partition the sender is current
-   * @param shards how many the sender has, 1 or more
-   */
-  record Overwritten(long id, long stored, long current, int shards) implements Reply {
-    /** Whether the row at this place has been stored. */
-    public boolean hasStored(int row) {
-      return (stored & 1L << row) != 0;
-    }
-
-    /** Whether the sender is current where the row at this place belongs. */
-    public boolean isCurrent(int row) {
-      return (current & 1L << row) != 0;
-    }
-  }
-
-  /**
-   * Asks to merge the rows of a write of several keys in one step: all of them or none. The rest is
-   * as in {@link Merge}.
-   */
-  record MergeRows(
       long id,
       int partition,
       long epoch,
       List<KeyedRow> rows,
       long readTime,
       boolean passesOver,
-      @Nullable NodeName hintFor)
-      implements Request {}
+      @Nullable NodeName hintFor,
+      boolean toDisk,
+      List<Forwarded> replies)
+      implements Request {
+    /** Of a single row, without replies. */
+    public Merge(
+        long id,
+        int partition,
+        long epoch,
+        EntryId entry,
+        Row row,
+        long readTime,
+        boolean passesOver,
+        @Nullable NodeName hintFor,
+        boolean toDisk) {
+      this(
+          id,
+          partition,
+          epoch,
+          List.of(new KeyedRow(entry, row)),
+          readTime,
+          passesOver,
+          hintFor,
+          toDisk,
+          List.of());
+    }
 
-  /**
-   * All the rows are stored.
-   *
-   * @param heldMore whether the sender held live siblings that they did not cover
-   */
-  record RowsMerged(long id, boolean current, boolean heldMore) implements Reply {}
+    /** Of the first row. */
+    public EntryId entry() {
+      return rows.get(0).entry();
+    }
+
+    /** The first row. */
+    public Row row() {
+      return rows.get(0).row();
+    }
+
+    @Override
+    public long batchedBytes() {
+      long bytes = HEADER_BYTES;
+      for (int i = 0; i < rows.size(); i++) {
+        bytes += rows.get(i).sizeBytes();
+      }
+      for (int i = 0; i < replies.size(); i++) {
+        bytes += replies.get(i).batchedBytes();
+      }
+      return bytes;
+    }
+  }
 
   /** Asks to bring all that the receiver has stored of a partition to its disk. */
   record Sync(long id, int partition, long epoch) implements Request {}
@@ -207,27 +198,16 @@ public sealed interface Message
    * @param owner whether the sender owns the partition
    * @param keptFor owners for which the sender keeps the row besides; told only where the merge
    *     asked for the disk, because who asks for that may be about to let go of its copy
-   * @param held the sender's row if it held live siblings that the merge did not cover, without its
-   *     values if they are large; otherwise empty
+   * @param heldMore whether the sender held live siblings that the merge did not cover
+   * @param held if so, and the merge had a single row: the sender's row, without its values if they
+   *     are large. Otherwise empty
    */
-  record Merged(long id, boolean current, boolean owner, List<NodeName> keptFor, Row held)
-      implements Common {
+  record Merged(
+      long id, boolean current, boolean owner, List<NodeName> keptFor, boolean heldMore, Row held)
+      implements Reply {
     @Override
-    public boolean isCommon() {
-      return held.isEmpty();
-    }
-
-    @Override
-    public boolean isLike(Common other) {
-      return other instanceof Merged that
-          && current == that.current
-          && owner == that.owner
-          && keptFor.equals(that.keptFor);
-    }
-
-    @Override
-    public Common to(long otherId) {
-      return new Merged(otherId, current, owner, keptFor, held);
+    public long batchedBytes() {
+      return HEADER_BYTES + held.sizeBytes();
     }
   }
 
@@ -247,7 +227,44 @@ public sealed interface Message
       byte[] update,
       Write write,
       boolean relayed)
-      implements Request {}
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES
+          + keyBytes(entries)
+          + update.length
+          + 3L * Long.BYTES * write.past().size();
+    }
+  }
+
+  /**
+   * Hands a client's query on collections to another node; {@link Forwarded} is the reply.
+   *
+   * @param update the query, in the front end's encoding
+   * @param readsSnapshots whether it reads only snapshots that the receiver keeps
+   */
+  record Query(
+      long id,
+      int partition,
+      long epoch,
+      List<? extends EntryId> keys,
+      byte[] update,
+      RequestId request,
+      boolean readsSnapshots)
+      implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + keyBytes(keys) + update.length;
+    }
+  }
+
+  private static long keyBytes(List<? extends EntryId> keys) {
+    long bytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      bytes += KeyedRow.sizeOf(keys.get(i), Row.EMPTY);
+    }
+    return bytes;
+  }
 
   /**
    * One attempt of a client's write, apart from what it writes.
@@ -277,8 +294,20 @@ public sealed interface Message
       READ_MODIFY_WRITE,
       /** Its past is the writer's token, exactly. */
       CONTEXT,
-      /** It only reads elements, where their writes meet, and stores nothing. */
-      QUERY
+      /**
+       * It sets elements whatever they hold; only its result, a count, depends on what is there.
+       */
+      ELEMENT_OVERWRITE;
+
+      /** Whether its result rests on a read quorum. */
+      public boolean reads() {
+        return this == READ_MODIFY_WRITE || this == ELEMENT_OVERWRITE;
+      }
+
+      /** Whether it may be sent again after an attempt that may have been executed. */
+      public boolean isRepeatable() {
+        return this != READ_MODIFY_WRITE;
+      }
     }
   }
 
@@ -289,26 +318,36 @@ public sealed interface Message
    * @param clock 0 except for {@link Outcome#LATE}
    */
   record Forwarded(long id, Outcome outcome, byte[] reply, int answered, int needed, long clock)
-      implements Common {
-    /** A longer reply is hardly the same for several writes. */
-    private static final int COMMON_BYTES = 8;
+      implements Reply {
+    private static final byte[] NO_REPLY = {};
 
-    @Override
-    public boolean isCommon() {
-      return outcome == Outcome.DONE && reply.length <= COMMON_BYTES;
+    /** The request has not been executed. */
+    public static Forwarded refusal(long id, Outcome why) {
+      return new Forwarded(id, why, NO_REPLY, 0, 0, 0);
     }
 
-    @Override
-    public boolean isLike(Common other) {
-      return other instanceof Forwarded that
-          && answered == that.answered
-          && needed == that.needed
-          && Arrays.equals(reply, that.reply);
+    /** The request may have been executed, and nothing more is known. */
+    public static Forwarded unknown(long id) {
+      return new Forwarded(id, Outcome.NO_QUORUM, NO_REPLY, 0, 1, 0);
     }
 
-    @Override
-    public Common to(long otherId) {
+    /** Whether the other says the same, to whatever request. */
+    public boolean isLike(Forwarded other) {
+      return outcome == other.outcome
+          && answered == other.answered
+          && needed == other.needed
+          && clock == other.clock
+          && Arrays.equals(reply, other.reply);
+    }
+
+    /** The same reply to another request. */
+    public Forwarded to(long otherId) {
       return new Forwarded(otherId, outcome, reply, answered, needed, clock);
+    }
+
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + (long) reply.length;
     }
 
     /** How an attempt ended. */
@@ -361,10 +400,20 @@ public sealed interface Message
   record Scanned(long id, boolean current, List<KeyedRow> rows, Place until) implements Reply {}
 
   /** Asks what the receiver holds of a key and its elements. */
-  record CheckElements(long id, int partition, long epoch, Key key) implements Request {}
+  record CheckElements(long id, int partition, long epoch, Key key) implements Request {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + (long) key.bytes().length;
+    }
+  }
 
   /** The versions of the key's own row, and what stands for its elements. */
-  record ElementsChecked(long id, boolean current, Row head, ElementState state) implements Reply {}
+  record ElementsChecked(long id, boolean current, Row head, ElementState state) implements Reply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + head.sizeBytes();
+    }
+  }
 
   /**
    * Asks for the elements from one stored name up to another, exclusive.

@@ -23,15 +23,10 @@ public final class MessageCodec {
   /**
    * Raised with every change to the binary form here, in {@link RingCodec}, of rows or of frames.
    */
-  public static final int VERSION = 19;
+  public static final int VERSION = 20;
 
   /** Raised with every addition that earlier revisions of this version can pass over. */
   public static final int REVISION = 0;
-
-  /** Names no type, but begins what {@link #writeAlike} writes. */
-  private static final int ALIKE = 0;
-
-  private static final long[] NO_OTHERS = {};
 
   private static final List<Format<?>> FORMATS =
       Stream.of(
@@ -67,38 +62,6 @@ public final class MessageCodec {
   }
 
   /**
-   * Appends replies that say the same: {@code first}, and the same to other requests of the same
-   * shard.
-   *
-   * @param more the ids of the others, of which the first {@code count} count
-   */
-  public static void writeAlike(ByteWriter out, Message.Common first, long[] more, int count) {
-    out.writeByte(ALIKE).writeVarint(count);
-    for (int i = 0; i < count; i++) {
-      out.writeLong(more[i]);
-    }
-    write(out, first);
-  }
-
-  /**
-   * What {@link #writeAlike} has written begins with the ids of the other requests; the reply
-   * follows.
-   *
-   * @return none if a single message follows
-   * @throws MalformedException if the bytes are neither
-   */
-  public static long[] readOthers(ByteReader in) {
-    if (!in.skipIf(ALIKE)) {
-      return NO_OTHERS;
-    }
-    long[] others = new long[in.readCount(Long.BYTES)];
-    for (int i = 0; i < others.length; i++) {
-      others[i] = in.readLong();
-    }
-    return others;
-  }
-
-  /**
    * Reads a message that takes up all remaining bytes.
    *
    * @throws MalformedException if they are not a message
@@ -120,6 +83,15 @@ public final class MessageCodec {
     }
     Format<?> format = BY_TAG[in.readByte()];
     return format == null ? null : format.read().apply(in);
+  }
+
+  /** Reads one of the messages of a batch. */
+  static Message readInBatch(ByteReader in) {
+    Format<?> format = format(in);
+    if (format.type() == Message.Batch.class || Control.class.isAssignableFrom(format.type())) {
+      throw new MalformedException("a batch with a " + format.type().getSimpleName());
+    }
+    return format.read().apply(in);
   }
 
   /** The type of the message that begins here; the reader moves past it. */

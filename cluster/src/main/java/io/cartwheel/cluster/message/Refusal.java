@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  *     was refused, and the answer takes its place
  */
 public record Refusal(Message.Reply answer, boolean isForSender) {
-  private static final byte[] NOTHING = new byte[0];
 
   /**
    * The refusal of the message that begins with these bytes.
@@ -23,7 +22,7 @@ public record Refusal(Message.Reply answer, boolean isForSender) {
    */
   public static @Nullable Refusal of(ByteReader head) {
     Class<? extends Message> type = MessageCodec.readType(head);
-    if (Control.class.isAssignableFrom(type)) {
+    if (Control.class.isAssignableFrom(type) || type == Message.Batch.class) {
       return null;
     }
     // Every message that has an id begins with it.
@@ -48,8 +47,6 @@ public record Refusal(Message.Reply answer, boolean isForSender) {
 
   /** A write whose answer is lost may have been executed. */
   private static Message.Reply instead(Class<? extends Message> type, long id) {
-    return type == Forwarded.class
-        ? new Forwarded(id, Forwarded.Outcome.NO_QUORUM, NOTHING, 0, 1, 0)
-        : new Overloaded(id);
+    return type == Forwarded.class ? Forwarded.unknown(id) : new Overloaded(id);
   }
 }

@@ -14,7 +14,6 @@ import io.cartwheel.cluster.message.Message.Forward;
 import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.MergeRows;
 import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
@@ -23,10 +22,12 @@ import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.message.Message.Write;
-import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +50,13 @@ final class RowFormats {
           Outcome.DEFECT);
 
   private static final List<Write.Kind> KINDS =
-      List.of(Write.Kind.PLAIN, Write.Kind.READ_MODIFY_WRITE, Write.Kind.CONTEXT, Write.Kind.QUERY);
+      List.of(
+          Write.Kind.PLAIN,
+          Write.Kind.READ_MODIFY_WRITE,
+          Write.Kind.CONTEXT,
+          Write.Kind.ELEMENT_OVERWRITE);
 
-  /** Tags never change; those of removed types are not used again. */
+  /** Tags do not change within a {@link MessageCodec#VERSION}. */
   static final List<Format<?>> ALL =
       List.of(
           new Format<>(
@@ -94,68 +99,28 @@ final class RowFormats {
               RowChecked.class,
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.same()),
               in -> new RowChecked(in.readLong(), in.readBoolean(), in.readBoolean())),
-          new Format<>(
-              3,
-              Merge.class,
-              (out, m) -> {
-                request(out, m);
-                entry(out, m.entry());
-                RowCodec.write(out, m.row());
-                out.writeLong(m.readTime()).writeBoolean(m.passesOver());
-                nullableName(out, m.hintFor());
-                out.writeBoolean(m.toDisk());
-              },
-              in ->
-                  new Merge(
-                      in.readLong(),
-                      partition(in),
-                      in.readVarint(),
-                      entry(in),
-                      RowCodec.read(in),
-                      in.readLong(),
-                      in.readBoolean(),
-                      nullableName(in),
-                      in.readBoolean())),
-          new Format<>(
-              39, Message.Overwrite.class, RowFormats::overwrite, RowFormats::readOverwrite),
+          new Format<>(3, Merge.class, RowFormats::merge, RowFormats::readMerge),
+          new Format<>(39, Message.Batch.class, RowFormats::batch, RowFormats::readBatch),
           new Format<>(
               40,
-              Message.Overwritten.class,
-              (out, m) ->
-                  out.writeLong(m.id())
-                      .writeLong(m.stored())
-                      .writeLong(m.current())
-                      .writeVarint(m.shards() - 1),
-              in ->
-                  new Message.Overwritten(
-                      in.readLong(),
-                      in.readLong(),
-                      in.readLong(),
-                      1 + in.readVarint((1 << Message.SHARD_BITS) - 1))),
-          new Format<>(
-              35,
-              MergeRows.class,
+              Message.Query.class,
               (out, m) -> {
                 request(out, m);
-                rows(out, m.rows());
-                out.writeLong(m.readTime()).writeBoolean(m.passesOver());
-                nullableName(out, m.hintFor());
+                entries(out, m.keys());
+                out.writeBytes(m.update());
+                out.writeLong(m.request().process())
+                    .writeVarint(m.request().sequence())
+                    .writeBoolean(m.readsSnapshots());
               },
               in ->
-                  new MergeRows(
+                  new Message.Query(
                       in.readLong(),
                       partition(in),
                       in.readVarint(),
-                      rows(in),
-                      in.readLong(),
-                      in.readBoolean(),
-                      nullableName(in))),
-          new Format<>(
-              36,
-              Message.RowsMerged.class,
-              (out, m) ->
-                  out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.heldMore()),
-              in -> new Message.RowsMerged(in.readLong(), in.readBoolean(), in.readBoolean())),
+                      entries(in),
+                      in.readBytes(),
+                      new RequestId(in.readLong(), in.readVarint()),
+                      in.readBoolean())),
           new Format<>(
               37,
               Message.Sync.class,
@@ -177,15 +142,12 @@ final class RowFormats {
               (out, m) -> {
                 out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.owner());
                 names(out, m.keptFor());
-                RowCodec.write(out, m.held());
+                out.writeBoolean(m.heldMore());
+                if (m.heldMore()) {
+                  RowCodec.write(out, m.held());
+                }
               },
-              in ->
-                  new Merged(
-                      in.readLong(),
-                      in.readBoolean(),
-                      in.readBoolean(),
-                      names(in),
-                      RowCodec.read(in))),
+              RowFormats::readMerged),
           new Format<>(
               5,
               Forward.class,
@@ -235,37 +197,52 @@ final class RowFormats {
 
   private RowFormats() {}
 
-  private static void overwrite(ByteWriter out, Message.Overwrite all) {
-    List<Message.NewRow> rows = all.rows();
-    out.writeLong(all.id()).writeVarint(all.partition()).writeLong(all.readTime());
-    out.writeVarint(rows.size() - 1);
-    for (int i = 0; i < rows.size(); i++) {
-      Message.NewRow row = rows.get(i);
-      out.writeBytes(row.key().bytes()).writeVarint(row.epoch());
-      RowCodec.write(out, row.row());
-      Forwarded answer = row.forwarded();
-      out.writeBoolean(answer != null);
-      if (answer != null) {
-        forwarded(out, answer);
-      }
-    }
+  private static void batch(ByteWriter out, Message.Batch batch) {
+    Fields.list(out, batch.messages(), MessageCodec::write);
   }
 
-  private static Message.Overwrite readOverwrite(ByteReader in) {
-    long id = in.readLong();
-    int partition = partition(in);
-    long readTime = in.readLong();
-    int count = 1 + in.readVarint(Message.Overwrite.MOST_ROWS - 1);
-    List<Message.NewRow> rows = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      rows.add(
-          new Message.NewRow(
-              new Key(in.readBytes()),
-              in.readVarint(),
-              RowCodec.read(in),
-              in.readBoolean() ? readForwarded(in) : null));
+  private static Message.Batch readBatch(ByteReader in) {
+    int count = in.readVarint(Message.Batch.MAX_MESSAGES);
+    if (count == 0) {
+      throw new MalformedException("an empty batch");
     }
-    return new Message.Overwrite(id, partition, readTime, rows);
+    List<Message> messages = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      messages.add(MessageCodec.readInBatch(in));
+    }
+    return new Message.Batch(messages);
+  }
+
+  private static void merge(ByteWriter out, Merge merge) {
+    request(out, merge);
+    rows(out, merge.rows());
+    out.writeLong(merge.readTime()).writeBoolean(merge.passesOver());
+    nullableName(out, merge.hintFor());
+    out.writeBoolean(merge.toDisk());
+    Fields.list(out, merge.replies(), RowFormats::forwarded);
+  }
+
+  private static Merge readMerge(ByteReader in) {
+    return new Merge(
+        in.readLong(),
+        partition(in),
+        in.readVarint(),
+        rows(in),
+        in.readLong(),
+        in.readBoolean(),
+        nullableName(in),
+        in.readBoolean(),
+        Fields.list(in, RowFormats::readForwarded));
+  }
+
+  private static Merged readMerged(ByteReader in) {
+    long id = in.readLong();
+    boolean current = in.readBoolean();
+    boolean owner = in.readBoolean();
+    List<NodeName> keptFor = names(in);
+    boolean heldMore = in.readBoolean();
+    return new Merged(
+        id, current, owner, keptFor, heldMore, heldMore ? RowCodec.read(in) : Row.EMPTY);
   }
 
   private static void write(ByteWriter out, Write write) {

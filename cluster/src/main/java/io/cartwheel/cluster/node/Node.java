@@ -34,6 +34,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Batcher;
 import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -87,6 +88,7 @@ public final class Node {
   private final NodeNotices notices;
   private final ServingCoordinator coordinator;
   private final Member self;
+  private final List<Batcher> batchers = new ArrayList<>();
   private final List<Runnable> whenReady = new ArrayList<>();
 
   /** Null before the start. */
@@ -126,6 +128,9 @@ public final class Node {
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
     Ring seen = new MemberRing(self.name(), settings.keyspaces(), membership);
+    for (EventLoop loop : ports.loops()) {
+      batchers.add(new Batcher(batchers.size(), loop, this::transmit, seen::isReachable));
+    }
     Shard.Node common = new Shard.Node(ports.clock(), clock, seen, this::send);
     HintBudget budget = new HintBudget(settings.repair().hintsMaxBytes(), ports.clock(), metrics);
     Disk disk =
@@ -307,6 +312,12 @@ public final class Node {
       ports.loops().get(receiver).execute(() -> shards.onMessage(receiver, to, message));
       return true;
     }
+    return shard == Share.CONTROL
+        ? transmit(shard, to, message)
+        : batchers.get(shard).send(to, message);
+  }
+
+  private boolean transmit(int shard, NodeName to, Message message) {
     Network.Links opened = links;
     return opened != null && opened.send(shard, to, message);
   }

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CheckRow;
 import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.MergeRows;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
@@ -26,6 +25,7 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -57,7 +57,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private final RowStore rows;
   private final Hints hints;
   private final Freshness freshness;
-  private final Arrivals arrivals;
+
   private final PeerMerges merges;
   private int scans;
   private int syncs;
@@ -78,8 +78,8 @@ public final class ReplicaShard implements Part, OwnRows {
     this.rows = rows;
     this.hints = hints;
     this.freshness = freshness;
-    this.arrivals = new Arrivals(shard.loop(), rows);
-    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, arrivals, oldestMergeMillis);
+
+    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, oldestMergeMillis);
   }
 
   @Override
@@ -166,17 +166,28 @@ public final class ReplicaShard implements Part, OwnRows {
   }
 
   @Override
+  public void onBatch(List<Message> batch) {
+    List<EntryId> ids = new ArrayList<>(batch.size());
+    for (Message message : batch) {
+      if (message instanceof Merge merge && merge.rows().size() == 1) {
+        ids.add(merge.entry());
+      } else if (message instanceof CheckRow check) {
+        ids.add(check.entry());
+      }
+    }
+    if (!ids.isEmpty()) {
+      rows.expect(ids, 0);
+    }
+  }
+
+  @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof Message.Overwrite asked) {
-      merges.onOverwrite(from, asked);
+    if (message instanceof Merge asked) {
+      onMerge(from, asked);
+    } else if (message instanceof CheckRow asked) {
+      onCheckRow(from, asked);
     } else if (message instanceof ReadRow asked) {
       onReadRow(from, asked);
-    } else if (message instanceof CheckRow asked) {
-      arrivals.add(asked.entry(), () -> onCheckRow(from, asked));
-    } else if (message instanceof Merge asked) {
-      onMerge(from, asked);
-    } else if (message instanceof MergeRows asked) {
-      onMergeRows(from, asked);
     } else if (message instanceof Message.Sync asked) {
       onSync(from, asked);
     } else if (message instanceof PassedOver told) {
@@ -232,23 +243,18 @@ public final class ReplicaShard implements Part, OwnRows {
         ours.row().holdsOnly(asked.actor(), asked.counter()));
   }
 
-  /** A peer asks to merge a row into ours. */
+  /** A peer asks to merge rows into ours. */
   private void onMerge(NodeName from, Merge asked) {
-    if (!refuses(from, asked)
-        && belongs(asked.entry(), asked, from)
-        && isWhole(asked.row(), from)) {
-      merges.onMerge(from, asked);
+    if (refuses(from, asked) || asked.rows().isEmpty()) {
+      return;
     }
-  }
-
-  /** A peer asks to merge the rows of one write into ours. */
-  private void onMergeRows(NodeName from, MergeRows asked) {
-    if (!refuses(from, asked)
-        && !asked.rows().isEmpty()
-        && asked.rows().stream()
-            .allMatch(row -> belongs(row.entry(), asked, from) && isWhole(row.row(), from))) {
-      merges.onMergeRows(from, asked);
+    for (int i = 0; i < asked.rows().size(); i++) {
+      Message.KeyedRow row = asked.rows().get(i);
+      if (!belongs(row.entry(), asked, from) || !isWhole(row.row(), from)) {
+        return;
+      }
     }
+    merges.onMerge(from, asked);
   }
 
   /** A client waits for its writes to be on the disk. */

@@ -3,7 +3,7 @@
  * io.cartwheel.cluster.replica.ReplicaShard} reads, merges and lists those of its shard for
  * coordinators; {@code LiveKeys} counts the keys of the whole node, or draws one. {@code Hints}
  * with their {@code HintTable}, {@code HashTrees} and {@code LiveCounts} are kept beside the rows,
- * and follow every change. Usual writes arrive many at a time: {@code Overwriting}.
+ * and follow every change. Peers' rows come in through {@code PeerMerges}.
  *
  * <p>Where peers' bytes wait, and what limits them, besides what {@code rows} holds:
  *

@@ -29,11 +29,11 @@ public interface Coordinator {
    */
   default void expect(List<Key> keys) {}
 
-  /**
-   * Writes one key, or several keys of one slot that are decided together. The result is what
-   * {@link Update#decide} replied.
-   */
-  void write(WriteRequest request, Consumer<Result<byte[]>> done);
+  /** Writes one key, or several keys of one slot in one step. The result is the update's. */
+  <R> void write(WriteRequest<R> request, Consumer<Result<R>> done);
+
+  /** Reads keys of one slot with their elements, and stores nothing. */
+  <R> void query(QueryRequest<R> request, Consumer<Result<R>> done);
 
   /** One page of live keys, in order of position. */
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done);
@@ -68,32 +68,48 @@ public interface Coordinator {
    * @param w how many acknowledgements to wait for, 0 for the keyspace's w; the caller has checked
    *     1..N
    */
-  record WriteRequest(
-      List<? extends EntryId> entries, Write.Kind kind, Update update, VersionVector past, int w) {
+  record WriteRequest<R>(
+      List<? extends EntryId> entries,
+      Write.Kind kind,
+      Update<R> update,
+      VersionVector past,
+      int w) {
     /** Overwrites whatever the coordinator knows of the keys. */
-    public static WriteRequest plain(List<Key> keys, Update update, int w) {
-      return new WriteRequest(keys, Write.Kind.PLAIN, update, VersionVector.EMPTY, w);
+    public static <R> WriteRequest<R> plain(List<Key> keys, Update<R> update, int w) {
+      return new WriteRequest<>(keys, Write.Kind.PLAIN, update, VersionVector.EMPTY, w);
     }
 
     /** Computed from what the coordinator knows of the keys. */
-    public static WriteRequest readModifyWrite(List<Key> keys, Update update, int w) {
-      return new WriteRequest(keys, Write.Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY, w);
+    public static <R> WriteRequest<R> readModifyWrite(List<Key> keys, Update<R> update, int w) {
+      return new WriteRequest<>(keys, Write.Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY, w);
     }
 
-    /** Reads keys and their elements, and stores nothing; the update must use elements. */
-    public static WriteRequest query(List<Key> keys, Update update) {
-      return new WriteRequest(keys, Write.Kind.QUERY, update, VersionVector.EMPTY, 0);
-    }
-
-    /** Whether it stores nothing. */
-    public boolean isQuery() {
-      return kind == Write.Kind.QUERY;
+    /** As {@link Write.Kind#ELEMENT_OVERWRITE}; the update must use elements. */
+    public static <R> WriteRequest<R> elementOverwrite(List<Key> keys, Update<R> update, int w) {
+      return new WriteRequest<>(keys, Write.Kind.ELEMENT_OVERWRITE, update, VersionVector.EMPTY, w);
     }
 
     /** Overwrites only what the writer has seen. */
-    public static WriteRequest context(List<Key> keys, Update update, VersionVector past, int w) {
-      return new WriteRequest(keys, Write.Kind.CONTEXT, update, past, w);
+    public static <R> WriteRequest<R> context(
+        List<Key> keys, Update<R> update, VersionVector past, int w) {
+      return new WriteRequest<>(keys, Write.Kind.CONTEXT, update, past, w);
     }
+  }
+
+  /**
+   * @param keys of one slot, without duplicates
+   * @param update gets drafts of the keys; what it changes in them is dropped
+   * @param place where it may run: {@link #ANY_OWNER}, {@link #COORDINATOR}, or the index in the
+   *     preference list of the node that keeps the snapshots that it reads. No replica is asked
+   *     then
+   */
+  record QueryRequest<R>(List<Key> keys, Update<R> update, int place) {
+    public static final int ANY_OWNER = -1;
+
+    /**
+     * For a query that joins or leaves the line of blocked clients, which the coordinator keeps.
+     */
+    public static final int COORDINATOR = -2;
   }
 
   /**

@@ -1,131 +1,41 @@
 package io.cartwheel.cluster.request;
 
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write does. Its coordinator computes it when it stamps the write, on a loop: it must not
- * block.
+ * What a request does to its keys: the contract between a front end and the cluster. The keys'
+ * coordinator executes it on a loop, so it must not block.
+ *
+ * @param <R> its result. The cluster does not look into it, and encodes it only for another node
  */
-public interface Update {
-  /** As {@link #place}: the first node that can coordinates it. */
-  int ANY_PLACE = -1;
-
+public interface Update<R> {
   /**
-   * Decides from what the coordinator knows.
-   *
-   * @param current what each key of the request holds, in the request's order
-   * @param nowMillis the time by which expiry is judged
+   * Reads and changes the keys. It may be executed again, for instance after a cache miss, so it
+   * must have no effect but on {@code keys}.
    */
-  Decision decide(List<Reading> current, long nowMillis);
+  R execute(WorkingSet keys);
 
-  /**
-   * What it replies if an earlier attempt of the same request has been carried out.
-   *
-   * @param again what it decides now, from what that attempt left
-   * @return null if the reply depends on what was there before, which nobody knows any more
-   */
-  default byte @Nullable [] earlierReply(Decision again) {
-    return again.reply();
-  }
-
-  /**
-   * @param changes one for each key, {@link Change#NONE} to leave it as it is
-   * @param reply in the front end's encoding; returned to it unchanged
-   */
-  record Decision(List<Change> changes, byte[] reply) {}
-
-  /**
-   * What has happened to the keys, in order, for those who listen. Asked only if somebody does.
-   *
-   * @param decision what {@link #decide} has made of {@code current} at that time
-   */
-  default List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
-    return List.of();
-  }
-
-  /**
-   * @param key its place among those of the request
-   * @param number as {@link Notices} counts them
-   */
-  record Event(int key, int number) {}
-
-  /**
-   * Its request has got the id that its values will bear; at the node that the client speaks to.
-   */
-  default void onNamed(RequestId request) {}
-
-  /** Whether it reads or changes elements. It is then {@linkplain #run run}, and never decided. */
+  /** Whether it reads or changes elements, and so needs {@link WorkingSet#drafts}. */
   default boolean usesElements() {
     return false;
   }
 
   /**
-   * Carries the update out on drafts of its keys. It may be broken off and run again, see {@link
-   * Draft}.
+   * Its result if an earlier attempt of the same request turns out to have been executed.
    *
-   * @param events gets what has happened to the keys; null if nobody listens
-   * @return the reply
+   * @param again its result now, on what that attempt left
+   * @return null if the result depends on what was there before, which nobody knows any more
    */
-  default byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    long nowMillis = keys.get(0).occasion().nowMillis();
-    List<Reading> current = keys.stream().map(Draft::reading).toList();
-    Decision decision = decide(current, nowMillis);
-    for (int k = 0; k < keys.size(); k++) {
-      apply(decision.changes().get(k), keys.get(k));
-    }
-    if (events != null) {
-      events.addAll(events(current, decision, nowMillis));
-    }
-    return decision.reply();
-  }
-
-  private static void apply(Change change, Draft key) {
-    if (change instanceof Change.Delete) {
-      key.delete();
-    } else if (change instanceof Change.Put put && Sibling.isCollection(put.type)) {
-      key.expireAt(put.expiryMillis);
-    } else if (change instanceof Change.Put put && put.isIncrement) {
-      key.increment(put.value, put.expiryMillis);
-    } else if (change instanceof Change.Put put) {
-      key.set(put.value, put.type, put.expiryMillis);
-    }
+  default @Nullable R earlierResult(R again) {
+    return again;
   }
 
   /**
-   * For a query that reads nothing but snapshots: where the node that keeps them is in the
-   * preference list. It runs only there, and no other replica is asked.
+   * Its request has got the id that its values will bear; at the node that the client speaks to.
    */
-  default int place() {
-    return ANY_PLACE;
-  }
-
-  /**
-   * Whether any replica may answer it: a query that does not wait for anything at its coordinator.
-   */
-  default boolean runsAnywhere() {
-    return false;
-  }
-
-  /** An update that uses elements. */
-  interface OfElements extends Update {
-    @Override
-    default boolean usesElements() {
-      return true;
-    }
-
-    @Override
-    default Decision decide(List<Reading> current, long nowMillis) {
-      throw new IllegalStateException("an update of elements needs drafts");
-    }
-
-    @Override
-    byte[] run(List<Draft> keys, @Nullable List<Event> events);
-  }
+  default void onNamed(RequestId request) {}
 
   /** The update as bytes, for another node, where a {@link Decoder} reads them. */
   byte[] encode();
@@ -133,6 +43,54 @@ public interface Update {
   /** How many bytes of values it brings: more of them may take more time. */
   default int valueBytes() {
     return 0;
+  }
+
+  /** How its result travels back from another node. */
+  Codec<R> results();
+
+  /** The binary form of results. */
+  interface Codec<R> {
+    /** For results that are bytes already. */
+    Codec<byte[]> BYTES =
+        new Codec<>() {
+          @Override
+          public byte[] encode(byte[] result) {
+            return result;
+          }
+
+          @Override
+          public byte[] decode(byte[] bytes) {
+            return bytes;
+          }
+
+          @Override
+          public long sizeOf(byte[] result) {
+            return result.length;
+          }
+        };
+
+    byte[] encode(R result);
+
+    R decode(byte[] bytes);
+
+    /** The length of its encoding, or slightly more: the same limit holds at every node. */
+    long sizeOf(R result);
+  }
+
+  /**
+   * Something that has happened to a key, for keyspace notifications.
+   *
+   * @param key its index in the {@link WorkingSet}
+   * @param number as {@link Notices} counts them
+   */
+  record Event(int key, int number) {}
+
+  /** Reads the front end's encoding of updates; the same on all nodes. */
+  interface Decoder {
+    /**
+     * @throws IllegalArgumentException if the bytes are not an update
+     */
+    Update<?> decode(byte[] update);
   }
 
   /** What happens to one key. */
@@ -174,13 +132,5 @@ public interface Update {
       }
       return next instanceof None ? first : next;
     }
-  }
-
-  /** Reads the front end's encoding of updates; the same on all nodes. */
-  interface Decoder {
-    /**
-     * @throws IllegalArgumentException if the bytes are not an update
-     */
-    Update decode(byte[] update);
   }
 }

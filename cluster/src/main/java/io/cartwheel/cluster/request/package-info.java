@@ -3,6 +3,6 @@
  * io.cartwheel.cluster.request.Coordinator} is the face, and {@code coordinate} is behind it.
  *
  * <p>May import {@code message} and the floor below. Start with {@code Coordinator}, then {@link
- * io.cartwheel.cluster.request.Update}.
+ * io.cartwheel.cluster.request.Update} and its {@code WorkingSet}.
  */
 package io.cartwheel.cluster.request;

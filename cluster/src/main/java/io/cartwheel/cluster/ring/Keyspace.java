@@ -47,8 +47,8 @@ public record Keyspace(
   }
 
   /** What these numbers come to in a partition that has only so many committed owners. */
-  public Quorums quorums(int owners) {
+  public QuorumPolicy quorums(int owners) {
     int copies = Math.min(n, owners);
-    return new Quorums(copies, Math.min(r, copies), Math.min(w, copies));
+    return new QuorumPolicy(copies, Math.min(r, copies), Math.min(w, copies));
   }
 }

@@ -5,7 +5,7 @@
  *
  * <p>What the table means for a key, only {@link io.cartwheel.cluster.ring.Owners} says: who keeps
  * it, who stands in, and whose word counts while a partition moves. How many of them a read or a
- * write needs, only {@link io.cartwheel.cluster.ring.Quorums} says.
+ * write needs, only {@link io.cartwheel.cluster.ring.QuorumPolicy} says.
  *
  * <p>A key names a row. Rows are stored and sent in entries, each with its {@link
  * io.cartwheel.cluster.ring.EntryId}, and ranges of entries lie between two {@link

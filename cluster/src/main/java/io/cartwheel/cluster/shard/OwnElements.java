@@ -19,6 +19,14 @@ public interface OwnElements {
   /** A key of whatever type; what is fetched of it stays at hand until it is released. */
   Held hold(Key key);
 
+  /** Notes what peers merge into a key, until it is closed. */
+  interface ArrivalWatch {
+    /** The hybrid time of the oldest value since the last call; {@link Long#MAX_VALUE} if none. */
+    long takeOldest();
+
+    void close();
+  }
+
   /** A key that is held. */
   interface Held extends StoredKey {
     /** Once for each time that it was held. */
@@ -42,11 +50,13 @@ public interface OwnElements {
     /** Counts the changes of elements that this node has not stamped itself. */
     long arrivals();
 
+    /** Begins to note the ages of the values that these bring. */
+    ArrivalWatch watchArrivals();
+
     /**
-     * The hybrid time of the oldest value that these have brought since the last call; {@link
-     * Long#MAX_VALUE} if none. Only for who has the key's turn to write.
+     * Lets go of fetched rows that nobody has used since the last call: a busy key is always held.
      */
-    long takeOldestArrival();
+    void ageFetched();
 
     /** Counts the rows that it has handed on and let go. */
     long departures();

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
 
 /**
  * A protocol that works on the rows of one shard, always on the shard's loop. Replies to its own
@@ -17,6 +18,9 @@ public interface Part {
    * @return false if the message is for another part
    */
   boolean onMessage(NodeName from, Message message);
+
+  /** These messages are about to be handled: a chance to prefetch their rows together. */
+  default void onBatch(List<Message> batch) {}
 
   /** A peer can be reached now, or cannot any more. */
   default void onReachability(NodeName peer, boolean reachable) {}

@@ -21,6 +21,11 @@ public record Shards(List<Shard> shards, List<List<Part>> parts) {
 
   /** A message has come for a shard; on its loop. */
   public void onMessage(int shard, NodeName from, Message message) {
+    if (message instanceof Message.Batch batch) {
+      parts.get(shard).forEach(part -> part.onBatch(batch.messages()));
+      batch.messages().forEach(one -> onMessage(shard, from, one));
+      return;
+    }
     if (message instanceof Message.Reply reply) {
       shards.get(shard).calls().onReply(from, reply);
       return;

@@ -4,7 +4,8 @@
  * coordination, the replica, the count of keys, hinted handoff, anti-entropy, reaping. {@link
  * io.cartwheel.cluster.shard.Shards} hands each message to the part that takes it. The parts learn
  * who owns what from {@link io.cartwheel.cluster.shard.Ring}, and ask their peers through {@link
- * io.cartwheel.cluster.shard.Calls}.
+ * io.cartwheel.cluster.shard.Calls}. {@link io.cartwheel.cluster.shard.Batcher} joins what a turn
+ * has for one peer into one message.
  *
  * <p>May import {@code message} and the floor below. Start with {@code Shard}, then {@code Part}.
  */

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Common;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.transport.frame.Frames;
@@ -16,7 +15,7 @@ import io.cartwheel.cluster.version.MalformedException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * One of the connections of a link, after the handshake. It lives on one loop; what other loops
@@ -28,6 +27,9 @@ final class Lane implements PeerChannel.Conversation {
   interface Owner {
     /** A message has arrived; the owner says when it has been taken. */
     void onMessage(Arrival arrival);
+
+    /** How many shards this node has. */
+    int shards();
 
     /** Something has arrived. */
     void onHeard();
@@ -54,18 +56,14 @@ final class Lane implements PeerChannel.Conversation {
   final class Arrival {
     private final Message message;
 
-    /** The ids of other requests to which the message says the same. */
-    private final long[] others;
-
     private final int bytes;
     private final boolean isLong;
     private boolean hasRoom;
     private boolean waits;
-    private int delivered;
 
-    private Arrival(Message message, long[] others, int bytes, boolean isLong) {
+    private Arrival(Message message, int bytes, boolean isLong) {
       this.message = message;
-      this.others = others;
+
       this.bytes = bytes;
       this.isLong = isLong;
       this.hasRoom = isLong;
@@ -73,13 +71,6 @@ final class Lane implements PeerChannel.Conversation {
 
     Message message() {
       return message;
-    }
-
-    /** The same reply to other requests of the same shard; null if there are no more. */
-    @Nullable Message next() {
-      return delivered < others.length && message instanceof Common reply
-          ? reply.to(others[delivered++])
-          : null;
     }
 
     /** The loop on which it has arrived. */
@@ -119,8 +110,6 @@ final class Lane implements PeerChannel.Conversation {
 
   /** Longer than it takes to read what a socket holds. */
   private static final long DRAIN_MILLIS = 1_000;
-
-  private static final long[] NO_OTHERS = {};
 
   private final PeerChannel channel;
   private final NettyEventLoop loop;
@@ -250,20 +239,26 @@ final class Lane implements PeerChannel.Conversation {
       return;
     }
     int bytes = in.remaining();
-    long[] others;
     Message message;
     try {
-      others = MessageCodec.readOthers(in);
       message = MessageCodec.read(in, owner.revision());
     } catch (MalformedException e) {
       fail("it sent " + e.getMessage());
       return;
     }
-    if (message == null) {
-      return;
+    if (message != null) {
+      deliver(message, bytes, false);
     }
-    metrics.messagesReceived(1 + others.length);
-    owner.onMessage(new Arrival(message, others, bytes, false));
+  }
+
+  /** A long message has its memory already, which is given back with the last of its parts. */
+  private void deliver(Message message, int bytes, boolean isLong) {
+    metrics.messagesReceived(1);
+    List<Message> parts = Transport.split(message, owner.shards());
+    for (int i = 0; i < parts.size(); i++) {
+      boolean hasRoom = isLong && i == parts.size() - 1;
+      owner.onMessage(new Arrival(parts.get(i), hasRoom ? bytes : bytes / parts.size(), hasRoom));
+    }
   }
 
   @Override
@@ -271,16 +266,10 @@ final class Lane implements PeerChannel.Conversation {
     if (!accepts(hybridTime)) {
       return;
     }
-    Arrival arrival;
     try {
-      arrival = read(type, body);
+      read(type, body);
     } catch (MalformedException e) {
       fail("it sent " + e.getMessage());
-      return;
-    }
-    if (arrival != null) {
-      metrics.messagesReceived(1);
-      owner.onMessage(arrival);
     }
   }
 
@@ -299,11 +288,14 @@ final class Lane implements PeerChannel.Conversation {
     return true;
   }
 
-  /** The message that this frame completes, or null. */
-  private @Nullable Arrival read(int type, byte[] body) {
+  /** Delivers the message that this frame completes, if any. */
+  private void read(int type, byte[] body) {
     if (type == Frames.CHUNK || type == Frames.KEPT_CHUNK) {
       byte[] whole = reassembly.add(body, type == Frames.KEPT_CHUNK);
-      return whole == null ? null : readLong(whole);
+      if (whole != null) {
+        readLong(whole);
+      }
+      return;
     }
     int stream = new ByteReader(body).readInt();
     if (type == Frames.TAKEN) {
@@ -313,19 +305,19 @@ final class Lane implements PeerChannel.Conversation {
     } else {
       throw new MalformedException("a frame of type " + type);
     }
-    return null;
   }
 
-  private @Nullable Arrival readLong(byte[] whole) {
-    boolean isRead = false;
+  private void readLong(byte[] whole) {
+    Message message = null;
     try {
-      Message message = MessageCodec.read(new ByteReader(whole), owner.revision());
-      isRead = message != null;
-      return message == null ? null : new Arrival(message, NO_OTHERS, whole.length, true);
+      message = MessageCodec.read(new ByteReader(whole), owner.revision());
     } finally {
-      if (!isRead) {
+      if (message == null) {
         rooms.received().giveBack(owner.share(), whole.length);
       }
+    }
+    if (message != null) {
+      deliver(message, whole.length, true);
     }
   }
 
@@ -344,7 +336,7 @@ final class Lane implements PeerChannel.Conversation {
         MessageCodec.write(out, refusal.answer());
         output.send(loop, out.buffer(), out.size(), false);
       } else {
-        owner.onMessage(new Arrival(refusal.answer(), NO_OTHERS, 0, false));
+        owner.onMessage(new Arrival(refusal.answer(), 0, false));
       }
     }
 

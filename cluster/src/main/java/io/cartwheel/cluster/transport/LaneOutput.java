@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
-import io.cartwheel.cluster.message.Message.Common;
+import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
@@ -14,18 +14,16 @@ import java.util.Arrays;
  */
 final class LaneOutput {
   /**
-   * So many messages do not wait for the end of the turn, if they have as many bytes: the peer can
-   * begin with them while this node goes on with its turn.
+   * So many bytes do not wait for the end of the turn, unless they are one long message: the peer
+   * can begin with them while this node goes on.
    */
-  private static final int EARLY_MESSAGES = 64;
-
   private static final int EARLY_BYTES = 6 * 1024;
 
   private final PeerChannel channel;
   private final NettyEventLoop loop;
   private final TransportMetrics metrics;
   private final Outbox outbox;
-  private final AlikeReplies replies;
+
   private boolean open;
   private boolean dirty;
 
@@ -40,7 +38,6 @@ final class LaneOutput {
     this.loop = channel.loop();
     this.metrics = metrics;
     this.outbox = outbox;
-    this.replies = new AlikeReplies(outbox);
   }
 
   /** Messages may leave from now on. */
@@ -88,29 +85,11 @@ final class LaneOutput {
     return true;
   }
 
-  /**
-   * Queues a reply that {@linkplain Common#isCommon is common}; only on the lane's loop.
-   *
-   * @return false if the queue is full
-   */
-  boolean reply(Common reply) {
-    if (!replies.add(reply)) {
-      metrics.queueRefused();
-      return false;
-    }
-    onQueued();
-    return true;
-  }
-
   private void add(byte[] bytes, int size, boolean isKept) {
     outbox.add(bytes, size, isKept);
-    unflushedBytes += size;
-    onQueued();
-  }
-
-  private void onQueued() {
+    unflushedBytes += size <= Frames.CHUNK_BYTES ? size : 0;
     unflushed++;
-    if (unflushed >= EARLY_MESSAGES && unflushedBytes >= EARLY_BYTES) {
+    if (unflushedBytes >= EARLY_BYTES) {
       leave();
     }
     if (!dirty) {
@@ -134,7 +113,7 @@ final class LaneOutput {
   }
 
   private void leave() {
-    replies.leave();
+
     metrics.messagesSent(unflushed);
     unflushed = 0;
     unflushedBytes = 0;

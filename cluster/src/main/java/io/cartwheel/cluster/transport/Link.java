@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
+import java.util.List;
 
 /**
  * All connections to one run of one peer. It is usable only while all of its lanes are up, so that
@@ -17,6 +18,9 @@ final class Link implements Lane.Owner {
   interface Listener {
     /** A message has arrived; on the loop of its lane. */
     void onArrival(Link link, Lane.Arrival arrival);
+
+    /** How many shards this node has. */
+    int shards();
 
     /** One of its lanes is gone, or no longer usable; from any thread. */
     void onLost(Link link, String reason);
@@ -97,13 +101,16 @@ final class Link implements Lane.Owner {
     return state == State.DRAINING || state == State.CLOSED;
   }
 
-  /** Whether to accept a message that has arrived on one of its lanes; from any thread. */
-  boolean takes(Message message) {
-    return isUp()
-        || (state == State.DRAINING
-            && (message instanceof Message.Merge
-                || message instanceof Message.MergeRows
-                || message instanceof Message.Overwrite));
+  /** What is accepted of a message that has arrived on one of its lanes; from any thread. */
+  List<Message> accepted(Message message) {
+    if (isUp()) {
+      return List.of(message);
+    }
+    List<Message> all =
+        message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+    return all.stream()
+        .filter(one -> state == State.DRAINING && one instanceof Message.Merge)
+        .toList();
   }
 
   long silentNanos() {
@@ -173,6 +180,11 @@ final class Link implements Lane.Owner {
   @Override
   public ReceivedRoom.Share share() {
     return share;
+  }
+
+  @Override
+  public int shards() {
+    return listener.shards();
   }
 
   @Override

@@ -165,6 +165,11 @@ final class LinkTable implements Link.Listener {
 
   /** Hands a message to the loop of the shard that it is for. */
   @Override
+  public int shards() {
+    return loops.count();
+  }
+
+  @Override
   public void onArrival(Link link, Lane.Arrival arrival) {
     int shard = Transport.shardOf(arrival.message(), loops.count());
     if (shard >= loops.count()) {
@@ -182,10 +187,8 @@ final class LinkTable implements Link.Listener {
   }
 
   private void deliver(Link link, int shard, Lane.Arrival arrival) {
-    if (link.takes(arrival.message())) {
-      for (Message next = arrival.message(); next != null; next = arrival.next()) {
-        listener.onMessage(shard, link.name(), next);
-      }
+    for (Message message : link.accepted(arrival.message())) {
+      listener.onMessage(shard, link.name(), message);
     }
     arrival.onTaken();
   }

@@ -171,13 +171,7 @@ final class NettyTransport implements Network.Links {
       return false;
     }
     Lane lane = link.laneOf(shard);
-    // That it is a request is known sooner than that it is no such reply.
-    if (!(message instanceof Message.Request)
-        && message instanceof Message.Common reply
-        && reply.isCommon()
-        && lane.loop() == loops.home(shard)) {
-      return lane.output().reply(reply);
-    }
+
     ByteWriter out = writers[shard - Share.CONTROL];
     out.clear();
     MessageCodec.write(out, message);

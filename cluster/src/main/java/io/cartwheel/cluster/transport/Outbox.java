@@ -139,11 +139,6 @@ final class Outbox {
     return true;
   }
 
-  /** A message for which {@link #reserveHere} took room turned out to be shorter. */
-  void onShorter(int reserved, int size) {
-    ahead += wireBytes(reserved) - wireBytes(size);
-  }
-
   /** Gives back the room that was taken ahead. */
   void settle() {
     onLeft(ahead);

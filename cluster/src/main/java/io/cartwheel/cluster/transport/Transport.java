@@ -5,6 +5,10 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Carries messages to the peers; a message may be lost, duplicated, delayed or reordered. Messages
@@ -23,9 +27,12 @@ public interface Transport {
   /**
    * The shard of the receiver that a message is for: a request's partition modulo the number of
    * shards, the shard in a reply's id, {@link Share#CONTROL} for a {@link Control}, shard 0 for the
-   * rest.
+   * rest. A batch must have been {@linkplain #split split}.
    */
   static int shardOf(Message message, int shards) {
+    if (message instanceof Message.Batch batch) {
+      return shardOf(batch.messages().get(0), shards);
+    }
     if (message instanceof Message.Request request) {
       return Share.shardOf(request.partition(), shards);
     }
@@ -33,6 +40,31 @@ public interface Transport {
       return reply.shard();
     }
     return message instanceof Control ? Share.CONTROL : 0;
+  }
+
+  /**
+   * A batch as one batch for each of the receiver's shards that it concerns; any other as it is.
+   */
+  static List<Message> split(Message message, int shards) {
+    if (shards == 1 || !(message instanceof Message.Batch batch) || isForOneShard(batch, shards)) {
+      return List.of(message);
+    }
+    Map<Integer, List<Message>> byShard = new LinkedHashMap<>();
+    for (Message one : batch.messages()) {
+      byShard.computeIfAbsent(shardOf(one, shards), shard -> new ArrayList<>()).add(one);
+    }
+    return byShard.values().stream().<Message>map(Message.Batch::new).toList();
+  }
+
+  /** So it is between nodes that have equally many. */
+  private static boolean isForOneShard(Message.Batch batch, int shards) {
+    int first = shardOf(batch, shards);
+    for (int i = 1; i < batch.messages().size(); i++) {
+      if (shardOf(batch.messages().get(i), shards) != first) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** What the transport reports. */

@@ -18,7 +18,7 @@
  * <tr><td>messages waiting to leave: {@code Outbox}</td>
  *     <td>{@code maxQueueBytes} each, {@code maxSentBytes} in total</td>
  *     <td>{@code send} returns false; whoever waits for a reply gets a {@code Refusal}, except for
- *     the answer to a write, which {@code Replies} keeps</td></tr>
+ *     the answer to a write, which {@code PeerReplies} keeps</td></tr>
  * <tr><td>long messages until their last chunk: {@code Reassembly}</td>
  *     <td>{@code maxReceivedBytes} in total, and a fair share of it for each link: {@code
  *     ReceivedRoom}</td>

@@ -66,16 +66,6 @@ public final class HybridClock {
     return follow ? ticked : Math.max(ticked, seen + 1);
   }
 
-  /**
-   * As {@link #tickAfter}, but does not look at the wall clock: for who has just asked for the
-   * time, and needs several that are later.
-   */
-  public long stepAfter(long seen) {
-    boolean follow = observe(seen);
-    long stepped = last.incrementAndGet();
-    return follow ? stepped : Math.max(stepped, seen + 1);
-  }
-
   /** The present time, without taking a step: not earlier than any returned or observed before. */
   public long now() {
     long present = present();

@@ -70,17 +70,6 @@ public final class Minter {
     return new StoredRow(new Row(row.context(), sum).knowing(row.elements()), stamped.mint());
   }
 
-  /**
-   * As {@link #stamp}, for a write that has seen all that this node holds.
-   *
-   * @param time later than every time in the row
-   */
-  public StoredRow overwrite(StoredRow stored, NewValue value, long time) {
-    Row row = stored.row();
-    return stamp(
-        stored.mint(), row.discard(row.context()).knowing(row.elements().cleared()), value, time);
-  }
-
   private StoredRow stamp(StoredRow.@Nullable Mint held, Row seen, NewValue value, long time) {
     StoredRow.Mint mint = next(held, seen.context());
     Dot dot = new Dot(mint.actor(), mint.counter());

@@ -165,7 +165,7 @@ class ExchangeTest {
             List.of(KEY)));
     Merge given = asked(Merge.class);
     assertEquals(List.of(), ends, "the peer has not got ours yet");
-    answer(new Merged(given.id(), false, true, List.of(), Row.EMPTY));
+    answer(new Merged(given.id(), false, true, List.of(), false, Row.EMPTY));
 
     assertEquals(List.of(Exchange.End.COMPLETE), ends);
     assertEquals(2, shard.onDisk(KEY).row().count());

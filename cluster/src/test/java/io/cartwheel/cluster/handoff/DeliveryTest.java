@@ -72,7 +72,7 @@ class DeliveryTest {
 
   private void answer(Merge merge, boolean isOwner) {
     NodeName from = sent.get(merge);
-    Merged stored = new Merged(merge.id(), false, isOwner, List.of(), Row.EMPTY);
+    Merged stored = new Merged(merge.id(), false, isOwner, List.of(), false, Row.EMPTY);
     shard.loop.execute(() -> part.calls().onReply(from, stored));
     shard.time.advanceMillis(20);
   }

@@ -81,7 +81,7 @@ class SuccessionShardTest {
   }
 
   private void acknowledge(NodeName from) {
-    Merged stored = new Merged(sent.get(from).id(), false, true, List.of(), Row.EMPTY);
+    Merged stored = new Merged(sent.get(from).id(), false, true, List.of(), false, Row.EMPTY);
     onLoop(() -> shared.calls().onReply(from, stored), 500);
   }
 

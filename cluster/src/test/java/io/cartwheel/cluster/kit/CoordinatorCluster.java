@@ -86,11 +86,15 @@ public final class CoordinatorCluster {
 
   /** A message on its way. */
   public record Sent(NodeName from, NodeName to, Message message) {
-    /** An {@link Message.Overwrite} and its answer pass for a merge and its answer, too. */
     public boolean is(Class<?> type) {
-      return type.isInstance(message)
-          || (type == Message.Merge.class && message instanceof Message.Overwrite)
-          || (type == Message.Merged.class && message instanceof Message.Overwritten);
+      return type.isInstance(message);
+    }
+
+    /** The replies to forwarded writes that it brings, by themselves or with their rows. */
+    public List<Message.Forwarded> replies() {
+      return message instanceof Message.Merge merge
+          ? merge.replies()
+          : message instanceof Message.Forwarded reply ? List.of(reply) : List.of();
     }
 
     public boolean is(Class<?> type, String receiver) {
@@ -275,7 +279,7 @@ public final class CoordinatorCluster {
     Later<Result<byte[]>> later = new Later<>();
     CoordinatorNode node = node(entry);
     List<Key> named = keys.stream().map(TestUpdates::key).toList();
-    WriteRequest request = new WriteRequest(named, kind, TestUpdates.of(update), past, w);
+    WriteRequest<byte[]> request = new WriteRequest<>(named, kind, TestUpdates.of(update), past, w);
     node.loop.execute(() -> node.coordinator.write(request, later::set));
     return later;
   }

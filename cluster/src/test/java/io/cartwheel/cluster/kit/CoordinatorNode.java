@@ -116,15 +116,13 @@ public final class CoordinatorNode extends FakeRing {
     } else if (message instanceof Message.Request request) {
       if (message instanceof Message.Merge merge && merge.passesOver()) {
         onPassedOver(from, merge.partition());
-      } else if (message instanceof Message.MergeRows merge && merge.passesOver()) {
-        onPassedOver(from, merge.partition());
       }
       rows.onRequest(
           request,
           reply -> {
             send(0, from, reply);
-            if (reply instanceof Message.Overwritten done) {
-              answerForwarded(from, (Message.Overwrite) request, done);
+            if (reply instanceof Message.Merged && request instanceof Message.Merge merge) {
+              merge.replies().forEach(answer -> floor.calls().onReply(from, answer));
             }
           });
     } else if (message instanceof Message.Count count) {
@@ -135,15 +133,6 @@ public final class CoordinatorNode extends FakeRing {
     } else if (message instanceof Message.RandomKey ask) {
       rows.randomKey(
           ask.partitions(), key -> send(0, from, new Message.RandomKeyFound(ask.id(), key)));
-    }
-  }
-
-  private void answerForwarded(NodeName from, Message.Overwrite asked, Message.Overwritten done) {
-    for (int i = 0; i < asked.rows().size(); i++) {
-      Message.Forwarded answer = asked.rows().get(i).forwarded();
-      if (answer != null && done.hasStored(i)) {
-        floor.calls().onReply(from, answer);
-      }
     }
   }
 
@@ -187,7 +176,8 @@ public final class CoordinatorNode extends FakeRing {
     return reachable.contains(to) && !refused.contains(to) && cluster.send(this, to, message);
   }
 
-  private static final class NoEvents implements RequestEvents {
+  /** Nobody listens. */
+  public static final class NoEvents implements RequestEvents {
     @Override
     public boolean areWanted() {
       return false;

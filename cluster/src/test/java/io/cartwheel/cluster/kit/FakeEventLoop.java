@@ -64,6 +64,11 @@ public final class FakeEventLoop implements EventLoop {
   }
 
   @Override
+  public Phase running() {
+    return lastPhaseBegun;
+  }
+
+  @Override
   public long step() {
     return steps;
   }

@@ -204,11 +204,9 @@ public final class FakeRows implements OwnRows {
     } else if (request instanceof Message.CheckRow check) {
       boolean same = get(check.entry()).row().holdsOnly(check.actor(), check.counter());
       reply.accept(new Message.RowChecked(check.id(), current, same));
-    } else if (request instanceof Message.Merge merge) {
+    } else if (request instanceof Message.Merge merge && merge.rows().size() == 1) {
       merge(merge, entry, reply);
-    } else if (request instanceof Message.Overwrite all) {
-      overwrite(all, reply);
-    } else if (request instanceof Message.MergeRows merge) {
+    } else if (request instanceof Message.Merge merge) {
       update(
           merge.rows().stream().map(KeyedRow::entry).toList(),
           own ->
@@ -216,25 +214,13 @@ public final class FakeRows implements OwnRows {
                   .mapToObj(i -> own.get(i).merge(merge.rows().get(i).row()))
                   .toList(),
           Durability.BUFFERED,
-          () -> reply.accept(new Message.RowsMerged(merge.id(), current, false)));
+          () ->
+              reply.accept(
+                  new Message.Merged(merge.id(), current, true, List.of(), false, Row.EMPTY)));
     } else if (request instanceof Message.Scan scan) {
       Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));
     }
-  }
-
-  private void overwrite(Message.Overwrite all, Consumer<Message> reply) {
-    long taken = 0;
-    for (int i = 0; i < all.rows().size() && coldMillis == 0; i++) {
-      Message.NewRow fresh = all.rows().get(i);
-      if (fresh.row().isAheadOf(get(fresh.key()).row())) {
-        stage(fresh.key(), get(fresh.key()).merge(fresh.row()));
-        taken |= 1L << i;
-      }
-    }
-    Message answer =
-        new Message.Overwritten(all.id(), taken, node.freshness.current ? taken : 0, 1);
-    whenStored(Durability.BUFFERED, () -> reply.accept(answer));
   }
 
   private void merge(Message.Merge merge, PartitionTable.Entry entry, Consumer<Message> reply) {
@@ -260,6 +246,7 @@ public final class FakeRows implements OwnRows {
                     node.freshness.current,
                     entry.committed().contains(node.name),
                     List.of(),
+                    !held[0].isEmpty(),
                     held[0])));
   }
 

@@ -33,22 +33,22 @@ public final class TestUpdates implements Update.Decoder {
 
   public static final int DELETED = 2;
 
-  public static Update set(String value) {
+  public static TestUpdate set(String value) {
     return of("SET " + value);
   }
 
   /**
    * @param expiryMillis since 1970
    */
-  public static Update setUntil(long expiryMillis, String value) {
+  public static TestUpdate setUntil(long expiryMillis, String value) {
     return of("SETPXAT " + expiryMillis + " " + value);
   }
 
-  public static Update append(String text) {
+  public static TestUpdate append(String text) {
     return of("APPEND " + text);
   }
 
-  public static Update delete() {
+  public static TestUpdate delete() {
     return of("DEL");
   }
 
@@ -65,18 +65,18 @@ public final class TestUpdates implements Update.Decoder {
   }
 
   @Override
-  public Update decode(byte[] update) {
+  public TestUpdate decode(byte[] update) {
     return of(text(update));
   }
 
   /** The update that these words name. */
-  public static Update of(String text) {
+  public static TestUpdate of(String text) {
     String[] words = text.split(" ", 2);
     return new InWords(text, words[0].equals("DEL"), decider(words));
   }
 
   private interface Decider {
-    Update.Decision decide(List<Reading> current, long nowMillis);
+    TestUpdate.Decision decide(List<Reading> current, long nowMillis);
   }
 
   private static Decider decider(String[] words) {
@@ -111,7 +111,8 @@ public final class TestUpdates implements Update.Decoder {
                   : all(current, Change.NONE, "");
       case "RENAME" ->
           (current, now) ->
-              new Update.Decision(List.of(Change.DELETE, put(value(current.get(0)))), bytes("OK"));
+              new TestUpdate.Decision(
+                  List.of(Change.DELETE, put(value(current.get(0)))), bytes("OK"));
       default -> throw new IllegalArgumentException(words[0]);
     };
   }
@@ -119,19 +120,19 @@ public final class TestUpdates implements Update.Decoder {
   /**
    * @param deletes whether it answers 1 if an earlier attempt has been carried out
    */
-  private record InWords(String text, boolean deletes, Decider decider) implements Update {
+  private record InWords(String text, boolean deletes, Decider decider) implements TestUpdate {
     @Override
     public Decision decide(List<Reading> current, long nowMillis) {
       return decider.decide(current, nowMillis);
     }
 
     @Override
-    public byte[] earlierReply(Decision again) {
-      return deletes ? bytes("1") : again.reply();
+    public byte[] earlierResult(byte[] again) {
+      return deletes ? bytes("1") : again;
     }
 
     @Override
-    public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
+    public List<Event> events() {
       return List.of(new Event(0, deletes ? DELETED : WRITTEN));
     }
 
@@ -146,7 +147,7 @@ public final class TestUpdates implements Update.Decoder {
     }
   }
 
-  private static Update.Decision changed(Reading reading, UnaryOperator<String> step) {
+  private static TestUpdate.Decision changed(Reading reading, UnaryOperator<String> step) {
     if (reading.isConflict()) {
       return all(List.of(reading), Change.NONE, CONFLICT);
     }
@@ -160,8 +161,8 @@ public final class TestUpdates implements Update.Decoder {
     return only == null ? "" : text(only.value());
   }
 
-  private static Update.Decision all(List<Reading> current, Change change, String reply) {
-    return new Update.Decision(Collections.nCopies(current.size(), change), bytes(reply));
+  private static TestUpdate.Decision all(List<Reading> current, Change change, String reply) {
+    return new TestUpdate.Decision(Collections.nCopies(current.size(), change), bytes(reply));
   }
 
   private static long count(List<Reading> current) {

@@ -248,34 +248,67 @@ final class VirtualLinks implements Network.Links {
     box.forEach(Runnable::run);
   }
 
+  /**
+   * The weather and the observer see each message of a batch by itself. Neighbours that meet the
+   * same weather arrive as a batch, so the simulation covers more than a real connection can do.
+   */
   private void depart(int shard, VirtualLinks target, Link link, Message message, Load load) {
     network.onSent();
     long hybrid = clock.tick();
-    Message arriving = network.wire.apply(message);
-    VirtualNetwork.Passage passage =
-        network.weather.passage(
-            self.peerAddress(), target.self.peerAddress(), message, network.delay());
+    long fairNanos = network.delay();
     boolean isMuted = network.muted.contains(self.peerAddress() + ">" + target.self.peerAddress());
-    boolean arrives = link.open && !isMuted && !passage.delaysNanos().isEmpty();
-    network.observer.onSent(self.name(), target.self.name(), message, arrives);
-    // One connection for each pair of loops keeps its order.
-    String way = load.bytes > ByteBudget.SMALL_BYTES ? "/long/" : "/";
-    String lane =
-        self.name() + way + shard + ">" + Transport.shardOf(arriving, target.loops.size());
-    long now = network.time.monotonicNanos();
     if (load.nanos > 0) {
       network.time.after(load.nanos, load.gone);
     } else {
       load.gone.run();
     }
-    for (long delayNanos : passage.delaysNanos()) {
-      long arrival = now + delayNanos + load.nanos;
-      if (!passage.overtakes()) {
-        arrival = Math.max(arrival, link.lastArrival.getOrDefault(lane, 0L) + 1);
-        link.lastArrival.put(lane, arrival);
+    Flight flight = new Flight(shard, target, link, hybrid, load);
+    List<Message> together = new ArrayList<>();
+    VirtualNetwork.Passage shared = null;
+    for (Message one :
+        message instanceof Message.Batch batch ? batch.messages() : List.of(message)) {
+      VirtualNetwork.Passage passage =
+          network.weather.passage(self.peerAddress(), target.self.peerAddress(), one, fairNanos);
+      network.observer.onSent(
+          self.name(),
+          target.self.name(),
+          one,
+          link.open && !isMuted && !passage.delaysNanos().isEmpty());
+      if (shared != null && !shared.equals(passage)) {
+        travel(flight, together, shared);
+        together = new ArrayList<>();
       }
-      network.time.after(arrival - now, () -> target.arrive(self, link, hybrid, arriving));
+      shared = passage;
+      together.add(one);
     }
+    travel(flight, together, shared);
+  }
+
+  private record Flight(int shard, VirtualLinks target, Link link, long hybrid, Load load) {}
+
+  private void travel(Flight flight, List<Message> messages, VirtualNetwork.Passage passage) {
+    Message whole =
+        network.wire.apply(messages.size() == 1 ? messages.get(0) : new Message.Batch(messages));
+    int shards = flight.target.loops.size();
+    long now = network.time.monotonicNanos();
+    for (Message arriving : Transport.split(whole, shards)) {
+      // One connection for each pair of loops keeps its order.
+      String way = flight.load.bytes > ByteBudget.SMALL_BYTES ? "/long/" : "/";
+      String lane = self.name() + way + flight.shard + ">" + Transport.shardOf(arriving, shards);
+      for (long delayNanos : passage.delaysNanos()) {
+        long arrival = now + delayNanos + flight.load.nanos;
+        if (!passage.overtakes()) {
+          arrival = Math.max(arrival, flight.link.lastArrival.getOrDefault(lane, 0L) + 1);
+          flight.link.lastArrival.put(lane, arrival);
+        }
+        network.time.after(
+            arrival - now, () -> flight.target.arrive(self, flight.link, flight.hybrid, arriving));
+      }
+    }
+  }
+
+  void inject(VirtualLinks from, Message message) {
+    arrive(from.self, links.get(from.self.name()), from.clock.tick(), message);
   }
 
   private void arrive(Member from, Link link, long hybrid, Message message) {

@@ -108,6 +108,11 @@ public final class VirtualNetwork {
     pipe = narrow;
   }
 
+  /** Hands a node a message as if a connected peer had sent it. */
+  public void inject(String from, String to, Message message) {
+    listening.get(to).inject(listening.get(from), message);
+  }
+
   /** Who sees what is sent from now on. */
   public void observe(Observer present) {
     observer = present;

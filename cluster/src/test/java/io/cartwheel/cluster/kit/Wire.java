@@ -15,11 +15,9 @@ public final class Wire {
     return out.toByteArray();
   }
 
-  /** Whether the message brings rows to be merged, one way or another. */
+  /** Whether the message brings rows to be merged. */
   public static boolean bringsRows(Message message) {
-    return message instanceof Message.Merge
-        || message instanceof Message.MergeRows
-        || message instanceof Message.Overwrite;
+    return message instanceof Message.Merge;
   }
 
   /** The message that stands in these bytes, and nothing after it. */

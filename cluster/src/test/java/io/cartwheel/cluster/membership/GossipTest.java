@@ -224,6 +224,11 @@ class GossipTest {
     }
 
     @Override
+    public Phase running() {
+      return null;
+    }
+
+    @Override
     public long step() {
       return 0;
     }

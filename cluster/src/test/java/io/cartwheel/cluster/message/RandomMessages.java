@@ -55,10 +55,21 @@ final class RandomMessages {
   }
 
   Message message(Class<?> type) {
-    Message message = (Message) record(type);
-    return message instanceof Message.Overwrite all && all.rows().isEmpty()
-        ? message(type)
-        : message;
+    if (type != Message.Batch.class) {
+      return (Message) record(type);
+    }
+    List<Class<?>> batched =
+        List.of(
+            Message.Forward.class,
+            Message.Merge.class,
+            Message.Merged.class,
+            Message.CheckRow.class,
+            Message.Query.class);
+    return new Message.Batch(
+        random
+            .ints(1 + random.nextInt(5), 0, batched.size())
+            .mapToObj(i -> message(batched.get(i)))
+            .toList());
   }
 
   private Object record(Class<?> type) {
@@ -68,6 +79,9 @@ final class RandomMessages {
     for (int i = 0; i < values.length; i++) {
       types[i] = components[i].getType();
       values[i] = value(components[i].getGenericType(), components[i].getName());
+    }
+    if (type == Message.Merged.class && values[4].equals(false)) {
+      values[5] = Row.EMPTY;
     }
     try {
       return type.getDeclaredConstructor(types).newInstance(values);

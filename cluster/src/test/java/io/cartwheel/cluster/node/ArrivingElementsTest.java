@@ -8,15 +8,21 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,12 +39,14 @@ class ArrivingElementsTest {
 
   @TempDir Path directory;
   private SimulatedCluster cluster;
+  private final Map<Long, Consumer<Result<byte[]>>> awaited = new HashMap<>();
+  private long requests;
   private List<SimulatedCluster.Machine> nodes;
 
   /**
    * Adds the member of its number, or does as that says; answers the size. The second owner writes.
    */
-  private record Command(int number) implements Update.OfElements {
+  private record Command(int number) implements TestUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, List<Event> events) {
       Elements members = keys.get(0).elements(ElementKind.MEMBER);
@@ -51,11 +59,6 @@ class ArrivingElementsTest {
     }
 
     @Override
-    public int place() {
-      return number == COUNT ? ANY_PLACE : 1;
-    }
-
-    @Override
     public byte[] encode() {
       return new byte[] {(byte) number};
     }
@@ -65,6 +68,7 @@ class ArrivingElementsTest {
   void start() {
     cluster = new SimulatedCluster(directory, 1, 3, 1);
     cluster.decoder = bytes -> new Command(bytes[0]);
+    cluster.onMessage = this::onSent;
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     nodes = cluster.preferenceList("k");
@@ -109,12 +113,12 @@ class ArrivingElementsTest {
           if (!to.equals(nodes.get(0).address())) {
             return new VirtualNetwork.Passage(List.of(fairNanos), false);
           }
+          boolean isHeld = message instanceof Message.Merge merge && merge.rows().size() > 1;
           boolean isRepair =
-              message instanceof Message.Merge
-                  || message instanceof Message.Overwrite
+              (message instanceof Message.Merge && !isHeld)
                   || message instanceof Message.CompareRoots
                   || message instanceof Message.RootsCompared;
-          boolean isHeld = message instanceof Message.MergeRows;
+
           long nanos =
               Math.max(2 * MILLI_NANOS, isHeld ? dueNanos - cluster.time.monotonicNanos() : 0);
           return new VirtualNetwork.Passage(isRepair ? List.of() : List.of(nanos), isHeld);
@@ -122,11 +126,54 @@ class ArrivingElementsTest {
   }
 
   private void begin(int place, int command, Consumer<Result<byte[]>> done) {
-    nodes
-        .get(place)
-        .node
-        .coordinator()
-        .write(Coordinator.WriteRequest.readModifyWrite(KEYS, new Command(command), 0), done);
+    if (place == 0) {
+      nodes
+          .get(0)
+          .node
+          .coordinator()
+          .write(Coordinator.WriteRequest.readModifyWrite(KEYS, new Command(command), 0), done);
+      return;
+    }
+    // Relayed by the third owner, so that the second coordinates it though it can reach the first.
+    long id = ++requests;
+    Owners owners = NodeProbe.ownersOf(nodes.get(1).node, KEYS.get(0));
+    long now = HybridClock.ofMillis(NodeProbe.hybridMillis(nodes.get(1).node));
+    Message.Write write =
+        new Message.Write(
+            Message.Write.Kind.READ_MODIFY_WRITE,
+            VersionVector.EMPTY,
+            0,
+            new RequestId(7, id),
+            now,
+            now + HybridClock.ofMillis(1_000),
+            false);
+    cluster.network.inject(
+        nodes.get(2).address(),
+        nodes.get(1).address(),
+        new Message.Forward(
+            id << Message.SHARD_BITS,
+            owners.partition(),
+            owners.epoch(),
+            KEYS,
+            new Command(command).encode(),
+            write,
+            true));
+    awaited.put(id << Message.SHARD_BITS, done);
+  }
+
+  private void onSent(Message message) {
+    List<Message.Forwarded> replies =
+        message instanceof Message.Merge merge
+            ? merge.replies()
+            : message instanceof Message.Forwarded reply ? List.of(reply) : List.of();
+    for (Message.Forwarded reply : replies) {
+      Consumer<Result<byte[]>> done = awaited.remove(reply.id());
+      if (done != null) {
+        assertEquals(Message.Forwarded.Outcome.DONE, reply.outcome());
+        // A piggybacked reply holds once its message has arrived and been stored.
+        cluster.time.after(MILLI_NANOS, () -> done.accept(new Result<>(reply.reply(), null)));
+      }
+    }
   }
 
   private int run(int place, int command) {

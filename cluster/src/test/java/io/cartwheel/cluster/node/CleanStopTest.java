@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,8 +88,8 @@ class CleanStopTest {
     }
   }
 
-  private static WriteRequest request(String key, Kind kind, Update update) {
-    return new WriteRequest(List.of(TestUpdates.key(key)), kind, update, VersionVector.EMPTY, 0);
+  private static WriteRequest<byte[]> request(String key, Kind kind, TestUpdate update) {
+    return new WriteRequest<>(List.of(TestUpdates.key(key)), kind, update, VersionVector.EMPTY, 0);
   }
 
   /** Appends to one key at one node, again and again. */

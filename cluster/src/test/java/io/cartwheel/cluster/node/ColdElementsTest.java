@@ -91,7 +91,7 @@ class ColdElementsTest extends OneCollection {
     int size = FIELDS;
 
     for (int round = 0; round < 8; round++) {
-      long snapshot = run(0, Kind.QUERY, Draft::snapshot);
+      long snapshot = query(0, Draft::snapshot);
       while (show(0, key -> key.ofSnapshot(snapshot, 0) != null)) {
         put(size, ++size, 2);
       }

@@ -232,9 +232,6 @@ class ElementCostsTest extends OneCollection {
     cluster.awaitLasting(() -> stored(0, NodeStore.ROWS) == 13, "repair");
     assertEquals(
         2,
-        run(
-            1,
-            Kind.QUERY,
-            key -> key.elements(ElementKind.FIELD).byName().fitting(0, 12, false, 500_000)));
+        query(1, key -> key.elements(ElementKind.FIELD).byName().fitting(0, 12, false, 500_000)));
   }
 }

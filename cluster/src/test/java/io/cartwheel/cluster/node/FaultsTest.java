@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
@@ -10,7 +11,6 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
@@ -251,7 +251,7 @@ class FaultsTest {
 
     private void putBack(
         int at, String key, String item, TreeSet<String> content, VersionVector past) {
-      Update update = TestUpdates.set(String.join(",", content));
+      TestUpdate update = TestUpdates.set(String.join(",", content));
       write(
           at,
           key,
@@ -273,7 +273,7 @@ class FaultsTest {
         int at,
         String key,
         Kind kind,
-        Update update,
+        TestUpdate update,
         VersionVector past,
         Consumer<Result<byte[]>> then) {
       log("write " + key + " " + TestUpdates.text(update.encode()) + " at " + at);
@@ -281,7 +281,7 @@ class FaultsTest {
           at,
           (Coordinator coordinator, Consumer<Result<byte[]>> done) ->
               coordinator.write(
-                  new WriteRequest(List.of(TestUpdates.key(key)), kind, update, past, 0), done),
+                  new WriteRequest<>(List.of(TestUpdates.key(key)), kind, update, past, 0), done),
           result -> {
             log("written " + key + " " + TestUpdates.text(update.encode()) + ": " + result);
             then.accept(result);
@@ -378,9 +378,7 @@ class FaultsTest {
 
     private void checkDots(Message message) {
       if (message instanceof Message.Merge merge) {
-        checkDots(merge.row());
-      } else if (message instanceof Message.Overwrite all) {
-        all.rows().forEach(row -> checkDots(row.row()));
+        merge.rows().forEach(row -> checkDots(row.row()));
       } else if (message instanceof Message.RowRead read) {
         checkDots(read.row());
       } else if (message instanceof Message.Merged merged) {

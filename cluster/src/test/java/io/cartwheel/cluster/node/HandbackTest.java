@@ -142,8 +142,8 @@ class HandbackTest {
     }
 
     void begin() {
-      WriteRequest request =
-          new WriteRequest(
+      WriteRequest<byte[]> request =
+          new WriteRequest<>(
               List.of(TestUpdates.key(KEY)),
               Kind.READ_MODIFY_WRITE,
               TestUpdates.append("a"),

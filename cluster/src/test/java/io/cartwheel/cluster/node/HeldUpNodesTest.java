@@ -216,8 +216,8 @@ class HeldUpNodesTest {
   private List<Result<byte[]>> writeAtOnce(int node, String prefix, int count) {
     List<Result<byte[]>> results = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      WriteRequest request =
-          new WriteRequest(
+      WriteRequest<byte[]> request =
+          new WriteRequest<>(
               List.of(TestUpdates.key(prefix + i)),
               Kind.PLAIN,
               TestUpdates.set("v"),

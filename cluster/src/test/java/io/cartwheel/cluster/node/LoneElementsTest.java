@@ -8,15 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -41,7 +42,7 @@ class LoneElementsTest {
   private List<SimulatedCluster.Machine> nodes;
 
   /** Adds a member of one byte. */
-  private record Add(int member) implements Update.OfElements {
+  private record Add(int member) implements TestUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, List<Event> events) {
       keys.get(0).elements(ElementKind.MEMBER).put(new Element(encode(), Element.NO_VALUE));
@@ -55,7 +56,7 @@ class LoneElementsTest {
   }
 
   /** Answers where it runs. */
-  private record Where(int place) implements Update.OfElements {
+  private record Where(int place) implements TestUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, List<Event> events) {
       return new byte[] {(byte) keys.get(0).occasion().coordinator().place()};
@@ -81,7 +82,7 @@ class LoneElementsTest {
     cluster.close();
   }
 
-  private Result<byte[]> write(int place, Coordinator.WriteRequest request) {
+  private Result<byte[]> write(int place, Coordinator.WriteRequest<byte[]> request) {
     return cluster.call(done -> nodes.get(place).node.coordinator().write(request, done), "write");
   }
 
@@ -162,11 +163,16 @@ class LoneElementsTest {
 
   @Test
   void queryOfASnapshot_runsAtItsNodeOrNowhere() {
-    Coordinator.WriteRequest request = Coordinator.WriteRequest.query(List.of(KEY), new Where(1));
+
     for (int place = 0; place < 3; place++) {
-      assertEquals(1, write(place, request).value()[0]);
+      assertEquals(1, querySnapshotOfSecond(place).value()[0]);
     }
     nodes.get(1).kill();
-    assertInstanceOf(Failure.NoQuorum.class, write(2, request).failure());
+    assertInstanceOf(Failure.NoQuorum.class, querySnapshotOfSecond(2).failure());
+  }
+
+  private Result<byte[]> querySnapshotOfSecond(int place) {
+    QueryRequest<byte[]> request = new QueryRequest<>(List.of(KEY), new Where(1), 1);
+    return cluster.call(done -> nodes.get(place).node.coordinator().query(request, done), "query");
   }
 }

@@ -156,8 +156,8 @@ class LowDisksTest {
     setFree(50, owners.get(2).index);
     SimulatedCluster.Machine first = owners.get(0);
     long forwards = first.count(CoordinatorMetrics.FORWARDS);
-    WriteRequest toAll =
-        new WriteRequest(
+    WriteRequest<byte[]> toAll =
+        new WriteRequest<>(
             List.of(TestUpdates.key("k0")),
             Kind.READ_MODIFY_WRITE,
             TestUpdates.append("new"),

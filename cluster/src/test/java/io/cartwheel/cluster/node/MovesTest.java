@@ -216,8 +216,8 @@ class MovesTest {
 
     private void write() {
       int number = ++begun;
-      WriteRequest request =
-          new WriteRequest(
+      WriteRequest<byte[]> request =
+          new WriteRequest<>(
               List.of(TestUpdates.key(key)),
               Kind.PLAIN,
               TestUpdates.set("v" + number),

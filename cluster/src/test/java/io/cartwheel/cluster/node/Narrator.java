@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Tells what nodes do, in lines that a person can follow. A row is its context and its siblings,
@@ -91,20 +90,8 @@ final class Narrator {
           + " "
           + words(merge.row())
           + (merge.hintFor() == null ? "" : ", and keep it for " + merge.hintFor())
-          + (merge.passesOver() ? ", which has passed owners over" : "");
-    } else if (message instanceof Message.Overwrite all) {
-      return all.rows().stream()
-          .map(
-              row ->
-                  TestUpdates.text(row.key().bytes())
-                      + " "
-                      + words(row.row())
-                      + (row.forwarded() == null ? "" : ", then it is written"))
-          .collect(Collectors.joining("; ", "overwrite ", ""));
-    } else if (message instanceof Message.Overwritten done) {
-      return done.stored() == 0
-          ? "not overwritten"
-          : "overwritten" + (done.current() == done.stored() ? "" : ", perhaps not current");
+          + (merge.passesOver() ? ", which has passed owners over" : "")
+          + (merge.replies().isEmpty() ? "" : ", then it is written");
     } else if (message instanceof Message.Merged merged) {
       return "merged"
           + (merged.held().isEmpty() ? "" : ", beside " + words(merged.held()))

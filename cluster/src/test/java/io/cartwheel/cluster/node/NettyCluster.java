@@ -186,8 +186,8 @@ final class NettyCluster implements AutoCloseable {
 
   /** Does not wait. */
   void write(int at, String key, Kind kind, String value, Consumer<Result<byte[]>> done) {
-    WriteRequest request =
-        new WriteRequest(
+    WriteRequest<byte[]> request =
+        new WriteRequest<>(
             List.of(TestUpdates.key(key)), kind, TestUpdates.set(value), VersionVector.EMPTY, 0);
     nodes[at].coordinator().write(request, done);
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.request.Coordinator;
@@ -14,7 +15,6 @@ import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -64,7 +64,7 @@ class NettyNodeTest {
     for (int i = 0; i < keys.length; i++) {
       keys[i] = TestUpdates.key("key" + i);
     }
-    Update update = TestUpdates.set("x".repeat(100));
+    TestUpdate update = TestUpdates.set("x".repeat(100));
     Coordinator coordinator = cluster.nodes[0].coordinator();
     long ofSet =
         allocatedBytes(

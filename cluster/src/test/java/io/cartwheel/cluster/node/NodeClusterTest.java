@@ -134,7 +134,7 @@ class NodeClusterTest {
         Key key = TestUpdates.key("key" + i);
         var coordinator = cluster.machine(i % 2).node.coordinator();
         coordinator.write(
-            new WriteRequest(
+            new WriteRequest<>(
                 List.of(key), Kind.PLAIN, TestUpdates.set("v" + i), VersionVector.EMPTY, 0),
             written::add);
         coordinator.get(new GetRequest(key, 0), read::add);
@@ -192,7 +192,7 @@ class NodeClusterTest {
             .node
             .coordinator()
             .write(
-                new WriteRequest(
+                new WriteRequest<>(
                     List.of(key), Kind.PLAIN, TestUpdates.set("v" + i), VersionVector.EMPTY, 0),
                 written::add);
         if (random.nextInt(10) == 0) {
@@ -388,7 +388,7 @@ class NodeClusterTest {
     for (int i = 0; i < 20; i++) {
       node.coordinator()
           .write(
-              new WriteRequest(
+              new WriteRequest<>(
                   List.of(TestUpdates.key("key" + i)),
                   Kind.PLAIN,
                   TestUpdates.set("v"),

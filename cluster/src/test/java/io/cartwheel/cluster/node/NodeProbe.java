@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import java.util.List;
 
@@ -15,6 +17,12 @@ public final class NodeProbe {
   public static String leftovers(Node node) {
     int left = node.inFlight();
     return left == 0 ? null : left + " requests, calls and writes of the coordinators";
+  }
+
+  /** Who owns a key, as the node sees it. */
+  public static Owners ownersOf(Node node, Key key) {
+    Ownership ownership = node.ring().ownership();
+    return ownership.of(ownership.partitionOf(key));
   }
 
   /** Hybrid time at the node, in milliseconds. */

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Notices;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
@@ -90,7 +90,7 @@ class NoticesTest {
     cluster.call(done -> at(0).track(key(key), () -> done.accept(true)), "tracking");
   }
 
-  private void write(String key, Update update) {
+  private void write(String key, TestUpdate update) {
     cluster.write(1, key, Kind.PLAIN, update, VersionVector.EMPTY);
   }
 

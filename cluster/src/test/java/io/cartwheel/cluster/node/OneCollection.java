@@ -6,14 +6,15 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.VersionVector;
@@ -40,7 +41,7 @@ abstract class OneCollection {
   @TempDir Path directory;
   SimulatedCluster cluster;
   List<Machine> nodes;
-  private final List<Update> updates = new ArrayList<>();
+  private final List<TestUpdate> updates = new ArrayList<>();
 
   void start(int size) {
     start(new SimulatedCluster(directory, 1, size, 1));
@@ -105,7 +106,7 @@ abstract class OneCollection {
   }
 
   long size(int node) {
-    return run(node, Kind.QUERY, key -> fields(key).size());
+    return query(node, key -> fields(key).size());
   }
 
   void write(Consumer<Draft> command) {
@@ -125,9 +126,8 @@ abstract class OneCollection {
   /** What a query finds. */
   <T> T show(int node, Function<Draft, T> query) {
     AtomicReference<T> found = new AtomicReference<>();
-    run(
+    query(
         node,
-        Kind.QUERY,
         key -> {
           found.set(query.apply(key));
           return 0;
@@ -135,8 +135,22 @@ abstract class OneCollection {
     return found.get();
   }
 
+  long query(int node, ToLongFunction<Draft> command) {
+    return valueOf(attemptQuery(node, command));
+  }
+
   long run(int node, Kind kind, ToLongFunction<Draft> command) {
-    Result<byte[]> result = attempt(node, kind, command);
+    return valueOf(attempt(node, kind, command));
+  }
+
+  Result<byte[]> attemptQuery(int node, ToLongFunction<Draft> command) {
+    QueryRequest<byte[]> request =
+        new QueryRequest<>(
+            List.of(TestUpdates.key(KEY)), update(command), QueryRequest.COORDINATOR);
+    return cluster.call(done -> nodes.get(node).node.coordinator().query(request, done), "query");
+  }
+
+  private static long valueOf(Result<byte[]> result) {
     assertNull(result.failure());
     return ByteBuffer.wrap(result.value()).getLong();
   }
@@ -147,22 +161,22 @@ abstract class OneCollection {
 
   /** Begins a write at the first owner, and does not wait for its answer. */
   void begin(Consumer<Draft> command) {
-    Update update =
+    TestUpdate update =
         update(
             key -> {
               command.accept(key);
               return 0;
             });
-    WriteRequest request =
-        new WriteRequest(
+    WriteRequest<byte[]> request =
+        new WriteRequest<>(
             List.of(TestUpdates.key(KEY)), Kind.READ_MODIFY_WRITE, update, VersionVector.EMPTY, 0);
     nodes.get(0).node.coordinator().write(request, result -> {});
   }
 
-  private Update update(ToLongFunction<Draft> command) {
+  TestUpdate update(ToLongFunction<Draft> command) {
     int number = updates.size();
     updates.add(
-        new Update.OfElements() {
+        new TestUpdate.OfElements() {
           @Override
           public byte[] run(List<Draft> keys, List<Event> events) {
             return ByteBuffer.allocate(Long.BYTES)

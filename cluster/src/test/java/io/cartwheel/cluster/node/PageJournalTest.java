@@ -8,7 +8,6 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageIterator;
@@ -149,9 +148,8 @@ class PageJournalTest extends OneCollection {
   /** By ranks, one by one: so all counts of all branches are used. */
   private void assertFields() {
     List<Integer> found = new ArrayList<>();
-    run(
+    query(
         0,
-        Kind.QUERY,
         key -> {
           found.clear();
           Ranking all = key.elements(ElementKind.FIELD).byName();

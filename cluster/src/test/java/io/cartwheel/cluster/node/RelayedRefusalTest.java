@@ -51,8 +51,8 @@ class RelayedRefusalTest {
       cluster.network.cut(nodes.get(0).address(), nodes.get(3).address());
       freeBytes[nodes.get(2).index].set(0);
       cluster.time.advanceMillis(FreeSpace.PERIOD_MILLIS + 2_000);
-      WriteRequest toThree =
-          new WriteRequest(
+      WriteRequest<byte[]> toThree =
+          new WriteRequest<>(
               List.of(TestUpdates.key(KEY)),
               Kind.READ_MODIFY_WRITE,
               TestUpdates.append("v"),

@@ -11,16 +11,18 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,8 +41,8 @@ class RepeatedRangesTest {
   /** All nodes are in this process, so a command travels as its number here. */
   private final List<Command> commands = new ArrayList<>();
 
-  private record Command(int number, boolean runsAnywhere, Function<Draft, Object> body)
-      implements Update.OfElements {
+  private record Command(int number, Function<Draft, Object> body)
+      implements TestUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, List<Event> events) {
       return bytes(body.apply(keys.get(0)));
@@ -145,21 +147,22 @@ class RepeatedRangesTest {
   }
 
   private void write(int place, Function<Draft, Object> body) {
-    call(place, WriteRequest.readModifyWrite(KEY, command(false, body), 0));
+    WriteRequest<byte[]> request = WriteRequest.readModifyWrite(KEY, command(body), 0);
+    call(done -> nodes.get(place).node.coordinator().write(request, done));
   }
 
   private String query(int place, Function<Draft, Object> body) {
-    return call(place, WriteRequest.query(KEY, command(true, body)));
+    QueryRequest<byte[]> request = new QueryRequest<>(KEY, command(body), QueryRequest.ANY_OWNER);
+    return call(done -> nodes.get(place).node.coordinator().query(request, done));
   }
 
-  private Command command(boolean isQuery, Function<Draft, Object> body) {
-    commands.add(new Command(commands.size(), isQuery, body));
+  private Command command(Function<Draft, Object> body) {
+    commands.add(new Command(commands.size(), body));
     return commands.get(commands.size() - 1);
   }
 
-  private String call(int place, WriteRequest request) {
-    Result<byte[]> result =
-        cluster.call(done -> nodes.get(place).node.coordinator().write(request, done), "command");
+  private String call(Consumer<Consumer<Result<byte[]>>> request) {
+    Result<byte[]> result = cluster.call(request, "command");
     assertNull(result.failure());
     return text(result.value());
   }

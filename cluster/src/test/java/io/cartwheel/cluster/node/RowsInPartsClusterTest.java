@@ -80,7 +80,7 @@ class RowsInPartsClusterTest {
   }
 
   private static void write(SimulatedCluster cluster, int at, List<EntryId> ids, String value) {
-    Coordinator.WriteRequest request =
+    Coordinator.WriteRequest<byte[]> request =
         new Coordinator.WriteRequest(
             ids, Kind.PLAIN, TestUpdates.set(value), VersionVector.EMPTY, 0);
     Result<byte[]> result =

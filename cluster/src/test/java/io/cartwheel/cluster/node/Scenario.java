@@ -1,12 +1,12 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
@@ -167,14 +167,14 @@ final class Scenario implements AutoCloseable {
         .collect(Collectors.joining(" "));
   }
 
-  private void write(String at, String key, Kind kind, Update update) {
+  private void write(String at, String key, Kind kind, TestUpdate update) {
     awaited++;
     VersionVector past = kind == Kind.CONTEXT ? tokens.get(key) : VersionVector.EMPTY;
     machine(at)
         .node
         .coordinator()
         .write(
-            new WriteRequest(List.of(TestUpdates.key(key)), kind, update, past, 0),
+            new WriteRequest<>(List.of(TestUpdates.key(key)), kind, update, past, 0),
             result -> {
               awaited--;
               narrator.add(

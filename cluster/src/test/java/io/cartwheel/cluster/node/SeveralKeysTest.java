@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
@@ -13,7 +14,6 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
 import java.nio.file.Path;
@@ -69,12 +69,13 @@ class SeveralKeysTest {
     }
   }
 
-  private void begin(int place, List<String> keys, Update update, Consumer<Result<byte[]>> done) {
+  private void begin(
+      int place, List<String> keys, TestUpdate update, Consumer<Result<byte[]>> done) {
     List<Key> named = keys.stream().map(TestUpdates::key).toList();
     nodes.get(place).node.coordinator().write(WriteRequest.readModifyWrite(named, update, 0), done);
   }
 
-  private Result<byte[]> write(int place, List<String> keys, Update update) {
+  private Result<byte[]> write(int place, List<String> keys, TestUpdate update) {
     return cluster.call(done -> begin(place, keys, update, done), "a write");
   }
 
@@ -183,7 +184,7 @@ class SeveralKeysTest {
   @Test
   void rowsThatFitNoMessage_areRefusedAndNothingIsStored() {
     start(3);
-    Update large = TestUpdates.set("v".repeat(1 << 20));
+    TestUpdate large = TestUpdates.set("v".repeat(1 << 20));
     List<String> keys = IntStream.range(0, 6).mapToObj(i -> "{t}" + i).toList();
 
     assertEquals(new Failure.TooLarge(), write(1, keys, large).failure());

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
@@ -102,7 +103,8 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   private Message onTheWire(Message message) {
-    onMessage.accept(message);
+    (message instanceof Message.Batch batch ? batch.messages() : List.of(message))
+        .forEach(onMessage);
     return Wire.message(Wire.bytes(message));
   }
 
@@ -392,23 +394,23 @@ final class SimulatedCluster implements AutoCloseable {
     return result.value().live().stream().map(s -> TestUpdates.text(s.value())).toList();
   }
 
-  Result<byte[]> write(int at, String key, Kind kind, Update update, VersionVector past) {
+  Result<byte[]> write(int at, String key, Kind kind, TestUpdate update, VersionVector past) {
     Coordinator coordinator = machine(at).node.coordinator();
     return call(
         done ->
             coordinator.write(
-                new WriteRequest(List.of(TestUpdates.key(key)), kind, update, past, 0), done),
+                new WriteRequest<>(List.of(TestUpdates.key(key)), kind, update, past, 0), done),
         "write " + key);
   }
 
   /** Begins a plain write; nobody hears of its end. */
   void beginSet(int at, String key, String value) {
-    Update update = TestUpdates.set(value);
+    TestUpdate update = TestUpdates.set(value);
     machine(at)
         .node
         .coordinator()
         .write(
-            new WriteRequest(
+            new WriteRequest<>(
                 List.of(TestUpdates.key(key)), Kind.PLAIN, update, VersionVector.EMPTY, 0),
             result -> {});
   }

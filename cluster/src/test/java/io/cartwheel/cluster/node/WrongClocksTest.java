@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +64,7 @@ class WrongClocksTest {
       assertTrue(Math.abs(ahead(0, at)) <= NEAR_MILLIS, "" + ahead(0, at));
     }
     for (int at = 0; at < 3; at++) {
-      Update update = TestUpdates.setUntil(nowMillis(at) + TTL_MILLIS, "v");
+      TestUpdate update = TestUpdates.setUntil(nowMillis(at) + TTL_MILLIS, "v");
       assertNull(cluster.write(at, "k" + at, Kind.PLAIN, update, VersionVector.EMPTY).failure());
     }
     cluster.time.advanceMillis(TTL_MILLIS - 1_000);

@@ -20,7 +20,12 @@ public final class ReplicaPieces {
    */
   public static ReplicaShard replica(
       OneShard on, Ring ring, Sender sender, Freshness freshness, long oldestMergeMillis) {
-    Shard shard = on.in(ring, sender);
+    return replica(on, on.in(ring, sender), freshness, oldestMergeMillis);
+  }
+
+  /** The same on a given shard. */
+  public static ReplicaShard replica(
+      OneShard on, Shard shard, Freshness freshness, long oldestMergeMillis) {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
     return new ReplicaShard(shard, on.disk, on.rows, hints, freshness, oldestMergeMillis);
   }

@@ -54,7 +54,7 @@ class ReplicaShardTest {
     shard.loop.execute(() -> assertEquals(List.of(), replies));
     shard.time.settle();
 
-    assertEquals(List.of(new Merged(1, false, true, List.of(), Row.EMPTY)), replies);
+    assertEquals(List.of(new Merged(1, false, true, List.of(), false, Row.EMPTY)), replies);
     assertEquals("v", text(shard.onDisk(key("k"))));
   }
 
@@ -157,7 +157,7 @@ class ReplicaShardTest {
     ring.table = table(EPOCH, PEER);
     run(() -> merge(shard.foreign("v")));
 
-    assertEquals(List.of(new Merged(1, false, false, List.of(), Row.EMPTY)), replies);
+    assertEquals(List.of(new Merged(1, false, false, List.of(), false, Row.EMPTY)), replies);
     assertEquals("v", text(shard.onDisk(key("k"))));
   }
 

@@ -3,7 +3,9 @@ package io.cartwheel.cluster.simulate;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.replica.RowProbe;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -107,12 +109,12 @@ final class CounterWorkload implements Update.Decoder {
   }
 
   @Override
-  public Update decode(byte[] update) {
+  public TestUpdate decode(byte[] update) {
     return requests.get(Integer.parseInt(History.text(update)));
   }
 
   /** A request; it only reads if its amount is 0. */
-  private final class Increment implements Update {
+  private final class Increment implements TestUpdate {
     private final int number = requests.size();
     private final SimulatedCounter counter;
     private final long amount;
@@ -135,13 +137,13 @@ final class CounterWorkload implements Update.Decoder {
       run.oracle().log(() -> this + " at " + at);
       List<Key> keys = List.of(counter.key);
 
-      at.node
-          .coordinator()
-          .write(
-              amount == 0
-                  ? WriteRequest.query(keys, this)
-                  : WriteRequest.readModifyWrite(keys, this, 0),
-              this::onAnswered);
+      if (amount == 0) {
+        at.node
+            .coordinator()
+            .query(new QueryRequest<>(keys, this, QueryRequest.COORDINATOR), this::onAnswered);
+      } else {
+        at.node.coordinator().write(WriteRequest.readModifyWrite(keys, this, 0), this::onAnswered);
+      }
       whenOrphaned(at, at.process());
     }
 
@@ -182,9 +184,9 @@ final class CounterWorkload implements Update.Decoder {
     }
 
     @Override
-    public Update.Decision decide(List<Reading> current, long nowMillis) {
+    public TestUpdate.Decision decide(List<Reading> current, long nowMillis) {
       byte[] value = History.bytes("" + (counter.valueIn(current.get(0)) + amount));
-      return new Update.Decision(
+      return new TestUpdate.Decision(
           List.of(new Update.Change.Put(value, Sibling.STRING, Sibling.NO_EXPIRY, true)), value);
     }
 

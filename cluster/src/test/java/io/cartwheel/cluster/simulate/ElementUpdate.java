@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.ListPosition;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.simulate.Decision.Place;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
  * What an {@link ElementRequest} does, as one process executes it. It travels as the request's
  * number, from which its details are drawn, and replies with the number of its first visit.
  */
-final class ElementUpdate implements Update {
+final class ElementUpdate implements TestUpdate {
   /** In one run of so many, collections are large and names long, so that indexes have pages. */
   private static final int LARGE_ONE_IN = 3;
 
@@ -59,18 +59,13 @@ final class ElementUpdate implements Update {
     return !request.kind.isOfTheHead();
   }
 
-  @Override
-  public boolean runsAnywhere() {
-    return request.runsAnywhere();
-  }
-
   /** The same in each execution. */
   private SplittableRandom details() {
     return new SplittableRandom(seed << 20 ^ request.number);
   }
 
   @Override
-  public Update.Decision decide(List<Reading> current, long nowMillis) {
+  public TestUpdate.Decision decide(List<Reading> current, long nowMillis) {
     Visit visit = oracle.history.begin(request, request.keys.get(0), place, nowMillis);
     visit.head = current.get(0);
     Sibling head = visit.collection();
@@ -94,14 +89,12 @@ final class ElementUpdate implements Update {
     visit.writes = !change.equals(Change.NONE);
     visit.endsExpiry = true;
     oracle.onVisited(visit);
-    return new Update.Decision(List.of(change), History.bytes("" + visit.number));
+    return new TestUpdate.Decision(List.of(change), History.bytes("" + visit.number));
   }
 
   @Override
   public byte[] run(List<Draft> drafts, List<Event> events) {
-    if (!usesElements()) {
-      return Update.super.run(drafts, events);
-    }
+
     SplittableRandom random = details();
     // The others find cold what they do not look at.
     boolean readsAll = random.nextInt(3) == 0 || request.kind == ElementRequest.Kind.READ;

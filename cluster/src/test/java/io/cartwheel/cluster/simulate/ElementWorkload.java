@@ -2,17 +2,19 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.simulate.ElementRequest.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * What clients ask in a run with collections. It has few keys, and not all that can be done is done
@@ -122,21 +124,26 @@ final class ElementWorkload {
     oracle.history.requests.add(request);
     run.oracle().log(() -> request + ", owners " + request.begun.owners());
     List<Key> keys = names.stream().map(name -> new Key(History.bytes(name))).toList();
-    Update update =
+    TestUpdate update =
         new ElementUpdate(
             request, new Decision.Place(at.index, at.process()), oracle, run.plan().seed());
-    at.node
-        .coordinator()
-        .write(
-            kind == Kind.READ
-                ? WriteRequest.query(keys, update)
-                : kind.overwrites()
-                    ? WriteRequest.plain(keys, update, 0)
-                    : WriteRequest.readModifyWrite(keys, update, 0),
-            result -> {
-              onAnswered(request, result);
-              next.run();
-            });
+    Consumer<Result<byte[]>> done =
+        result -> {
+          onAnswered(request, result);
+          next.run();
+        };
+    if (kind == Kind.READ) {
+      int place = request.runsAnywhere() ? QueryRequest.ANY_OWNER : QueryRequest.COORDINATOR;
+      at.node.coordinator().query(new QueryRequest<>(keys, update, place), done);
+    } else {
+      at.node
+          .coordinator()
+          .write(
+              kind.overwrites()
+                  ? WriteRequest.plain(keys, update, 0)
+                  : WriteRequest.readModifyWrite(keys, update, 0),
+              done);
+    }
     whenOrphaned(at, at.process(), request, next);
     return request;
   }

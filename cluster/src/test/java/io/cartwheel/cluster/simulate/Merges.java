@@ -42,23 +42,8 @@ final class Merges implements VirtualNetwork.Observer {
   @Override
   public void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
     if (message instanceof Message.Merge merge) {
-      onMerge(
-          from, merge.id(), List.of(new KeyedRow(merge.entry(), merge.row())), merge.readTime());
-    } else if (message instanceof Message.MergeRows merge) {
       onMerge(from, merge.id(), merge.rows(), merge.readTime());
-    } else if (message instanceof Message.Overwrite all) {
-      List<KeyedRow> rows =
-          all.rows().stream().map(row -> new KeyedRow(row.key(), row.row())).toList();
-      sent.put(all.id(), new Sent(rows, sent.size()));
-      rows.forEach(row -> checkFresh(from, List.of(row), all.readTime()));
-    } else if (message instanceof Message.Overwritten done) {
-      Sent asked = sent.get(done.id());
-      for (int i = 0; asked != null && i < asked.rows.size(); i++) {
-        if (done.hasStored(i)) {
-          check(from, asked, asked.rows.get(i));
-        }
-      }
-    } else if (message instanceof Message.Merged || message instanceof Message.RowsMerged) {
+    } else if (message instanceof Message.Merged) {
       Sent asked = sent.get(((Message.Reply) message).id());
       if (asked != null) {
         asked.rows.forEach(row -> check(from, asked, row));

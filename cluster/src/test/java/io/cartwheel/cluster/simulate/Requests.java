@@ -170,7 +170,7 @@ final class Requests {
     at.node
         .coordinator()
         .write(
-            new WriteRequest(
+            new WriteRequest<>(
                 keys.stream().map(key -> new Key(History.bytes(key))).toList(),
                 how,
                 at.updates.of(request),

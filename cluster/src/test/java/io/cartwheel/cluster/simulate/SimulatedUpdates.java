@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -33,15 +34,15 @@ final class SimulatedUpdates implements Update.Decoder {
   }
 
   @Override
-  public Update decode(byte[] update) {
+  public TestUpdate decode(byte[] update) {
     return of(oracle.request(Integer.parseInt(History.text(update))));
   }
 
   /** The update that a request asks for. */
-  Update of(Request request) {
-    return new Update() {
+  TestUpdate of(Request request) {
+    return new TestUpdate() {
       @Override
-      public Update.Decision decide(List<Reading> current, long nowMillis) {
+      public TestUpdate.Decision decide(List<Reading> current, long nowMillis) {
         return SimulatedUpdates.this.decide(request, current, nowMillis);
       }
 
@@ -52,7 +53,7 @@ final class SimulatedUpdates implements Update.Decoder {
     };
   }
 
-  private Update.Decision decide(Request request, List<Reading> current, long nowMillis) {
+  private TestUpdate.Decision decide(Request request, List<Reading> current, long nowMillis) {
     String nothing = nothing(request.kind, current);
     List<Update.Change> changes = new ArrayList<>(current.size());
     String reply = nothing;
@@ -70,7 +71,7 @@ final class SimulatedUpdates implements Update.Decoder {
         reply = DONE + (decision.number - k);
       }
     }
-    return new Update.Decision(changes, History.bytes(reply));
+    return new TestUpdate.Decision(changes, History.bytes(reply));
   }
 
   /** What is answered where the keys are left as they are; else null. */

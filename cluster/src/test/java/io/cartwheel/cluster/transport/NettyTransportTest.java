@@ -112,7 +112,7 @@ class NettyTransportTest {
 
   /** Or a node that is killed in between comes back with a write that nobody else has seen. */
   @ParameterizedTest
-  @EnumSource(names = {"MERGE", "TAKE", "STAMP"})
+  @EnumSource(names = {"TAKE", "STAMP", "BATCH_REQUESTS"})
   void messageOfAnEarlyPhase_leavesBeforeTheCommit(Phase phase) throws Exception {
     SocketNode a = nodes.start("a");
     SocketNode b = nodes.start("b");

@@ -55,18 +55,6 @@ class HybridClockTest {
   }
 
   @Test
-  void steps_ascendPastAllThatWasSeen_thoughTheWallClockIsNotRead() {
-    long now = clock.now();
-    wall.wallMillis += 5;
-    assertEquals(now + 1, clock.stepAfter(0));
-    assertEquals(now + 101, clock.stepAfter(now + 100));
-    long absurd = now + HybridClock.ofMillis(2 * HybridClock.MAX_AHEAD_MILLIS);
-    assertEquals(absurd + 1, clock.stepAfter(absurd));
-    assertTrue(clock.stepAfter(0) < absurd);
-    assertEquals(HybridClock.ofMillis(StoppedClock.START_MILLIS + 5), clock.tick());
-  }
-
-  @Test
   void now_takesNoStep() {
     long tick = clock.tick();
     assertEquals(tick, clock.now());

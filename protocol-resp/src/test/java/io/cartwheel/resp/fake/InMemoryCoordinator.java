@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +73,7 @@ public final class InMemoryCoordinator implements Coordinator {
   private final AtomicLong requests = new AtomicLong();
   private final int copies;
   private Failure failure;
-  public volatile WriteRequest lastWrite;
+  public volatile WriteRequest<?> lastWrite;
 
   /** Its place in the preference list of every key. */
   public volatile int place;
@@ -157,41 +159,73 @@ public final class InMemoryCoordinator implements Coordinator {
   }
 
   @Override
-  public void write(WriteRequest request, Consumer<Result<byte[]>> done) {
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
     lastWrite = request;
-    done.accept(writeNow(request));
+    done.accept(decoded(writeNow(request), request.update()));
   }
 
-  private synchronized Result<byte[]> writeNow(WriteRequest request) {
+  @Override
+  public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    done.accept(decoded(queryNow(request), request.update()));
+  }
+
+  /** Updates and results pass through their encodings, as they do at another node. */
+  private static <R> Result<R> decoded(Result<byte[]> result, Update<R> update) {
+    return new Result<>(
+        result.failure() == null ? update.results().decode(result.value()) : null,
+        result.failure(),
+        result.owners());
+  }
+
+  private static <R> byte[] encodedResult(Update<R> update, WorkingSet keys) {
+    R result = update.execute(keys);
+    byte[] encoded = update.results().encode(result);
+    if (update.results().sizeOf(result) < encoded.length) {
+      throw new AssertionError("a result is longer than it says: " + result);
+    }
+    return encoded;
+  }
+
+  private synchronized Result<byte[]> queryNow(QueryRequest<?> request) {
+    requireOneSlot(request.keys());
+    return failure != null
+        ? new Result<>(null, failure)
+        : run(request.keys(), request.update(), true);
+  }
+
+  private static void requireOneSlot(List<Key> keys) {
+    if (keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
+      throw new IllegalArgumentException("keys of several slots in one request");
+    }
+  }
+
+  private synchronized Result<byte[]> writeNow(WriteRequest<?> request) {
     if (failure != null) {
       return new Result<>(null, failure);
     }
     List<Key> keys = request.entries().stream().map(Key.class::cast).toList();
-    for (Key key : keys) {
-      if (key.slot() != keys.get(0).slot()) {
-        throw new IllegalArgumentException("keys of several slots in one write");
-      }
-    }
+    requireOneSlot(keys);
     if (request.update().usesElements()) {
-      return run(keys, request);
+      return run(keys, request.update(), false);
     }
-    Update.Decision decision =
-        decoder
-            .decode(request.update().encode())
-            .decide(keys.stream().map(this::reading).toList(), nowMillis());
-    if (decision.changes().size() != keys.size()) {
-      throw new IllegalStateException(
-          decision.changes().size() + " changes for " + keys.size() + " keys");
+    WorkingSet values =
+        WorkingSet.ofValues(keys.stream().map(this::reading).toList(), nowMillis(), false);
+    byte[] reply;
+    try {
+      reply = encodedResult(decoder.decode(request.update().encode()), values);
+    } catch (StepTooLarge tooMuch) {
+      return new Result<>(null, new Failure.TooLarge());
     }
+    List<Update.Change> changes = IntStream.range(0, keys.size()).mapToObj(values::change).toList();
     Map<Key, StoredRow> after = new TreeMap<>(rows.comparator());
     RequestId id = new RequestId(process, requests.incrementAndGet());
     for (int i = 0; i < keys.size(); i++) {
-      StoredRow stamped = apply(keys.get(i), decision.changes().get(i), request, id);
+      StoredRow stamped = apply(keys.get(i), changes.get(i), request, id);
       if (stamped.row().liveCount(nowMillis()) > SIBLING_LIMIT) {
         return new Result<>(null, new Failure.TooManySiblings(SIBLING_LIMIT));
       }
       boolean isOver =
-          !decision.changes().get(i).equals(Update.Change.NONE)
+          !changes.get(i).equals(Update.Change.NONE)
               && stamped.row().siblings().stream().noneMatch(Sibling::isCollection);
       after.put(
           keys.get(i),
@@ -202,12 +236,12 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     after.values().removeIf(StoredRow::isAbsent);
     rows.putAll(after);
-    boolean isUnchanged = decision.changes().stream().allMatch(Update.Change.NONE::equals);
-    return new Result<>(decision.reply(), null, isUnchanged ? Result.NOT_WRITTEN : 2);
+    boolean isUnchanged = changes.stream().allMatch(Update.Change.NONE::equals);
+    return new Result<>(reply, null, isUnchanged ? Result.NOT_WRITTEN : 2);
   }
 
-  private Result<byte[]> run(List<Key> keys, WriteRequest request) {
-    Update update = decoder.decode(request.update().encode());
+  private Result<byte[]> run(List<Key> keys, Update<?> sent, boolean isQuery) {
+    Update<?> update = decoder.decode(sent.encode());
     List<InMemoryKey> stored =
         keys.stream().map(key -> collections.computeIfAbsent(key, InMemoryKey::new)).toList();
     stored.forEach(one -> one.store(one.key(), rows.getOrDefault(one.key(), StoredRow.ABSENT)));
@@ -221,9 +255,9 @@ public final class InMemoryCoordinator implements Coordinator {
         List<Draft> drafts =
             stored.stream().map(one -> new Draft(one, keyspaceOf(one.key()), occasion)).toList();
         runsOnDrafts.incrementAndGet();
-        byte[] reply = update.run(drafts, null);
+        byte[] reply = encodedResult(update, WorkingSet.ofDrafts(drafts, nowMillis, false));
         List<Draft.Made> made =
-            request.isQuery()
+            isQuery
                 ? List.of()
                 : drafts.stream().flatMap(draft -> draft.finish().stream()).toList();
         made.forEach(this::store);
@@ -254,12 +288,12 @@ public final class InMemoryCoordinator implements Coordinator {
     }
   }
 
-  private StoredRow apply(Key key, Update.Change change, WriteRequest request, RequestId id) {
+  private StoredRow apply(Key key, Update.Change change, WriteRequest<?> request, RequestId id) {
     StoredRow held = rows.getOrDefault(key, StoredRow.ABSENT);
     boolean rmw = false;
     VersionVector past = held.row().context();
     switch (request.kind()) {
-      case PLAIN, QUERY -> {}
+      case PLAIN, ELEMENT_OVERWRITE -> {}
       case READ_MODIFY_WRITE -> rmw = true;
       case CONTEXT -> past = request.past();
     }

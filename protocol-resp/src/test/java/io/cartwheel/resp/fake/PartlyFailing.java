@@ -4,10 +4,12 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.version.Reading;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -20,8 +22,8 @@ public final class PartlyFailing implements Coordinator {
   private final Coordinator healthy;
   private final Map<String, Fault> faults = new TreeMap<>();
 
-  /** Told of each write before it is carried out. */
-  public volatile Consumer<WriteRequest> beforeWrite = request -> {};
+  /** Told of the keys of each write and query before it is carried out. */
+  public volatile Consumer<List<? extends EntryId>> beforeWrite = request -> {};
 
   /** Is given each answer to a write, and may hold it back. */
   public volatile Executor answers = Runnable::run;
@@ -55,11 +57,23 @@ public final class PartlyFailing implements Coordinator {
   }
 
   @Override
-  public void write(WriteRequest request, Consumer<Result<byte[]>> done) {
-    beforeWrite.accept(request);
-    Failure failure = next((Key) request.entries().get(0));
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
+    run(request.entries(), to -> healthy.write(request, to), done);
+  }
+
+  @Override
+  public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    run(request.keys(), to -> healthy.query(request, to), done);
+  }
+
+  private <R> void run(
+      List<? extends EntryId> keys,
+      Consumer<Consumer<Result<R>>> request,
+      Consumer<Result<R>> done) {
+    beforeWrite.accept(keys);
+    Failure failure = next((Key) keys.get(0));
     if (failure == null) {
-      healthy.write(request, result -> answers.execute(() -> done.accept(result)));
+      request.accept(result -> answers.execute(() -> done.accept(result)));
     } else {
       done.accept(new Result<>(null, failure));
     }

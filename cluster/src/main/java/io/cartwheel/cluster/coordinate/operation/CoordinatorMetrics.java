@@ -28,8 +28,8 @@ public final class CoordinatorMetrics {
           counter(READ_REPAIRS, "stale copies brought up to date after a read"),
           counter(
               HEDGED_READS, "reads that asked one more replica because one of the first was slow"),
-          counter(FORWARDS, "writes passed on to another node, which coordinates them"),
-          counter("coordinator.retries", "attempts at a write after the first"),
+          counter(FORWARDS, "writes and queries passed on to the node that coordinates them"),
+          counter("coordinator.retries", "attempts at a write or a query after the first"),
           counter(
               "coordinator.no-quorums", "requests that failed because too few replicas answered"),
           counter("coordinator.busy", "requests refused because too many were under way"));

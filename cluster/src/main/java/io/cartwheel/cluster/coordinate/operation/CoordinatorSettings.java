@@ -33,6 +33,11 @@ public record CoordinatorSettings(
   /** A coordinator answers a twentieth of the timeout before the node waiting for it gives up. */
   private static final int ANSWER_EARLY = 20;
 
+  private static final int RETRIES_PER_TIMEOUT = 8;
+
+  /** More than a message takes besides its rows. */
+  private static final int MESSAGE_HEADER_BYTES = 4 << 10;
+
   /** Up to this size, all messages are equally quick. */
   private static final int SMALL_BYTES = 64 << 10;
 
@@ -77,6 +82,16 @@ public record CoordinatorSettings(
   /** The timeout of a replica that is sent this many bytes. */
   public long replicaTimeoutNanos(long bytes) {
     return replicaTimeoutNanos() + transferMillis(bytes) * NANOS_PER_MILLI;
+  }
+
+  /** The pause before what was refused as busy, or found the send queue full, is tried again. */
+  public long retryPauseNanos() {
+    return replicaTimeoutNanos() / RETRIES_PER_TIMEOUT;
+  }
+
+  /** How long the rows of one write may be together: a message holds two of the longest rows. */
+  public long writeLimitBytes() {
+    return Math.max(rowLimitBytes, 2 * rowLimitBytes - MESSAGE_HEADER_BYTES);
   }
 
   /** How long before its deadline a coordinator answers. */

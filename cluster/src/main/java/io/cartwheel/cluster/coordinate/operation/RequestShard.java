@@ -4,6 +4,8 @@ import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -33,6 +35,13 @@ public final class RequestShard {
   private final ReplicaReports reports;
   private final Predicate<NodeName> isReachable;
   private final Predicate<NodeName> mayCoordinate;
+  private final PeerReplies replies;
+
+  /** Writes and queries that have been admitted here, and have not ended. */
+  private int admitted;
+
+  /** Acknowledged writes that still wait for their last owners. */
+  private int lingering;
 
   public RequestShard(
       CoordinatorPorts ports, CoordinatorSettings settings, MetricRegistry registry) {
@@ -43,6 +52,7 @@ public final class RequestShard {
     this.time = new RequestTime(shard, ports.rows(), settings);
     this.underWay = new UnderWay(shard.loop(), time);
     this.reports = new ReplicaReports(shard, ports.freshness());
+    this.replies = new PeerReplies(shard, settings);
     this.isReachable = ring()::isReachable;
     this.mayCoordinate = node -> ring().takesValues(node) && !ring().isStopping(node);
   }
@@ -116,6 +126,67 @@ public final class RequestShard {
   /** A request that another node has forwarded has taken so long here. */
   public void onForwardedEnded(long nanos) {
     shard.admission().onRequest(nanos);
+  }
+
+  /** The replies to peers' requests. */
+  public PeerReplies replies() {
+    return replies;
+  }
+
+  /** Counts a request that holds so many bytes; returns false if it is beyond the limits. */
+  boolean tryAdmit(long bytes) {
+    boolean fits =
+        admitted < settings.limits().requestsInFlight()
+            && settings.limits().rooms().writes().take(bytes);
+    admitted += fits ? 1 : 0;
+    return fits;
+  }
+
+  void onReleased(long bytes) {
+    settings.limits().rooms().writes().giveBack(bytes);
+    admitted--;
+  }
+
+  /** Ends a request for which this node is too busy. */
+  public void refuse(PendingRequest request, AttemptResult why) {
+    metrics.busy.inc();
+    request.end(why);
+  }
+
+  /** Whether acknowledged writes that hold so many bytes may wait for their last owners. */
+  public boolean tryLinger(long bytes) {
+    boolean fits =
+        lingering < settings.limits().lingeringWrites()
+            && settings.limits().rooms().lingering().take(bytes);
+    lingering += fits ? 1 : 0;
+    return fits;
+  }
+
+  public void onLingered(long bytes) {
+    settings.limits().rooms().lingering().giveBack(bytes);
+    lingering--;
+  }
+
+  /** What a client is told of a request that has run out of time, given its last refusal. */
+  public Failure failureOf(AttemptResult last, long begunMachineNanos, boolean mayTakeEffect) {
+    if (last.outcome() == Outcome.BUSY || last.outcome() == Outcome.STALLED) {
+      metrics.busy.inc();
+      return new Failure.Busy(
+          last.outcome() == Outcome.STALLED
+              ? "all storage engines stall"
+              : "too many writes at their coordinator");
+    }
+    metrics.noQuorums.inc();
+    return new Failure.NoQuorum(
+        last.answered(),
+        Math.max(1, last.needed()),
+        time.waitedMillis(begunMachineNanos),
+        mayTakeEffect);
+  }
+
+  /** Operations, calls, admitted requests and unsent replies; 0 after a while of quiet. */
+  public int inFlight() {
+    return underWay.count() + calls().size() + admitted + replies.size();
   }
 
   /** The time by which requests wait. */

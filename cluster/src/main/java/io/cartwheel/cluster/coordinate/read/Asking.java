@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -34,15 +35,15 @@ public final class Asking {
 
   private final List<NodeName> candidates;
   private final int owners;
-  private final int needed;
+  private final Quorum quorum;
   private final State[] states;
   private final boolean[] current;
   private final long[] askedAtNanos;
   private boolean holdsFallbacks;
 
   /** All candidates are owners. */
-  public Asking(List<NodeName> candidates, int needed, Predicate<NodeName> believedCurrent) {
-    this(candidates, candidates.size(), needed, believedCurrent);
+  public Asking(List<NodeName> candidates, Quorum quorum, Predicate<NodeName> believedCurrent) {
+    this(candidates, candidates.size(), quorum, believedCurrent);
   }
 
   /**
@@ -51,10 +52,10 @@ public final class Asking {
    * @param believedCurrent which of them last said that they were current
    */
   public Asking(
-      List<NodeName> candidates, int owners, int needed, Predicate<NodeName> believedCurrent) {
+      List<NodeName> candidates, int owners, Quorum quorum, Predicate<NodeName> believedCurrent) {
     this.candidates = candidates;
     this.owners = owners;
-    this.needed = needed;
+    this.quorum = quorum;
     this.states = new State[candidates.size()];
     Arrays.fill(states, State.UNASKED);
     this.current = new boolean[candidates.size()];
@@ -64,9 +65,9 @@ public final class Asking {
     this.askedAtNanos = new long[candidates.size()];
   }
 
-  /** How many must answer. */
-  public int needed() {
-    return needed;
+  /** Who must answer. */
+  public Quorum quorum() {
+    return quorum;
   }
 
   public List<NodeName> candidates() {
@@ -85,7 +86,9 @@ public final class Asking {
     boolean onlyCurrent = onlyCurrentCount(reachable);
     NodeName owner = onlyCurrent ? null : unaskedOwner(reachable);
     if (owner != null
-        || count(State.ANSWERED, onlyCurrent) + count(State.ASKED, onlyCurrent) >= needed) {
+        || quorum.isMetBy(
+            candidates,
+            i -> is(i, State.ANSWERED, onlyCurrent) || is(i, State.ASKED, onlyCurrent))) {
       return owner;
     }
     NodeName unreachable = null;
@@ -103,7 +106,7 @@ public final class Asking {
   /** Whether enough have answered, and nobody else has to be heard. */
   public boolean isEnough(Predicate<NodeName> reachable) {
     boolean onlyCurrent = onlyCurrentCount(reachable);
-    return count(State.ANSWERED, onlyCurrent) >= needed
+    return quorum.isMetBy(candidates, i -> is(i, State.ANSWERED, onlyCurrent))
         && (onlyCurrent || (unaskedOwner(reachable) == null && !isOwnerAwaited()));
   }
 
@@ -158,7 +161,21 @@ public final class Asking {
 
   /** How many have answered, current or not. */
   public int answered() {
-    return count(State.ANSWERED, false);
+    int count = 0;
+    for (State state : states) {
+      count += state == State.ANSWERED ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** Whether those that have answered, current or not, meet a quorum. */
+  public boolean hasMet(Quorum other) {
+    return other.isMetBy(candidates, i -> states[i] == State.ANSWERED);
+  }
+
+  /** The same for the owners among them. */
+  boolean haveOwnersMet(Quorum other) {
+    return other.isMetBy(candidates, i -> i < owners && states[i] == State.ANSWERED);
   }
 
   /** Whether all owners have answered. */
@@ -251,25 +268,19 @@ public final class Asking {
   }
 
   private boolean onlyCurrentCount(Predicate<NodeName> reachable) {
-    int usable = 0;
-    for (int i = 0; i < states.length; i++) {
-      boolean mayCount =
-          switch (states[i]) {
-            case ANSWERED, ASKED -> true;
-            case UNASKED -> reachable.test(candidates.get(i));
-            case SILENT, FAILED -> false;
-          };
-      usable += current[i] && mayCount ? 1 : 0;
-    }
-    return usable >= needed;
+    return quorum.isMetBy(candidates, i -> current[i] && mayCount(i, reachable));
   }
 
-  private int count(State state, boolean onlyCurrent) {
-    int count = 0;
-    for (int i = 0; i < states.length; i++) {
-      count += states[i] == state && (current[i] || !onlyCurrent) ? 1 : 0;
-    }
-    return count;
+  private boolean mayCount(int i, Predicate<NodeName> reachable) {
+    return switch (states[i]) {
+      case ANSWERED, ASKED -> true;
+      case UNASKED -> reachable.test(candidates.get(i));
+      case SILENT, FAILED -> false;
+    };
+  }
+
+  private boolean is(int i, State state, boolean onlyCurrent) {
+    return states[i] == state && (current[i] || !onlyCurrent);
   }
 
   private int indexOf(NodeName node) {

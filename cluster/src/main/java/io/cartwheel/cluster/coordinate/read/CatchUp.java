@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.OwnElements;
 import java.util.ArrayList;
@@ -34,13 +35,13 @@ public final class CatchUp extends Operation implements Calls.TimedAnswer {
   private boolean mayPull;
 
   /**
-   * @param needed how many replicas are to be heard, this one included
+   * @param quorum of the replicas to be heard, this one included
    * @param deadlineNanos it ends then, with those that have been
    */
   public CatchUp(
       RequestShard shard,
       OwnElements.Held key,
-      int needed,
+      Quorum quorum,
       long deadlineNanos,
       Consumer<CatchUp> done) {
     super(shard);
@@ -52,21 +53,29 @@ public final class CatchUp extends Operation implements Calls.TimedAnswer {
         new Asking(
             owners.selfFirst(),
             owners.copies(),
-            needed,
+            quorum,
             node -> shard.reports().isCurrent(owners.partition(), node));
   }
 
-  /**
-   * How many replicas count. If an owner is known to be ahead, they must be owners, and enough:
-   * else that one had better answer.
-   */
+  /** How many replicas count. */
   public int heard() {
-    if (!mayPull && (!ahead.isEmpty() || ownersHeard < asking.needed())) {
-      return 0;
-    }
-    return ownersHeard < asking.needed() && ahead.stream().anyMatch(asking::isOwner)
-        ? 0
-        : asking.answered();
+    return counts() ? asking.answered() : 0;
+  }
+
+  /** Whether those that count meet a quorum. */
+  public boolean hasMet(Quorum quorum) {
+    return counts() && asking.hasMet(quorum);
+  }
+
+  /**
+   * If an owner is known to be ahead, only a quorum of owners counts: else that one had better
+   * answer.
+   */
+  private boolean counts() {
+    boolean areOwnersEnough = asking.haveOwnersMet(asking.quorum());
+    return mayPull
+        ? areOwnersEnough || ahead.stream().noneMatch(asking::isOwner)
+        : areOwnersEnough && ahead.isEmpty();
   }
 
   /** Whether all owners have answered. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -7,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.Row;
 import java.util.List;
@@ -31,21 +33,28 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
   private final long counter;
   private final Done done;
   private final long begunNanos;
-  private int missing;
+  private final Quorum quorum;
+
+  /** A bit for each owner that holds the same, this node included, by its index. */
+  private long confirmed;
 
   /** Owners up to this place have been asked, or may not be. */
   private int next;
 
+  /** A bit for this node, and for each owner that has been asked. */
+  private long asked;
+
   private boolean isHedged;
 
-  private Confirmation(
-      RequestShard shard, EntryId entry, Owners owners, Row own, int wanted, Done done) {
+  private Confirmation(RequestShard shard, KeyReplicas key, Row own, Quorum quorum, Done done) {
     super(shard);
-    this.entry = entry;
-    this.owners = owners;
+    this.entry = key.entry();
+    this.owners = key.owners();
     this.actor = own.count() == 0 ? 0 : own.sibling(0).actor();
     this.counter = own.count() == 0 ? 0 : own.sibling(0).counter();
-    this.missing = wanted;
+    this.quorum = quorum;
+    this.confirmed = 1L << owners.ownPlace();
+    this.asked = confirmed;
     this.done = done;
     this.begunNanos = shard.time().nanos();
   }
@@ -55,18 +64,21 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
    * meanwhile, and enough current owners to ask.
    *
    * @param own what this node, a current owner, holds
-   * @param wanted how many others must hold the same
+   * @param quorum of the owners that must hold the same, this node included
    * @return false if nothing has begun, and {@code done} will not be told
    */
-  static boolean begin(
-      RequestShard shard, EntryId entry, Owners owners, Row own, int wanted, Done done) {
+  static boolean begin(RequestShard shard, KeyReplicas key, Row own, Quorum quorum, Done done) {
+    Owners owners = key.owners();
+    List<NodeName> all = owners.committed();
     if (own.count() > 1
         || own.sizeBytes() > ByteBudget.SMALL_BYTES
-        || countCurrent(shard, owners) < wanted) {
+        || all.size() > Long.SIZE
+        || !quorum.isMetBy(
+            all, i -> i == owners.ownPlace() || isCurrent(shard, owners, all.get(i)))) {
       return false;
     }
-    Confirmation begun = new Confirmation(shard, entry, owners, own, wanted, done);
-    for (int i = 0; i < wanted; i++) {
+    Confirmation begun = new Confirmation(shard, key, own, quorum, done);
+    while (!begun.isQuorum(begun.asked)) {
       if (!begun.askNext()) {
         begun.end();
         return false;
@@ -76,13 +88,8 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
     return true;
   }
 
-  private static int countCurrent(RequestShard shard, Owners owners) {
-    int count = 0;
-    List<NodeName> all = owners.committed();
-    for (int i = 0; i < all.size(); i++) {
-      count += isCurrent(shard, owners, all.get(i)) ? 1 : 0;
-    }
-    return count;
+  private boolean isQuorum(long bits) {
+    return quorum.isMetBy(owners.committed(), i -> (bits & 1L << i) != 0);
   }
 
   private static boolean isCurrent(RequestShard shard, Owners owners, NodeName node) {
@@ -97,6 +104,7 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
     while (next < all.size()) {
       NodeName node = all.get(next++);
       if (isCurrent(shard, owners, node) && call(node, this, this::question) != 0) {
+        asked |= 1L << (next - 1);
         return true;
       }
     }
@@ -128,8 +136,8 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
       finish(false);
       return;
     }
-    missing--;
-    if (missing == 0) {
+    confirmed |= 1L << owners.committed().indexOf(from);
+    if (isQuorum(confirmed)) {
       finish(true);
     }
   }
@@ -158,10 +166,10 @@ final class Confirmation extends Operation implements Calls.TimedAnswer {
     awaitMore();
   }
 
-  private void finish(boolean confirmed) {
+  private void finish(boolean areSame) {
     if (!isEnded()) {
       end();
-      done.onAnswered(confirmed);
+      done.onAnswered(areSame);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -35,13 +36,13 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
   }
 
   /**
-   * @param needed how many replicas must answer
+   * @param quorum of the replicas that must answer
    * @param wantsValues whether all live values must be at hand
    * @param isPatient whether to wait until the deadline for replicas to come back; if not, it ends
    *     as soon as nobody is left to ask
    * @param deadlineNanos by {@code RequestTime}, which may run slower than the clock
    */
-  public record Plan(int needed, boolean wantsValues, boolean isPatient, long deadlineNanos) {}
+  public record Plan(Quorum quorum, boolean wantsValues, boolean isPatient, long deadlineNanos) {}
 
   private final EntryId entry;
   private final Owners owners;
@@ -83,7 +84,7 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
         new Asking(
             owners.selfFirst(),
             owners.copies(),
-            plan.needed,
+            plan.quorum,
             node -> shard.reports().isCurrent(owners.partition(), node));
     this.quorum = new ReadQuorum(asking);
     long hedgeNanos = shard.hedgeDelay().nanos();
@@ -103,7 +104,12 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
 
   /** How many replicas must answer. */
   int needed() {
-    return plan.needed;
+    return plan.quorum.size();
+  }
+
+  /** Whether the replicas that have answered meet a quorum. */
+  boolean hasMet(Quorum other) {
+    return asking.hasMet(other);
   }
 
   /** How many replicas have answered. */
@@ -350,7 +356,7 @@ public final class Gather extends Operation implements Calls.TimedAnswer {
     }
     if (now >= deadlineNanos) {
       asking.onTimeout(now);
-      boolean isEnough = asking.answered() >= plan.needed && missing() == null;
+      boolean isEnough = asking.hasMet(plan.quorum) && missing() == null;
       if (!isEnough && plan.isPatient) {
         deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
       }

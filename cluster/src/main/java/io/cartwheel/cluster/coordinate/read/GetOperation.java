@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
@@ -10,6 +11,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -58,7 +60,7 @@ public final class GetOperation {
     Keyspace keyspace = shard.ring().keyspaces().of(entry.key());
     Owners owners = shard.ring().owners(table.partitionOf(entry), keyspace.n());
     boolean isEnough =
-        keyspace.quorums(owners.copies()).r(request.r()) == 1 && owners.ownPlace() >= 0;
+        keyspace.quorums(owners.copies()).read(request.r()).isOne() && owners.ownPlace() >= 0;
     StoredRow stored = isEnough ? lookIfCurrent(shard, entry, owners.partition()) : null;
     return stored == null ? null : show(shard, keyspace, stored.row());
   }
@@ -73,37 +75,23 @@ public final class GetOperation {
   }
 
   public void start() {
-    Owners owners = owners();
-    int needed = needed(owners);
-    Row own = currentRow(owners);
-    if (own == null) {
-      gather();
-    } else if (needed == 1) {
+    KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
+    Quorum quorum = key.policy().read(r);
+    Row own = currentRow(key.owners());
+    if (own != null && quorum.isOne()) {
       answer(own);
-    } else if (!Confirmation.begin(
-        shard,
-        entry,
-        owners,
-        own,
-        needed - 1,
-        confirmed -> {
-          if (confirmed) {
-            answer(own);
-          } else {
-            gather();
-          }
-        })) {
+    } else if (own == null
+        || !Confirmation.begin(shard, key, own, quorum, same -> onDigests(own, same))) {
       gather();
     }
   }
 
-  private Owners owners() {
-    PartitionTable table = shard.ring().requireTable();
-    return shard.ring().owners(table.partitionOf(entry), keyspace.n());
-  }
-
-  private int needed(Owners owners) {
-    return keyspace.quorums(owners.copies()).r(r);
+  private void onDigests(Row own, boolean areSame) {
+    if (areSame) {
+      answer(own);
+    } else {
+      gather();
+    }
   }
 
   /** The row at this node, if that is a current owner and has it at hand; else null. */
@@ -117,15 +105,9 @@ public final class GetOperation {
 
   private void gather() {
     readTime = shard.hybrid().now();
-    Owners owners = owners();
-    int needed = needed(owners);
-    new Gather(
-            shard,
-            entry,
-            owners,
-            new Gather.Plan(needed, true, true, deadlineNanos),
-            this::onGathered)
-        .step();
+    KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
+    Gather.Plan plan = new Gather.Plan(key.policy().read(r), true, true, deadlineNanos);
+    new Gather(shard, entry, key.owners(), plan, this::onGathered).step();
   }
 
   private void onGathered(Gather gather, Gather.End end) {

@@ -1,12 +1,16 @@
 /**
- * Reading one row from R replicas. In the usual case {@code Confirmation} finds that they hold the
- * same. Otherwise {@link io.cartwheel.cluster.coordinate.read.Gather} asks them, for a reader or
- * for a write that has to know what is there; {@code Asking} decides whom, and {@code ReadQuorum}
- * what the answers say together. What replicas send in reply stays within the bounds of {@code
- * operation}; large values that wait for other replicas take room from {@code
- * CoordinatorSettings.Rooms}, or are read again.
+ * Reading from a quorum of replicas.
  *
- * <p>May import {@code operation}. Start with {@link
- * io.cartwheel.cluster.coordinate.read.GetOperation}.
+ * <p>{@link io.cartwheel.cluster.coordinate.read.GetOperation} reads one row. Usually {@code
+ * Confirmation} finds that the replicas hold the same. Otherwise {@code Gather} asks them for their
+ * rows; {@code Asking} decides whom, and {@code ReadQuorum} what the answers say together.
+ *
+ * <p>{@link io.cartwheel.cluster.coordinate.read.QueryOperation} routes a query on collections to a
+ * node whose {@code Queries} run it, as a {@code CollectionOperation}. Queries, and writes that
+ * depend on what is stored, begin with a {@link io.cartwheel.cluster.coordinate.read.ReadCheck}.
+ *
+ * <p>Large values that wait for other replicas reserve memory, or are read again.
+ *
+ * <p>May import {@code operation}. Start with {@code GetOperation}, then {@code ReadCheck}.
  */
 package io.cartwheel.cluster.coordinate.read;

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   PartitionScan(
       RequestShard shard,
       Owners owners,
-      int needed,
+      Quorum needed,
       Range range,
       long deadlineNanos,
       Runnable done) {
@@ -74,7 +75,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   }
 
   int needed() {
-    return asking.needed();
+    return asking.quorum().size();
   }
 
   List<Scanned> pages() {
@@ -168,7 +169,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
     asking.onTimeout(now - shard.settings().replicaTimeoutNanos());
     if (now >= deadlineNanos) {
       asking.onTimeout(now);
-      isEnough = asking.answered() >= asking.needed();
+      isEnough = asking.hasMet(asking.quorum());
       if (!isEnough) {
         deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
       }

@@ -10,7 +10,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.ring.Quorums;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,12 +140,9 @@ public final class ScanOperation {
   private PartitionScan scanOf(int partition, PartitionScan.Range range) {
     Owners owners = shard.ring().owners(partition);
     int all = owners.copies();
-    int needed = 1;
+    Quorum needed = new Quorum(1);
     for (Keyspace keyspace : shard.ring().keyspaces().all()) {
-      Quorums quorums = keyspace.quorums(all);
-      int wanted = request.misses() ? quorums.r() : quorums.strictR();
-      // Every owner that is not asked may be one of this keyspace's.
-      needed = Math.max(needed, all - quorums.n() + wanted);
+      needed = needed.and(keyspace.quorums(all).scan(all, request.misses()));
     }
     long deadlineNanos = begunNanos + shard.settings().requestTimeoutNanos();
     return new PartitionScan(shard, owners, needed, range, deadlineNanos, this::onPartition);

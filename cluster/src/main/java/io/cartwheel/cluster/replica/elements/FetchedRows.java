@@ -29,7 +29,13 @@ final class FetchedRows {
   private final Runnable onFetched;
   private Map<EntryId, StoredRow> kept = new HashMap<>();
   private final Set<EntryId> wanted = new LinkedHashSet<>();
-  private final Room room;
+  private Room room;
+
+  /** The generation before {@link #kept}, and its memory. A row that is used again moves up. */
+  private Map<EntryId, StoredRow> older = Map.of();
+
+  private @Nullable Room olderRoom;
+
   private int fetching;
 
   /**
@@ -45,7 +51,7 @@ final class FetchedRows {
   @Nullable StoredRow find(EntryId id, Use use) {
     StoredRow row = null;
     if (!ports.rows().isAwaited(id)) {
-      row = kept.isEmpty() ? null : kept.get(id);
+      row = findKept(id);
       if (row == null && use == Use.OVERWRITE) {
         row = ports.rows().findToOverwrite(id);
       }
@@ -66,6 +72,26 @@ final class FetchedRows {
     return row;
   }
 
+  private @Nullable StoredRow findKept(EntryId id) {
+    StoredRow row = kept.isEmpty() ? null : kept.get(id);
+    if (row == null && !older.isEmpty()) {
+      row = older.get(id);
+      if (row != null) {
+        keep(id, row);
+      }
+    }
+    return row;
+  }
+
+  private boolean keep(EntryId id, StoredRow row) {
+    boolean fits =
+        kept.containsKey(id) || room.take(OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, row.row()));
+    if (fits) {
+      kept.put(id, row);
+    }
+    return fits;
+  }
+
   private void fetch() {
     List<EntryId> some =
         wanted.stream().limit(ports.rows().isBusyReading() ? FEW : AT_ONCE).toList();
@@ -75,10 +101,7 @@ final class FetchedRows {
   }
 
   private void onRead(EntryId id, StoredRow row) {
-    if (kept.containsKey(id)
-        || room.take(OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, row.row()))) {
-      kept.put(id, row);
-    } else {
+    if (!keep(id, row)) {
       wanted.clear();
     }
     fetching--;
@@ -90,6 +113,9 @@ final class FetchedRows {
   void onStaged(EntryId id, StoredRow row) {
     if (!kept.isEmpty()) {
       kept.replace(id, row);
+    }
+    if (!older.isEmpty()) {
+      older.replace(id, row);
     }
   }
 
@@ -105,8 +131,26 @@ final class FetchedRows {
     return room;
   }
 
+  /** Lets go of the rows that nobody has used since the last call. */
+  void age() {
+    forgetOlder();
+    older = kept;
+    olderRoom = room;
+    kept = new HashMap<>();
+    room = new Room(ports.room());
+  }
+
+  private void forgetOlder() {
+    if (olderRoom != null) {
+      olderRoom.giveBack();
+      olderRoom = null;
+      older = Map.of();
+    }
+  }
+
   /** Nobody wants them any more. */
   void forget() {
+    forgetOlder();
     kept = kept.isEmpty() ? kept : new HashMap<>();
     room.giveBack();
   }

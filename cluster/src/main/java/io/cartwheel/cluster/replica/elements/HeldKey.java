@@ -18,6 +18,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ final class HeldKey implements OwnElements.Held {
   private @Nullable ReadAhead readAhead;
   private boolean isStamping;
   private long departures;
-  private long oldestArrival = Long.MAX_VALUE;
+  private List<Watch> watches = List.of();
 
   /** How often it has been looked up since it was opened. */
   long uses;
@@ -220,21 +221,41 @@ final class HeldKey implements OwnElements.Held {
   }
 
   private void onArrived(Row before, Row after) {
-    for (int i = 0; i < after.count(); i++) {
+    for (int i = 0; !watches.isEmpty() && i < after.count(); i++) {
       Sibling one = after.sibling(i);
-      if (one.time() < oldestArrival
-          && one.form() == Sibling.Form.VALUE
-          && !before.context().covers(one)) {
-        oldestArrival = one.time();
+      if (one.form() == Sibling.Form.VALUE && !before.context().covers(one)) {
+        watches.forEach(watch -> watch.oldest = Math.min(watch.oldest, one.time()));
       }
     }
   }
 
   @Override
-  public long takeOldestArrival() {
-    long time = oldestArrival;
-    oldestArrival = Long.MAX_VALUE;
-    return time;
+  public OwnElements.ArrivalWatch watchArrivals() {
+    Watch watch = new Watch();
+    watches = new ArrayList<>(watches);
+    watches.add(watch);
+    return watch;
+  }
+
+  private final class Watch implements OwnElements.ArrivalWatch {
+    private long oldest = Long.MAX_VALUE;
+
+    @Override
+    public long takeOldest() {
+      long time = oldest;
+      oldest = Long.MAX_VALUE;
+      return time;
+    }
+
+    @Override
+    public void close() {
+      watches.remove(this);
+    }
+  }
+
+  @Override
+  public void ageFetched() {
+    open.fetched.age();
   }
 
   @Override

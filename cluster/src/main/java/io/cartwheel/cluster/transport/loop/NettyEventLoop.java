@@ -199,11 +199,7 @@ public final class NettyEventLoop implements EventLoop {
     return atTurnEnd.get(phase);
   }
 
-  /**
-   * The phase that runs now, null while the turn takes its input; only on the loop.
-   *
-   * <p>What is registered for a later phase than this still runs in this turn.
-   */
+  @Override
   public @Nullable Phase running() {
     return running;
   }

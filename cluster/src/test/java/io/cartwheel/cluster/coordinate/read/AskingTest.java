@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ class AskingTest {
 
   @Test
   void next_asksNoMoreCurrentOnesThanNeeded() {
-    Asking asking = new Asking(NODES, 2, n -> true);
+    Asking asking = new Asking(NODES, new Quorum(2), n -> true);
     assertEquals(NODES.get(0), ask(asking, NODES));
     assertEquals(NODES.get(1), ask(asking, NODES));
     assertNull(asking.next(NODES::contains));
@@ -31,14 +32,14 @@ class AskingTest {
   @Test
   void next_triesUnreachableNodesLast() {
     List<NodeName> up = List.of(NODES.get(2));
-    Asking asking = new Asking(NODES, 2, n -> false);
+    Asking asking = new Asking(NODES, new Quorum(2), n -> false);
     assertEquals(NODES.get(2), ask(asking, up));
     assertEquals(NODES.get(0), ask(asking, up));
   }
 
   @Test
   void silentReplica_countsWhenItAnswersLate() {
-    Asking asking = new Asking(NODES, 2, n -> true);
+    Asking asking = new Asking(NODES, new Quorum(2), n -> true);
     ask(asking, NODES);
     ask(asking, NODES);
     asking.onTimeout(Long.MAX_VALUE);
@@ -49,7 +50,7 @@ class AskingTest {
 
   @Test
   void replicaThatTurnsOutNotCurrent_isReplacedByACurrentOne() {
-    Asking asking = new Asking(NODES, 2, n -> true);
+    Asking asking = new Asking(NODES, new Quorum(2), n -> true);
     ask(asking, NODES);
     ask(asking, NODES);
     asking.onAnswered(NODES.get(0), false);
@@ -62,7 +63,7 @@ class AskingTest {
 
   @Test
   void slowReplica_isReplacedOnlyWhereAnotherCanBeAsked() {
-    Asking asking = new Asking(NODES, 2, n -> true);
+    Asking asking = new Asking(NODES, new Quorum(2), n -> true);
     ask(asking, NODES);
     ask(asking, NODES);
     assertEquals(NODES.get(0), asking.replaceSlowest(NODES::contains));
@@ -77,7 +78,7 @@ class AskingTest {
   @Test
   void whereTooFewAreCurrent_allReachableOwnersAreHeardOrSilent() {
     List<NodeName> up = NODES.subList(0, 3);
-    Asking asking = new Asking(NODES, 3, 2, n -> n.equals(NODES.get(2)));
+    Asking asking = new Asking(NODES, 3, new Quorum(2), n -> n.equals(NODES.get(2)));
     up.forEach(node -> assertEquals(node, ask(asking, up)));
     assertNull(asking.next(up::contains));
     asking.onAnswered(NODES.get(0), false);
@@ -90,7 +91,7 @@ class AskingTest {
 
   @Test
   void askAgain_leavesOutWhoHasAnswered() {
-    Asking asking = new Asking(NODES.subList(0, 2), 2, n -> false);
+    Asking asking = new Asking(NODES.subList(0, 2), new Quorum(2), n -> false);
     ask(asking, NODES);
     ask(asking, NODES);
     asking.onAnswered(NODES.get(0), false);
@@ -123,7 +124,7 @@ class AskingTest {
   }
 
   private static void walk(List<NodeName> three, int needed, int believed, int up, int events) {
-    Asking asking = new Asking(three, needed, n -> bit(believed, three.indexOf(n)));
+    Asking asking = new Asking(three, new Quorum(needed), n -> bit(believed, three.indexOf(n)));
     Set<NodeName> reachable = new TreeSet<>();
     for (int i = 0; i < 3; i++) {
       if (bit(up, i)) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
@@ -50,7 +51,7 @@ class ReadQuorumTest {
   }
 
   private ReadQuorum quorum(int needed) {
-    asking = new Asking(NODES, needed, n -> true);
+    asking = new Asking(NODES, new Quorum(needed), n -> true);
     for (NodeName node = asking.next(n -> true); node != null; node = asking.next(n -> true)) {
       asking.onAsked(node, 0);
     }
@@ -127,7 +128,7 @@ class ReadQuorumTest {
 
   @Test
   void addFetched_ofAFallbackThatHasHandedOnWhatItTold_doesNotCount() {
-    Asking asking = new Asking(NODES, 1, 2, n -> true);
+    Asking asking = new Asking(NODES, 1, new Quorum(2), n -> true);
     ReadQuorum quorum = new ReadQuorum(asking);
     Row row = overwrite(Row.EMPTY, "v");
     quorum.add(NODES.get(0), Row.EMPTY, true);

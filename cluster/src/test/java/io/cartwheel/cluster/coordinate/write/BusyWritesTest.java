@@ -95,7 +95,7 @@ class BusyWritesTest {
   @Test
   void silenceWhileNobodyIsMissing_isWaitedFor() {
     cluster.nodes.values().forEach(node -> node.isWhole = true);
-    cluster.lost = s -> s.is(Merged.class);
+    cluster.lost = s -> s.is(Merged.class) || !s.replies().isEmpty();
     Later<Result<byte[]>> write = cluster.incr(3, "k");
     cluster.time.advanceMillis(2_500);
     assertFalse(write.isDone());

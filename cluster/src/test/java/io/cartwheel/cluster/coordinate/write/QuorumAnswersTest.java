@@ -154,7 +154,7 @@ class QuorumAnswersTest {
   void deleteSentTwice_saysThatItHasDeleted() {
     cluster.awaitReply(cluster.set(1, "k", "v"));
     cluster.settle();
-    cluster.lost = s -> s.is(Message.Forwarded.class);
+    cluster.lost = s -> !s.replies().isEmpty();
     Later<Result<byte[]>> delete = cluster.write(3, "k", Kind.PLAIN, "DEL");
     cluster.time.advanceMillis(250);
     cluster.lost = s -> false;
@@ -165,7 +165,7 @@ class QuorumAnswersTest {
   void deleteSentTwice_thatFindsLaterOnesDoesNotGuess() {
     cluster.awaitReply(cluster.set(1, "k", "v"));
     cluster.settle();
-    cluster.lost = s -> s.is(Message.Forwarded.class);
+    cluster.lost = s -> !s.replies().isEmpty();
     Later<Result<byte[]>> delete = cluster.write(3, "k", Kind.PLAIN, "DEL");
     cluster.time.advanceMillis(10);
     cluster.awaitReply(cluster.set(1, "k", "w"));

@@ -47,8 +47,8 @@ class StrangeForwardsTest {
     cluster.settle();
     assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
     return cluster.sent.subList(before, cluster.sent.size()).stream()
-        .filter(s -> s.message() instanceof Forwarded)
-        .map(s -> ((Forwarded) s.message()).outcome())
+        .flatMap(s -> s.replies().stream())
+        .map(Forwarded::outcome)
         .toList();
   }
 

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
-import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Commands on one key, in one step: either all read or all write. It ends early after one that
  * needs more steps, or when it has done much; the others are then sent again.
  */
-record BatchUpdate(List<Update> commands, boolean isQuery)
-    implements CommandUpdate, Update.OfElements {
+record BatchUpdate(List<CommandUpdate> commands, boolean isQuery)
+    implements CommandUpdate.OfElements {
   static final Opcode OPCODE = new Opcode(90, BatchUpdate::read);
 
   private static final int ENOUGH_ELEMENTS = 1_024;
@@ -57,7 +57,7 @@ record BatchUpdate(List<Update> commands, boolean isQuery)
   }
 
   /** So that the disk is asked for all of them at once; unless they want the same, as pops do. */
-  private static void fetchFor(List<Update> later, Draft key) {
+  private static void fetchFor(List<CommandUpdate> later, Draft key) {
     for (int i = 0; i < later.size() && key.occasion().work() <= ENOUGH_ELEMENTS; i++) {
       int missing = key.missing();
       try {
@@ -71,14 +71,14 @@ record BatchUpdate(List<Update> commands, boolean isQuery)
   }
 
   @Override
-  public boolean runsAnywhere() {
-    return isQuery;
+  public int place() {
+    return QueryRequest.ANY_OWNER;
   }
 
   @Override
   public int valueBytes() {
     int bytes = 0;
-    for (Update command : commands) {
+    for (CommandUpdate command : commands) {
       bytes += command.valueBytes();
     }
     return bytes;
@@ -93,7 +93,7 @@ record BatchUpdate(List<Update> commands, boolean isQuery)
   }
 
   private static BatchUpdate read(FieldReader in) {
-    List<Update> commands = new ArrayList<>();
+    List<CommandUpdate> commands = new ArrayList<>();
     for (int left = in.count(); left > 0; left--) {
       commands.add(in.update());
     }

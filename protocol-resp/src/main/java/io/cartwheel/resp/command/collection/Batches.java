@@ -3,10 +3,10 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -97,7 +97,7 @@ public final class Batches {
   private final class Batch {
     private final Kind kind;
     private final List<Part> parts = new ArrayList<>(1);
-    private final List<Update> updates = new ArrayList<>(1);
+    private final List<CommandUpdate> updates = new ArrayList<>(1);
     private long bytes;
 
     Batch(Kind kind) {

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs an {@link Action}. */
 record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   private static final int CODE = 60;
   private static final Opcode WRITTEN = opcode(name -> null);
 
@@ -103,7 +103,7 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
   }
 
   @Override
-  public boolean runsAnywhere() {
-    return isQuery;
+  public int place() {
+    return QueryRequest.ANY_OWNER;
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
@@ -17,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A node gives up places at the coordinator of their keys, which are of one slot. */
-record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate, Update.OfElements {
+record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
           79,

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param from how many replies come before the page; {@link #END} drops the snapshot
  */
 record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
           70,

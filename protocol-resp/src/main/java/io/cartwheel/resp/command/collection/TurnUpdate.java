@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.FieldWriter;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param claims for the first keys of the request
  */
 record TurnUpdate(CollectionUpdate command, List<Lines.Claim> claims, boolean hasWaited)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   private static final int CODE = 78;
   private static final Opcode WRITTEN = opcode(name -> null);
 

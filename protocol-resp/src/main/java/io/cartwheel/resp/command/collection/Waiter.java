@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Blocking;
@@ -144,13 +143,10 @@ final class Waiter {
     CommandUpdate update =
         SignedUpdate.of(
             new TurnUpdate(part, attempt.claims(), wait != null), call.client().tracker());
-    call.services()
-        .coordinator()
-        .write(
-            update.isQuery()
-                ? WriteRequest.query(tried, update)
-                : WriteRequest.readModifyWrite(tried, update, 0),
-            result -> call.client().run(() -> onTried(tried, result)));
+    update.send(
+        call.services().coordinator(),
+        tried,
+        result -> call.client().run(() -> onTried(tried, result)));
   }
 
   private void onTried(List<Key> tried, Result<byte[]> result) {
@@ -214,9 +210,7 @@ final class Waiter {
     }
     for (List<Integer> ofSlot : bySlot.values()) {
       LeaveUpdate update = new LeaveUpdate(ofSlot.stream().map(places::get).toList());
-      call.services()
-          .coordinator()
-          .write(WriteRequest.query(List.of(keys.get(ofSlot.get(0))), update), result -> {});
+      update.send(call.services().coordinator(), List.of(keys.get(ofSlot.get(0))), result -> {});
     }
   }
 }

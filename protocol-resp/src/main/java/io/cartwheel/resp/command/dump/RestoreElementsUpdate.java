@@ -4,7 +4,6 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.StepSize;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param bornMillis of the collection that it adds to; 0 if it founds one
  */
 record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean isLast)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
           72,

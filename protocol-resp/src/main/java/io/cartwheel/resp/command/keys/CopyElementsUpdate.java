@@ -5,7 +5,6 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.collection.Snapshot;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CopyElementsUpdate(
     boolean renames, boolean replaces, boolean isOnlyStep, @Nullable Cursor cursor)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
           71,

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.keys;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
@@ -104,7 +103,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   }
 
   /** Answers the context of the destination. */
-  private record Look() implements CommandUpdate, Update.OfElements {
+  private record Look() implements CommandUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
       return ReplyBytes.encode(Reply.bulk(contextOf(keys.get(0))));
@@ -122,7 +121,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   }
 
   /** Answers the version and the contents of the source. */
-  private record Read() implements CommandUpdate, Update.OfElements {
+  private record Read() implements CommandUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
       return ReplyBytes.encode(read(keys.get(0)));
@@ -152,7 +151,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   }
 
   /** Overwrites the destination, unless somebody else has: perhaps by the same RENAME. */
-  private record Put(byte[] contents, byte[] context) implements CommandUpdate, Update.OfElements {
+  private record Put(byte[] contents, byte[] context) implements CommandUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
       if (!Arrays.equals(context, contextOf(keys.get(0)))) {
@@ -180,7 +179,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   }
 
   /** Removes the source if it is still of this version. */
-  private record Remove(byte[] version) implements CommandUpdate, Update.OfElements {
+  private record Remove(byte[] version) implements CommandUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
       Draft key = keys.get(0);

@@ -4,7 +4,6 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
@@ -116,7 +115,11 @@ public final class PlanExecutor {
    * Sends a write and does nothing else; for one that stands for the first steps of several plans.
    */
   public void send(Plan.Write write, Consumer<Result<byte[]>> done) {
-    coordinator.write(request(write), done);
+    if (write.update().isQuery()) {
+      write.update().send(coordinator, write.keys(), done);
+    } else {
+      coordinator.write(request(write), done);
+    }
   }
 
   /** Goes on with a plan whose first step, a write, has had this result. */
@@ -126,7 +129,7 @@ public final class PlanExecutor {
   }
 
   private static boolean isLookup(Plan.Write write) {
-    return write.update().isQuery() && write.update().place() == Update.ANY_PLACE;
+    return write.update().isQuery() && write.update().place() < 0;
   }
 
   private Reply onWritten(
@@ -154,10 +157,8 @@ public final class PlanExecutor {
     }
   }
 
-  private static WriteRequest request(Plan.Write write) {
-    if (write.update().isQuery()) {
-      return WriteRequest.query(write.keys(), write.update());
-    }
+  private static WriteRequest<byte[]> request(Plan.Write write) {
+
     if (write.past() != null) {
       return WriteRequest.context(write.keys(), write.update(), write.past(), write.w());
     }

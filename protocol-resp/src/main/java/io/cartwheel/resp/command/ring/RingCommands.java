@@ -10,7 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.ring.Quorums;
+import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -259,7 +259,7 @@ public final class RingCommands {
     Key key = new Key(call.arg(2));
     Keyspace keyspace = call.services().coordinator().keyspaceOf(key);
     Owners owners = ownership.of(ownership.partitionOf(key), keyspace.n());
-    Quorums quorums = keyspace.quorums(owners.copies());
+    QuorumPolicy quorums = keyspace.quorums(owners.copies());
     Set<NodeName> reachable = reachable(ring);
     StringBuilder text = new StringBuilder();
     new Line(text)

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
@@ -8,6 +7,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.command.update.SignedUpdate;
 import io.cartwheel.resp.protocol.Reply;
@@ -62,14 +62,12 @@ final class Evaluation {
     } else if (all.isEmpty()) {
       onOutcome(update.runWithoutKeys(call.nowMillis()));
     } else {
-      WriteRequest request =
-          update.isQuery()
-              ? WriteRequest.query(all, update)
-              : WriteRequest.readModifyWrite(
-                  all, SignedUpdate.of(update, call.client().tracker()), 0);
-      call.services()
-          .coordinator()
-          .write(request, result -> call.client().run(() -> onWritten(all, result)));
+      CommandUpdate sent =
+          update.isQuery() ? update : SignedUpdate.of(update, call.client().tracker());
+      sent.send(
+          call.services().coordinator(),
+          all,
+          result -> call.client().run(() -> onWritten(all, result)));
     }
   }
 

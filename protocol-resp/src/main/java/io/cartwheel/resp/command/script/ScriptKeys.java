@@ -28,7 +28,7 @@ final class ScriptKeys {
   private final long nowMillis;
 
   /**
-   * @param events as for {@link Update#run}
+   * @param events as for {@code CommandUpdate.run}
    */
   ScriptKeys(List<Draft> drafts, @Nullable List<Update.Event> events, long nowMillis) {
     this.drafts = new ArrayList<>(drafts);

@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.ReplyBytes;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a script at the coordinator of its keys, and answers as {@link Interpreter#run} does. */
 record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
-    implements CommandUpdate, Update.OfElements {
+    implements CommandUpdate.OfElements {
   private static final int CODE = 51;
   private static final Reply UNDECLARED =
       Reply.err(

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -54,7 +54,7 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   }
 
   @Override
-  public Update.Decision decide(List<Reading> current, long nowMillis) {
+  public CommandUpdate.Decision decide(List<Reading> current, long nowMillis) {
     return isPlain()
         ? new Outcome(StringValue.put(value, expiryMillis, nowMillis), Reply.OK).toDecision()
         : KeyUpdate.super.decide(current, nowMillis);

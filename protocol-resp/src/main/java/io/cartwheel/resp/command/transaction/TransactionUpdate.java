@@ -67,7 +67,7 @@ record TransactionUpdate(List<Watched> watched, List<Step> steps, long maxBytes)
   record Read(int key) implements Step {}
 
   /** Carries out an update of some keys, and answers what that replies. */
-  record Change(int[] keys, Update update) implements Step {
+  record Change(int[] keys, CommandUpdate update) implements Step {
     private void passOn(List<Event> its, @Nullable List<Event> all) {
       if (all != null) {
         its.forEach(event -> all.add(new Event(keys[event.key()], event.number())));

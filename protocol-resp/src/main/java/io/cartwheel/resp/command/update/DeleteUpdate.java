@@ -41,7 +41,7 @@ public record DeleteUpdate(@Nullable VersionVector past) implements CommandUpdat
   }
 
   @Override
-  public byte @Nullable [] earlierReply(Decision again) {
+  public byte @Nullable [] earlierResult(byte[] again) {
     // Without a token it leaves a tombstone only if something lived.
     return past == null ? DELETED.reply() : null;
   }

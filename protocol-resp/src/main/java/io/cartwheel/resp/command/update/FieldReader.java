@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.update;
 
-import io.cartwheel.cluster.request.Update;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FieldReader {
   private final byte[] buffer;
-  private final Update.@Nullable Decoder decoder;
+  private final @Nullable Updates decoder;
   private int at;
 
   FieldReader(byte[] buffer) {
@@ -20,13 +19,13 @@ public final class FieldReader {
   /**
    * @param decoder for {@link #update}
    */
-  FieldReader(byte[] buffer, Update.@Nullable Decoder decoder) {
+  FieldReader(byte[] buffer, @Nullable Updates decoder) {
     this.buffer = buffer;
     this.decoder = decoder;
   }
 
   /** An update that is a part of this one, written as its bytes. */
-  public Update update() {
+  public CommandUpdate update() {
     if (decoder == null) {
       throw new IllegalArgumentException("an update where none can be");
     }

@@ -28,8 +28,8 @@ public record SignedUpdate(CommandUpdate update, Tracker writer) implements Comm
   }
 
   @Override
-  public byte @Nullable [] earlierReply(Decision again) {
-    return update.earlierReply(again);
+  public byte @Nullable [] earlierResult(byte[] again) {
+    return update.earlierResult(again);
   }
 
   @Override

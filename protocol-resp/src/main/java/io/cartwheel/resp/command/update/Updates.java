@@ -28,7 +28,7 @@ public final class Updates implements Update.Decoder {
   }
 
   @Override
-  public Update decode(byte[] update) {
+  public CommandUpdate decode(byte[] update) {
     FieldReader in = new FieldReader(update, this);
     int version = in.u8();
     if (version != Opcode.VERSION) {
@@ -38,12 +38,12 @@ public final class Updates implements Update.Decoder {
     if (byCode[code] == null) {
       return refusal(update, "update " + code);
     }
-    Update decoded = byCode[code].reader().apply(in);
+    CommandUpdate decoded = byCode[code].reader().apply(in);
     in.end();
     return decoded;
   }
 
-  private static Update refusal(byte[] update, String what) {
+  private static CommandUpdate refusal(byte[] update, String what) {
     return new Unknown(
         update,
         ReplyBytes.encode(
@@ -51,7 +51,7 @@ public final class Updates implements Update.Decoder {
   }
 
   /** An update that this build cannot read; another node may. */
-  private record Unknown(byte[] encode, byte[] reply) implements Update {
+  private record Unknown(byte[] encode, byte[] reply) implements CommandUpdate {
     @Override
     public Decision decide(List<Reading> current, long nowMillis) {
       return new Decision(Collections.nCopies(current.size(), Change.NONE), reply);

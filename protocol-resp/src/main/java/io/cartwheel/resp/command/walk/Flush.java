@@ -137,7 +137,7 @@ public final class Flush {
 
   private void delete(byte[] key, AtomicBoolean all, Runnable end) {
     List<Key> keys = List.of(new Key(key));
-    WriteRequest request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
+    WriteRequest<byte[]> request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
     Retries retries = new Retries();
     Repetition.run(
         again -> {

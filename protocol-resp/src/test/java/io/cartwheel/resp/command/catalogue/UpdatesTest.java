@@ -116,13 +116,13 @@ class UpdatesTest {
   @ParameterizedTest
   @MethodSource("all")
   void whatIsDecoded_decidesAsWhatWasEncoded(CommandUpdate update) {
-    Update decoded = updates.decode(update.encode());
+    CommandUpdate decoded = updates.decode(update.encode());
     assertEquals(update.getClass(), decoded.getClass());
     for (String value : Arrays.asList(null, "10", "text")) {
       boolean hasTwoKeys = update instanceof CopyUpdate || update instanceof RenameUpdate;
       List<Reading> current = Collections.nCopies(hasTwoKeys ? 2 : 1, reading(value));
-      Update.Decision expected = update.decide(current, NOW);
-      Update.Decision actual = decoded.decide(current, NOW);
+      CommandUpdate.Decision expected = update.decide(current, NOW);
+      CommandUpdate.Decision actual = decoded.decide(current, NOW);
       assertArrayEquals(expected.reply(), actual.reply());
       assertEquals(text(expected.changes().get(0)), text(actual.changes().get(0)));
     }
@@ -165,7 +165,7 @@ class UpdatesTest {
   @Test
   void unknownUpdates_changeNothingAndAnswerAnError() {
     for (byte[] unknown : List.of(new byte[] {1, 99}, new byte[] {2, 1, 0})) {
-      Update.Decision decision =
+      CommandUpdate.Decision decision =
           updates.decode(unknown).decide(List.of(reading("1"), reading(null)), NOW);
       assertEquals(List.of(Update.Change.NONE, Update.Change.NONE), decision.changes());
       Reply.Error error = (Reply.Error) ReplyBytes.decode(decision.reply());
@@ -230,10 +230,10 @@ class UpdatesTest {
 
   @Test
   void deleteThatWasCarriedOutBefore_saysSoOrDoesNotKnow() {
-    Update.Decision again = DeleteUpdate.ALL.decide(List.of(Reading.NOTHING), NOW);
-    assertArrayEquals(ReplyBytes.encode(Reply.ONE), DeleteUpdate.ALL.earlierReply(again));
+    CommandUpdate.Decision again = DeleteUpdate.ALL.decide(List.of(Reading.NOTHING), NOW);
+    assertArrayEquals(ReplyBytes.encode(Reply.ONE), DeleteUpdate.ALL.earlierResult(again.reply()));
     // With a token it leaves a tombstone in any case.
     DeleteUpdate covered = new DeleteUpdate(VersionVector.of(new Dot(9, 1), 0));
-    assertNull(covered.earlierReply(covered.decide(List.of(Reading.NOTHING), NOW)));
+    assertNull(covered.earlierResult(covered.decide(List.of(Reading.NOTHING), NOW).reply()));
   }
 }

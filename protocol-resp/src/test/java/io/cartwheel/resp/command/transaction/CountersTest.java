@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.fake.Console;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -140,7 +140,7 @@ class CountersTest {
   }
 
   private static boolean hasChanged(Reading watched, Reading now) {
-    Update exec =
+    CommandUpdate exec =
         new TransactionUpdate(List.of(new TransactionUpdate.Watched(0, watched)), List.of(), 1_000);
     return Arrays.equals(StepAnswers.NOTHING_DONE, exec.decide(List.of(now), 0).reply());
   }
@@ -177,12 +177,14 @@ class CountersTest {
     List<TransactionUpdate.Step> steps = new ArrayList<>();
     for (String command : commands.split(" & ", -1)) {
       scratch.line(command);
-      Coordinator.WriteRequest write = scratch.coordinator.lastWrite;
+      Coordinator.WriteRequest<?> write = scratch.coordinator.lastWrite;
       Key key = Key.of(write.entries().get(0));
       if (!keys.contains(key)) {
         keys.add(key);
       }
-      steps.add(new TransactionUpdate.Change(new int[] {keys.indexOf(key)}, write.update()));
+      steps.add(
+          new TransactionUpdate.Change(
+              new int[] {keys.indexOf(key)}, (CommandUpdate) write.update()));
     }
     side.coordinator.write(
         Coordinator.WriteRequest.readModifyWrite(

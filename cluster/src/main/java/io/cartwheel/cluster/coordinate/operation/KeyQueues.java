@@ -1,0 +1,182 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import io.cartwheel.cluster.ring.EntryId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the requests of each key in order. A run of requests on one key alone begins together, as
+ * one group, and so shares a read-check and a replication. A request on several keys begins by
+ * itself, once it is at the head of all its queues. Pure.
+ *
+ * <p>A request on several keys enters all its queues at the same moment. So of any two requests
+ * that share keys, one comes first in all of them, and there is no deadlock.
+ *
+ * @param <W> a request, compared by identity
+ */
+public final class KeyQueues<W> {
+  /** Requests that begin together, all on exactly these keys. */
+  public record Group<W>(List<? extends EntryId> keys, List<W> requests) {}
+
+  /** A queued request; compared by identity. */
+  private static final class Waiting<W> {
+    final List<? extends EntryId> keys;
+    final W request;
+
+    Waiting(List<? extends EntryId> keys, W request) {
+      this.keys = keys;
+      this.request = request;
+    }
+  }
+
+  private static final class Queue<W> {
+    private @Nullable Waiting<W> first;
+
+    /** Those behind the first: seldom any. */
+    private @Nullable ArrayDeque<Waiting<W>> others;
+
+    boolean running;
+
+    void add(Waiting<W> last) {
+      if (first == null) {
+        first = last;
+      } else {
+        others = others == null ? new ArrayDeque<>() : others;
+        others.add(last);
+      }
+    }
+
+    void removeFirst() {
+      first = others == null ? null : others.poll();
+    }
+
+    int size() {
+      return (first == null ? 0 : 1) + (others == null ? 0 : others.size());
+    }
+  }
+
+  /** Looked up by key only, never iterated over. */
+  private final Map<EntryId, Queue<W>> queues = new HashMap<>();
+
+  /** Queues whose next group may be able to begin. */
+  private final ArrayDeque<Queue<W>> ready = new ArrayDeque<>();
+
+  private final int limitPerKey;
+  private final BiPredicate<W, W> joins;
+  private final Consumer<Group<W>> runner;
+  private boolean isBeginning;
+
+  /**
+   * @param joins whether a request may be in the group of an earlier one
+   * @param runner runs a group, and calls {@link #end} for it, at once or later
+   */
+  public KeyQueues(int limitPerKey, BiPredicate<W, W> joins, Consumer<Group<W>> runner) {
+    this.limitPerKey = limitPerKey;
+    this.joins = joins;
+    this.runner = runner;
+  }
+
+  /**
+   * Appends a request; {@link #beginReady} follows.
+   *
+   * @param keys without duplicates
+   * @return false if one of the queues is full; the request is then in none of them
+   */
+  public boolean offer(List<? extends EntryId> keys, W request) {
+    for (int k = 0; k < keys.size() && keys.size() > 1; k++) {
+      Queue<W> queue = queues.get(keys.get(k));
+      if (queue != null && queue.size() >= limitPerKey) {
+        return false;
+      }
+    }
+    Waiting<W> waiting = new Waiting<>(keys, request);
+    for (int k = 0; k < keys.size(); k++) {
+      Queue<W> queue = queues.computeIfAbsent(keys.get(k), key -> new Queue<>());
+      if (queue.size() >= limitPerKey) {
+        return false;
+      }
+      if (queue.first == null && !queue.running) {
+        ready.add(queue);
+      }
+      queue.add(waiting);
+    }
+    return true;
+  }
+
+  /** Begins all groups that may. One that ends at once does not deepen the stack. */
+  public void beginReady() {
+    if (isBeginning) {
+      return;
+    }
+    isBeginning = true;
+    for (Queue<W> queue = ready.poll(); queue != null; queue = ready.poll()) {
+      Waiting<W> head = queue.running ? null : queue.first;
+      if (head != null && head.keys.size() == 1) {
+        runner.accept(takeRun(queue, head));
+      } else if (head != null && takeAlone(head)) {
+        runner.accept(new Group<>(head.keys, List.of(head.request)));
+      }
+    }
+    isBeginning = false;
+  }
+
+  private Group<W> takeRun(Queue<W> queue, Waiting<W> head) {
+    queue.running = true;
+    queue.removeFirst();
+    if (queue.first == null) {
+      return new Group<>(head.keys, List.of(head.request));
+    }
+    List<W> requests = new ArrayList<>(queue.size() + 1);
+    requests.add(head.request);
+    for (Waiting<W> next = queue.first;
+        next != null && next.keys.size() == 1 && joins.test(next.request, head.request);
+        next = queue.first) {
+      requests.add(next.request);
+      queue.removeFirst();
+    }
+    return new Group<>(head.keys, requests);
+  }
+
+  private boolean takeAlone(Waiting<W> head) {
+    for (EntryId key : head.keys) {
+      if (queueOf(key).running || queueOf(key).first != head) {
+        return false;
+      }
+    }
+    for (EntryId key : head.keys) {
+      queueOf(key).removeFirst();
+      queueOf(key).running = true;
+    }
+    return true;
+  }
+
+  /** The group is through with its keys: their next groups begin. */
+  public void end(Group<W> group) {
+    for (int k = 0; k < group.keys.size(); k++) {
+      Queue<W> queue = queueOf(group.keys.get(k));
+      queue.running = false;
+      if (queue.first == null) {
+        queues.remove(group.keys.get(k));
+      } else {
+        ready.add(queue);
+      }
+    }
+    beginReady();
+  }
+
+  private Queue<W> queueOf(EntryId key) {
+    return Objects.requireNonNull(queues.get(key));
+  }
+
+  /** Keys with waiting or running requests. */
+  public int size() {
+    return queues.size();
+  }
+}

@@ -1,0 +1,91 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.QuorumPolicy;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.storage.Durability;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One key of a request, with its owners and quorums as they were when it was looked up. */
+public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, QuorumPolicy policy) {
+  /** Looks a key up in the present table. */
+  public static KeyReplicas of(Ring ring, EntryId entry) {
+    Keyspace keyspace = ring.keyspaces().of(entry.key());
+    Owners owners = ring.owners(ring.requireTable().partitionOf(entry), keyspace.n());
+    return new KeyReplicas(entry, keyspace, owners, keyspace.quorums(owners.copies()));
+  }
+
+  /** One for each of the entries, which are of one partition. */
+  public static List<KeyReplicas> of(Ring ring, List<? extends EntryId> entries) {
+    return entries.size() == 1
+        ? List.of(of(ring, entries.get(0)))
+        : entries.stream().map(entry -> of(ring, entry)).toList();
+  }
+
+  /** The key with the fewest copies. A request is routed by its owners, who own the others too. */
+  public static KeyReplicas narrowest(List<KeyReplicas> keys) {
+    KeyReplicas narrowest = keys.get(0);
+    for (int k = 1; k < keys.size(); k++) {
+      narrowest = keys.get(k).keyspace.n() < narrowest.keyspace.n() ? keys.get(k) : narrowest;
+    }
+    return narrowest;
+  }
+
+  /** Whether these are distinct entries of the partition, as a peer's must be. */
+  public static boolean areValid(Ring ring, List<? extends EntryId> entries, int partition) {
+    for (int k = 0; k < entries.size(); k++) {
+      if (ring.requireTable().partitionOf(entries.get(k)) != partition) {
+        return false;
+      }
+    }
+    return entries.size() == 1
+        || (!entries.isEmpty() && new HashSet<>(entries).size() == entries.size());
+  }
+
+  /**
+   * Why this node cannot coordinate requests on these keys now; null if it can.
+   *
+   * @param epoch of the partition's entry by which they were routed here
+   */
+  public static @Nullable AttemptResult refusal(
+      RequestShard shard, List<KeyReplicas> keys, long epoch) {
+    if (shard.rows().isSealed(keys.get(0).partition())) {
+      // BUSY makes the sender ask this node again, and no other in its place.
+      return AttemptResult.BUSY;
+    }
+    for (int k = 0; k < keys.size(); k++) {
+      Owners owners = keys.get(k).owners;
+      boolean mayStore =
+          owners.ownPlace() >= 0
+              || (owners.prefer(shard.self()) && shard.rows().hasRoomForOthers());
+      if (!mayStore || owners.epoch() != epoch) {
+        return AttemptResult.NOT_SERVING;
+      }
+    }
+    return null;
+  }
+
+  /** How durable the coordinator's own copy must be: as the strictest keyspace asks. */
+  public static Durability durability(List<KeyReplicas> keys) {
+    for (int k = 0; k < keys.size(); k++) {
+      Keyspace.Fsync fsync = keys.get(k).keyspace.fsync();
+      if (fsync == Keyspace.Fsync.ALWAYS || fsync == Keyspace.Fsync.ONE) {
+        return Durability.SYNCED;
+      }
+    }
+    return Durability.BUFFERED;
+  }
+
+  public int partition() {
+    return owners.partition();
+  }
+
+  /** Whether readers see only the latest of concurrent values. */
+  public boolean showsNewest() {
+    return keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
+  }
+}

@@ -1,0 +1,236 @@
+package io.cartwheel.cluster.coordinate.read;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.PendingRequest;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.OwnElements;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a group of requests on drafts of their keys, after a read-check. They run one after the
+ * other, in one step of the loop if nothing is missing from memory; those that meet a cache miss
+ * run again in a later step. What becomes of the drafts is up to the subclass: queries drop them,
+ * and writes store them.
+ *
+ * @param <T> a request
+ */
+public abstract class CollectionOperation<T extends PendingRequest> extends Operation {
+  /** After so many elements, or bytes of new rows, the loop's other work has its turn. */
+  private static final int STEP_ELEMENTS = 16_384;
+
+  private static final int STEP_BYTES = 256 << 10;
+
+  private static final Logger log = LoggerFactory.getLogger(CollectionOperation.class);
+
+  protected final HeldKeys keys;
+  private final boolean isAlone;
+  private final Occasion.Coordinator coordinator;
+
+  /** Those that have not run yet. */
+  private List<T> left;
+
+  private @Nullable ReadCheck readCheck;
+  private long patienceNanos;
+
+  /** When the first step began; 0 before. All runs look for the same elements. */
+  private long nowMillis;
+
+  private long stepElements;
+
+  protected CollectionOperation(RequestShard shard, List<KeyReplicas> replicas, List<T> requests) {
+    super(shard);
+    this.keys = new HeldKeys(shard.elements(), replicas);
+    this.left = requests;
+    this.isAlone = requests.size() == 1;
+    this.patienceNanos = shard.settings().requestTimeoutNanos();
+    int place = replicas.get(0).owners().preferenceList().indexOf(shard.self());
+    long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
+    this.coordinator = new Occasion.Coordinator(shard.minter(), shard.hybrid(), place, maxBytes);
+  }
+
+  /**
+   * Begins.
+   *
+   * @param purpose of the read-check; null if the requests read only snapshots, and need none
+   */
+  public final void start(ReadCheck.@Nullable Purpose purpose) {
+    if (purpose == null) {
+      onChecked(null);
+      return;
+    }
+    if (purpose == ReadCheck.Purpose.LOCAL_READ) {
+      // The first owner may have in memory what this node's disk is slow to deliver.
+      patienceNanos = shard.settings().replicaTimeoutNanos();
+    }
+    readCheck =
+        new CollectionReadCheck(
+            shard, keys, purpose, PendingRequest.lastDeadlineNanos(left), this::onChecked);
+    readCheck.start();
+  }
+
+  /** Why no step may run now; null if one may. */
+  protected abstract @Nullable AttemptResult refusal(List<T> requests, boolean hasHeardAllOwners);
+
+  /** The id under which a request's writes are stamped, and by which it draws random numbers. */
+  protected abstract RequestId idOf(T request);
+
+  /**
+   * Runs one request, by way of {@link #execute}. May throw what a {@link Draft} does.
+   *
+   * @return why it is refused, or null
+   */
+  protected abstract @Nullable AttemptResult run(T request, List<Draft> drafts);
+
+  /** How many bytes of new rows this step has made. */
+  protected long stepBytes() {
+    return 0;
+  }
+
+  /** These requests have run in this step and were not refused; they are to be answered. */
+  protected abstract void onStep(List<T> executed);
+
+  /** All requests have run or been refused: the next group of the keys may begin. */
+  protected abstract void onFinished();
+
+  private void onChecked(@Nullable AttemptResult unchecked) {
+    if (isEnded()) {
+      return;
+    }
+    AttemptResult refusal = refusal(left, readCheck == null || readCheck.hasHeardAllOwners());
+    if (refusal != null || unchecked != null) {
+      finish(refusal != null ? refusal : Objects.requireNonNull(unchecked));
+      return;
+    }
+    step();
+    if (left.isEmpty() || keys.any(OwnElements.Held::isCrowded)) {
+      boolean neverFits = isAlone && !left.isEmpty() && keys.any(OwnElements.Held::isTooLarge);
+      finish(neverFits ? AttemptResult.TOO_LARGE : AttemptResult.BUSY);
+      return;
+    }
+    setTimer(patienceNanos);
+    keys.whenFetched(this::onFetched);
+  }
+
+  /** Elements may have arrived from peers meanwhile, so the read-check has its say again. */
+  private void onFetched() {
+    if (readCheck == null || isEnded()) {
+      onChecked(null);
+    } else {
+      readCheck.conclude();
+    }
+  }
+
+  private void step() {
+    nowMillis = nowMillis == 0 ? shard.hybrid().expiry().nowMillis() : nowMillis;
+    stepElements = 0;
+    List<T> executed = new ArrayList<>(left.size());
+    List<T> later = new ArrayList<>(0);
+    List<Runnable> refusals = new ArrayList<>(0);
+    boolean missTheSame = false;
+    for (T request : left) {
+      if (missTheSame || stepElements >= STEP_ELEMENTS || stepBytes() >= STEP_BYTES) {
+        later.add(request);
+        continue;
+      }
+      int missingBefore = keys.get(0).missing();
+      try {
+        AttemptResult refusal = tryRun(request);
+        if (refusal == null) {
+          executed.add(request);
+        } else {
+          refusals.add(() -> request.end(refusal));
+        }
+      } catch (NotAtHand miss) {
+        later.add(request);
+        // It missed only what others had, and so would the next, as pops do.
+        missTheSame = keys.get(0).missing() == missingBefore;
+      }
+    }
+    left = later;
+    if (!executed.isEmpty()) {
+      onStep(executed);
+    }
+    refusals.forEach(Runnable::run);
+  }
+
+  private @Nullable AttemptResult tryRun(T request) {
+    Occasion occasion = new Occasion(coordinator, idOf(request), nowMillis, shard.events().lines());
+    try {
+      AttemptResult refusal = run(request, keys.drafts(occasion));
+      if (refusal == null) {
+        occasion.onAccepted();
+      }
+      return refusal;
+    } catch (StepTooLarge tooMuch) {
+      return AttemptResult.TOO_LARGE;
+    } catch (NotAtHand miss) {
+      if (occasion.isOverdue()) {
+        return AttemptResult.BUSY;
+      }
+      throw miss;
+    } finally {
+      stepElements += occasion.work();
+    }
+  }
+
+  /** Executes a request's update; returns why it is refused, or null. */
+  protected final @Nullable AttemptResult execute(T request, WorkingSet drafts) {
+    try {
+      request.requester().execute(drafts);
+    } catch (NotAtHand | StepTooLarge expected) {
+      throw expected;
+    } catch (RuntimeException defect) {
+      // It has touched only its drafts, so it need not stop this node, and then each next one.
+      log.error("a command on a collection has failed", defect);
+      return AttemptResult.refused(Outcome.DEFECT);
+    }
+    return request.requester().resultBytes() > maxBytes() ? AttemptResult.TOO_LARGE : null;
+  }
+
+  /** Asks for maintenance of those keys whose heads disagree with their elements. */
+  protected final void reportUnsettled(List<Draft> drafts) {
+    for (int k = 0; k < drafts.size(); k++) {
+      if (!drafts.get(k).isSettled()) {
+        keys.get(k).onUnsettled();
+      }
+    }
+  }
+
+  /** The limit of one request's result, and of its new rows. */
+  protected final long maxBytes() {
+    return coordinator.maxBytes();
+  }
+
+  private void finish(AttemptResult ofTheRest) {
+    end();
+    keys.release();
+    onFinished();
+    left.forEach(request -> request.end(ofTheRest));
+  }
+
+  @Override
+  protected final void onReachable(NodeName peer) {
+    // The read-check asks again by itself.
+  }
+
+  /** The disk takes long, or many deleted elements must be skipped. */
+  @Override
+  protected final void onTimer() {
+    finish(AttemptResult.BUSY);
+  }
+}

@@ -1,0 +1,98 @@
+package io.cartwheel.cluster.coordinate.read;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.ring.Quorum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read-check of requests on elements. For each key it compares digests, and {@linkplain CatchUp
+ * pulls} the difference into this node's own rows.
+ *
+ * <p>What comes from one replica may be just what another has removed. So replicas are asked again
+ * while elements arrive, a few times; after that only while values arrive that are older than what
+ * the replicas knew at first. A later value cannot have been removed before the requests began, so
+ * another coordinator's writes do not keep these waiting.
+ */
+final class CollectionReadCheck extends ReadCheck {
+  private static final int EAGER_ROUNDS = 3;
+
+  private final HeldKeys held;
+  private final long deadlineNanos;
+  private @Nullable AttemptResult unread;
+  private boolean hasPulled;
+
+  /** The latest write that others told of in the first round: a removal is stored with a head. */
+  private long toldTime;
+
+  // The counts of the held keys when this round began.
+  private long arrivals;
+  private long departures;
+
+  CollectionReadCheck(
+      RequestShard shard, HeldKeys held, Purpose purpose, long deadlineNanos, Listener listener) {
+    super(shard, held.replicas(), purpose, listener);
+    this.held = held;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  @Override
+  void onRound() {
+    hasPulled = false;
+    if (round() == EAGER_ROUNDS) {
+      held.watchArrivals();
+    }
+    arrivals = held.arrivals();
+    departures = held.departures();
+  }
+
+  @Override
+  void ask(int k, Quorum quorum) {
+    long patienceNanos =
+        shard.settings().attemptTimeoutMillis() * CoordinatorSettings.NANOS_PER_MILLI;
+    long untilNanos = Math.min(deadlineNanos, shard.time().nanos() + patienceNanos);
+    new CatchUp(shard, held.get(k), quorum, untilNanos, repair -> onRepaired(keys.get(k), repair))
+        .start(purpose != Purpose.LOCAL_READ);
+  }
+
+  private void onRepaired(KeyReplicas key, CatchUp repair) {
+    Quorum read = key.policy().read();
+    hasPulled |= repair.hasPulled();
+    if (round() == 1 && !read.isOne()) {
+      toldTime = Math.max(toldTime, repair.latestTime());
+    }
+    if (!repair.hasMet(read)) {
+      unread = AttemptResult.of(Outcome.UNREAD, repair.heard(), read.size());
+    } else if (repair.isWithoutOwners()) {
+      shard.events().onReadWithoutOwners(key.entry());
+    }
+    onAnswered(repair.hasHeardAllOwners());
+  }
+
+  @Override
+  @Nullable AttemptResult refusal() {
+    boolean isOutdated =
+        held.departures() != departures
+            || (purpose == Purpose.LOCAL_READ && held.arrivals() != arrivals);
+    return unread == null && isOutdated ? nobodyHeard() : unread;
+  }
+
+  @Override
+  boolean isStable() {
+    return round() < EAGER_ROUNDS
+        ? held.arrivals() == arrivals && !(hasPulled && keys.size() > 1)
+        : held.takeOldestArrival() >= toldTime;
+  }
+
+  @Override
+  @Nullable AttemptResult retryRefusal() {
+    return round() < EAGER_ROUNDS || shard.time().nanos() < deadlineNanos ? null : nobodyHeard();
+  }
+
+  private AttemptResult nobodyHeard() {
+    return AttemptResult.of(Outcome.UNREAD, 0, keys.get(0).policy().read().size());
+  }
+}

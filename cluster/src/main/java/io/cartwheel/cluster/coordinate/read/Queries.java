@@ -1,0 +1,181 @@
+package io.cartwheel.cluster.coordinate.read;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyQueues;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.PeerRequester;
+import io.cartwheel.cluster.coordinate.operation.PendingRequest;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.coordinate.read.ReadCheck.Purpose;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queries on collections that this shard executes, for its own clients and for peers. They wait
+ * neither for the keys' writes nor make them wait; queries on one key that arrive together share a
+ * read-check. On the shard's loop only.
+ */
+public final class Queries {
+  /** How a query has come here. */
+  enum Route {
+    /** This node is the keys' coordinator. */
+    COORDINATOR(Purpose.READ),
+    /** This node is another owner, and saves the query a hop if the replicas agree with it. */
+    LOCAL(Purpose.LOCAL_READ),
+    /** It reads snapshots that this node keeps. */
+    SNAPSHOT(null);
+
+    private final @Nullable Purpose purpose;
+
+    Route(@Nullable Purpose purpose) {
+      this.purpose = purpose;
+    }
+  }
+
+  private static final class Pending extends PendingRequest {
+    private final RequestId id;
+    private final Route route;
+
+    Pending(
+        List<? extends EntryId> keys,
+        Requester<?> from,
+        long deadlineNanos,
+        RequestId id,
+        Route route) {
+      super(keys, from, deadlineNanos);
+      this.id = id;
+      this.route = route;
+    }
+  }
+
+  private final RequestShard shard;
+  private final Update.Decoder decoder;
+  private final KeyQueues<Pending> queues;
+  private boolean isBeginDue;
+
+  public Queries(RequestShard shard, Update.Decoder decoder) {
+    this.shard = shard;
+    this.decoder = decoder;
+    this.queues =
+        new KeyQueues<>(
+            shard.settings().limits().writesPerKey(),
+            (later, first) -> later.route == first.route,
+            this::begin);
+  }
+
+  /** A peer forwards a client's query. A duplicate does no harm, and is executed again. */
+  public void onQuery(NodeName from, Message.Query query) {
+    Message refusal = shard.ring().refusal(from, query);
+    Update<?> update = refusal == null ? decodeOrNull(query) : null;
+    if (update == null) {
+      shard.send(
+          from, refusal != null ? refusal : new Message.NotServing(query.id(), query.partition()));
+      return;
+    }
+    Requester<?> peer = new PeerRequester<>(shard, update, from, query.id(), reply -> {});
+    submit(
+        query.keys(),
+        peer,
+        query.request(),
+        query.readsSnapshots() ? Route.SNAPSHOT : Route.COORDINATOR);
+  }
+
+  private @Nullable Update<?> decodeOrNull(Message.Query query) {
+    try {
+      boolean isValid = KeyReplicas.areValid(shard.ring(), query.keys(), query.partition());
+      return isValid ? decoder.decode(query.update()) : null;
+    } catch (IllegalArgumentException ofAnotherVersion) {
+      return null;
+    }
+  }
+
+  void submit(List<? extends EntryId> keys, Requester<?> from, RequestId id, Route route) {
+    long patienceNanos =
+        route == Route.LOCAL
+            ? shard.settings().replicaTimeoutNanos()
+            : shard.settings().requestTimeoutNanos();
+    Pending query = new Pending(keys, from, shard.time().nanos() + patienceNanos, id, route);
+    if (shard.rows().isStalled()) {
+      shard.refuse(query, AttemptResult.refused(Outcome.STALLED));
+    } else if (query.admit(shard) && !queues.offer(keys, query)) {
+      shard.refuse(query, AttemptResult.BUSY);
+    } else if (!isBeginDue) {
+      isBeginDue = true;
+      shard.loop().atTurnEnd(EventLoop.Phase.STAMP, this::beginArrived);
+    }
+  }
+
+  private void beginArrived() {
+    isBeginDue = false;
+    queues.beginReady();
+  }
+
+  private void begin(KeyQueues.Group<Pending> group) {
+    List<KeyReplicas> keys = KeyReplicas.of(shard.ring(), group.keys());
+    AttemptResult refusal = KeyReplicas.refusal(shard, keys, keys.get(0).owners().epoch());
+    if (refusal == null) {
+      new Run(keys, group).start(group.requests().get(0).route.purpose);
+    } else {
+      queues.end(group);
+      group.requests().forEach(query -> query.end(refusal));
+    }
+  }
+
+  /** Keys with queries under way. */
+  public int size() {
+    return queues.size();
+  }
+
+  private final class Run extends CollectionOperation<Pending> {
+    private final KeyQueues.Group<Pending> group;
+
+    Run(List<KeyReplicas> replicas, KeyQueues.Group<Pending> group) {
+      super(Queries.this.shard, replicas, group.requests());
+      this.group = group;
+    }
+
+    @Override
+    protected @Nullable AttemptResult refusal(List<Pending> queries, boolean hasHeardAllOwners) {
+      return KeyReplicas.refusal(
+          shard, keys.replicas(), shard.ring().epochOf(keys.replicas().get(0).partition()));
+    }
+
+    @Override
+    protected RequestId idOf(Pending query) {
+      return query.id;
+    }
+
+    @Override
+    protected @Nullable AttemptResult run(Pending query, List<Draft> drafts) {
+      reportUnsettled(drafts);
+      AttemptResult refusal =
+          execute(query, WorkingSet.ofDrafts(drafts, drafts.get(0).occasion().nowMillis(), false));
+      return refusal != null || query.requester().reserveReply() ? refusal : AttemptResult.BUSY;
+    }
+
+    /** They may have seen staged rows, and no reader may see what a crash could still undo. */
+    @Override
+    protected void onStep(List<Pending> executed) {
+      keys.get(0)
+          .whenStored(
+              List.of(keys.get(0).key()),
+              KeyReplicas.durability(keys.replicas()),
+              () -> executed.forEach(query -> query.end(AttemptResult.UNCHANGED)));
+    }
+
+    @Override
+    protected void onFinished() {
+      queues.end(group);
+    }
+  }
+}

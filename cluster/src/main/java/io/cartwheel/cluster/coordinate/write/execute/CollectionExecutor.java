@@ -1,0 +1,177 @@
+package io.cartwheel.cluster.coordinate.write.execute;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.CollectionOperation;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes writes on drafts of their keys. All rows that one step makes are staged together, and go
+ * to each replica in one message.
+ */
+final class CollectionExecutor extends CollectionOperation<PendingWrite> {
+  /** A row of the key at an index, as it was before the step and is now. */
+  private record Changed(int key, Row before, Row after) {}
+
+  private final WriteOperation operation;
+  private final Map<EntryId, Changed> changed = new LinkedHashMap<>();
+  private long stepBytes;
+
+  /** Hybrid time before this step's first write was stamped; 0 between steps. */
+  private long readTime;
+
+  CollectionExecutor(RequestShard shard, WriteOperation operation) {
+    super(shard, operation.keys(), operation.group().requests());
+    this.operation = operation;
+  }
+
+  @Override
+  protected @Nullable AttemptResult refusal(List<PendingWrite> writes, boolean hasHeardAllOwners) {
+    AttemptResult refusal = operation.refusal(writes);
+    for (int i = 0; i < writes.size() && refusal == null; i++) {
+      if (FailbackGuard.holdsUp(shard, writes.get(i), operation.keys(), hasHeardAllOwners)) {
+        refusal = AttemptResult.BUSY;
+      }
+    }
+    return refusal;
+  }
+
+  @Override
+  protected RequestId idOf(PendingWrite write) {
+    return write.write().request();
+  }
+
+  @Override
+  protected @Nullable AttemptResult run(PendingWrite write, List<Draft> drafts) {
+    long now = shard.hybrid().now();
+    readTime = readTime == 0 ? now : readTime;
+    if (write.isLate(shard.time().exactMachineNanos(), now)) {
+      return AttemptResult.refused(Outcome.LATE);
+    }
+    if (!write.write().kind().isRepeatable() && isExecutedAlready(write, drafts)) {
+      return AttemptResult.of(
+          Outcome.NO_QUORUM, 0, operation.keys().get(0).policy().write(write.write().w()).size());
+    }
+    Occasion occasion = drafts.get(0).occasion();
+    WorkingSet workingSet =
+        WorkingSet.ofDrafts(drafts, occasion.nowMillis(), shard.events().areWanted());
+    if (write.requester().update() instanceof MaintenanceUpdate) {
+      drafts.forEach(Draft::removeExpired);
+    } else {
+      reportUnsettled(drafts);
+    }
+    addExpiryEvents(drafts, workingSet.events());
+    AttemptResult refusal = execute(write, workingSet);
+    if (refusal != null) {
+      return refusal;
+    }
+    List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
+    drafts.forEach(draft -> made.add(draft.finish()));
+    refusal = refusalOfRows(write, made);
+    if (refusal == null) {
+      write.onExecuted(stage(made));
+      write.publishAtEnd(shard.events(), occasion.isAbandoned() ? null : workingSet.events());
+    }
+    return refusal;
+  }
+
+  private static boolean isExecutedAlready(PendingWrite write, List<Draft> drafts) {
+    for (Draft draft : drafts) {
+      if (draft.isWrittenBy(write.write().request())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A draft removes some expired elements by itself, before the update sees it. */
+  private static void addExpiryEvents(List<Draft> drafts, @Nullable List<Update.Event> events) {
+    for (int k = 0; events != null && k < drafts.size(); k++) {
+      Draft draft = drafts.get(k);
+      if (draft.expiredElements() > 0) {
+        events.add(new Update.Event(k, Notices.ELEMENTS_EXPIRED));
+        if (draft.type() == Draft.NONE && !draft.isOverdue()) {
+          events.add(new Update.Event(k, Notices.DELETED));
+        }
+      }
+    }
+  }
+
+  private @Nullable AttemptResult refusalOfRows(PendingWrite write, List<List<Draft.Made>> made) {
+    long bytes = 0;
+    boolean takesSpace = false;
+    for (List<Draft.Made> ofKey : made) {
+      for (Draft.Made one : ofKey) {
+        bytes += KeyedRow.sizeOf(one.id(), one.after().row());
+        takesSpace |= one.after().row().hasValueBeside(one.before().row());
+      }
+    }
+    if (bytes > maxBytes()) {
+      return AttemptResult.TOO_LARGE;
+    }
+    AttemptResult noSpace = takesSpace ? operation.noSpace(write) : null;
+    if (noSpace != null || !write.requester().reserveReply()) {
+      return noSpace != null ? noSpace : AttemptResult.BUSY;
+    }
+    stepBytes += bytes;
+    return null;
+  }
+
+  /** Returns whether there was anything. */
+  private boolean stage(List<List<Draft.Made>> made) {
+    boolean any = false;
+    for (int k = 0; k < made.size(); k++) {
+      keys.get(k).stage(made.get(k));
+      for (Draft.Made one : made.get(k)) {
+        any = true;
+        changed.merge(
+            one.id(),
+            new Changed(k, one.before().row(), one.after().row()),
+            (first, last) -> new Changed(first.key, first.before, last.after));
+      }
+    }
+    return any;
+  }
+
+  @Override
+  protected long stepBytes() {
+    return stepBytes;
+  }
+
+  @Override
+  protected void onStep(List<PendingWrite> executed) {
+    Mutation mutation = new Mutation(shard.ring(), readTime);
+    changed.forEach(
+        (id, row) -> mutation.add(operation.keys().get(row.key), id, row.before, row.after));
+    List<EntryId> ids =
+        changed.isEmpty() ? List.of(keys.get(0).key()) : List.copyOf(changed.keySet());
+    changed.clear();
+    stepBytes = 0;
+    readTime = 0;
+    keys.get(0)
+        .whenStored(
+            ids, KeyReplicas.durability(operation.keys()), operation.replicate(executed, mutation));
+  }
+
+  @Override
+  protected void onFinished() {
+    operation.finish();
+  }
+}

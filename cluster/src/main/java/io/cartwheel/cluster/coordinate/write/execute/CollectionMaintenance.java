@@ -1,0 +1,143 @@
+package io.cartwheel.cluster.coordinate.write.execute;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.Alarms;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.VersionVector;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Makes the writes that no client asks for: it {@linkplain Draft#settle settles} collections of
+ * which this node is the first owner that can be reached. A key for which there is no room here, or
+ * whose write fails, is found again by the pass over all rows. On the shard's loop only.
+ */
+public final class CollectionMaintenance {
+  private static final int MAX_BYTES = 4 << 20;
+
+  /** What a key takes here besides its bytes. */
+  private static final int OVERHEAD_BYTES = 160;
+
+  private static final int AT_ONCE = 128;
+
+  /** One that cannot be settled now is looked at again after so long. */
+  private static final int AGAIN_MILLIS = 500;
+
+  private final RequestShard shard;
+  private final WritePipeline writes;
+  private final Supplier<RequestId> requests;
+  private final Alarms alarms;
+  private final Map<EntryId, Alarms.Alarm> due = new HashMap<>();
+
+  /** Those whose time has come; they have room of their own, which far alarms cannot take. */
+  private final Set<EntryId> ready = new LinkedHashSet<>();
+
+  private long readyBytes;
+  private long dueBytes;
+  private int underWay;
+  private boolean isStopped;
+
+  public CollectionMaintenance(
+      Shard floor, RequestShard shard, WritePipeline writes, Supplier<RequestId> requests) {
+    this.shard = shard;
+    this.writes = writes;
+    this.requests = requests;
+    this.alarms = new Alarms(floor, this::onAlarm);
+  }
+
+  /** A key may have to be settled from this time of expiry on; 0 for now. */
+  public void settleAt(EntryId key, long millis) {
+    if (millis <= shard.hybrid().expiry().nowMillis()) {
+      if (readyBytes < MAX_BYTES && shard.ring().heads(key) && ready.add(key)) {
+        readyBytes += sizeOf(key);
+        shard.loop().execute(this::settleNext);
+      }
+      return;
+    }
+    Alarms.Alarm earlier = due.get(key);
+    if (earlier == null
+        ? dueBytes > MAX_BYTES || !shard.ring().heads(key)
+        : earlier.atMillis() <= millis) {
+      return;
+    }
+    if (earlier == null) {
+      dueBytes += sizeOf(key);
+    } else {
+      alarms.cancel(earlier);
+    }
+    due.put(key, alarms.set(millis, key));
+  }
+
+  /** It begins no more writes. */
+  public void stop() {
+    isStopped = true;
+  }
+
+  private void onAlarm(Alarms.Alarm alarm) {
+    EntryId key = alarm.entry();
+    due.remove(key);
+    dueBytes -= sizeOf(key);
+    settleAt(key, 0);
+  }
+
+  private static long sizeOf(EntryId key) {
+    return (long) OVERHEAD_BYTES + key.key().length;
+  }
+
+  private void settleNext() {
+    while (underWay < AT_ONCE && !ready.isEmpty()) {
+      EntryId key = ready.iterator().next();
+      ready.remove(key);
+      readyBytes -= sizeOf(key);
+      settle(key);
+    }
+  }
+
+  private void settle(EntryId key) {
+    if (isStopped || !shard.ring().heads(key)) {
+      return;
+    }
+    boolean isCurrent = shard.freshness().isCurrent(shard.ring().ownersOf(key).partition());
+    MaintenanceUpdate update =
+        !isCurrent
+            ? MaintenanceUpdate.ELEMENTS
+            : shard.ring().isWhole() ? MaintenanceUpdate.ALL : MaintenanceUpdate.HEAD;
+    underWay++;
+    Write write =
+        new Write(
+            Write.Kind.READ_MODIFY_WRITE,
+            VersionVector.EMPTY,
+            0,
+            requests.get(),
+            0,
+            Long.MAX_VALUE,
+            false);
+    Requester<byte[]> self =
+        Requester.local(
+            update,
+            (how, unsettled) -> {
+              underWay--;
+              shard.loop().execute(this::settleNext);
+              if (!isCurrent && unsettled != null && unsettled.length > 0) {
+                settleAt(key, shard.hybrid().expiry().nowMillis() + AGAIN_MILLIS);
+              }
+            });
+    long deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    long epoch = shard.ring().ownersOf(key).epoch();
+    writes.submit(
+        new PendingWrite(
+            write,
+            List.of(key),
+            self,
+            PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
+  }
+}

@@ -1,0 +1,159 @@
+package io.cartwheel.cluster.coordinate.write.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyQueues;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.ReadCheck;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
+import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the writes that begin together on some keys through the pipeline: read-check, execute,
+ * replicate, acknowledge. No other write of these keys begins until their rows have been sent.
+ *
+ * <p>This node is an owner or, if no owner can be reached, the first reachable fallback.
+ */
+final class WriteOperation {
+  private final RequestShard shard;
+  private final WritePipeline pipeline;
+  private final KeyQueues.Group<PendingWrite> group;
+  private final List<KeyReplicas> keys;
+
+  /** The writes that were executed last; null before. */
+  private @Nullable ReplicatedWrites replicated;
+
+  WriteOperation(RequestShard shard, WritePipeline pipeline, KeyQueues.Group<PendingWrite> group) {
+    this.shard = shard;
+    this.pipeline = pipeline;
+    this.group = group;
+    this.keys = KeyReplicas.of(shard.ring(), group.keys());
+  }
+
+  void start() {
+    List<PendingWrite> writes = group.requests();
+    AttemptResult refusal = refusal(writes);
+    if (refusal != null) {
+      refuseAll(refusal);
+    } else if (writes.get(0).usesElements()) {
+      new CollectionExecutor(shard, this).start(purpose());
+    } else {
+      new RowExecutor(shard, this).start(purpose());
+    }
+  }
+
+  /** What the read-check has to find out. */
+  private ReadCheck.Purpose purpose() {
+    for (int i = 0; i < group.requests().size(); i++) {
+      if (group.requests().get(i).needsRead()) {
+        return FailbackGuard.isReturning(shard, keys.get(0).partition())
+            ? ReadCheck.Purpose.READ_ALL_OWNERS
+            : ReadCheck.Purpose.READ;
+      }
+    }
+    return ReadCheck.Purpose.BLIND_WRITE;
+  }
+
+  List<KeyReplicas> keys() {
+    return keys;
+  }
+
+  KeyQueues.Group<PendingWrite> group() {
+    return group;
+  }
+
+  /**
+   * Why these writes cannot be executed here and now; null if they can. If the partition has moved,
+   * another node may be its first owner, and would execute the next write without seeing these.
+   */
+  @Nullable AttemptResult refusal(List<PendingWrite> writes) {
+    long epoch = shard.ring().epochOf(keys.get(0).partition());
+    AttemptResult refusal = KeyReplicas.refusal(shard, keys, epoch);
+    for (int i = 0; i < writes.size() && refusal == null; i++) {
+      refusal = writes.get(i).epoch() == epoch ? null : AttemptResult.NOT_SERVING;
+    }
+    return refusal;
+  }
+
+  /**
+   * How a write ends if it would store a value while disks are low on space: this node's disk, or
+   * so many others that too few nodes are left, or that a read quorum could miss the value. Null if
+   * there is space, or if too few nodes can be reached for any other reason.
+   */
+  @Nullable AttemptResult noSpace(PendingWrite write) {
+    Ring ring = shard.ring();
+    for (int k = 0; k < keys.size(); k++) {
+      Owners owners = keys.get(k).owners();
+      List<NodeName> all = owners.preferenceList();
+      if (!isAnyDiskLow(all)) {
+        continue;
+      }
+      boolean canMiss =
+          keys.get(k)
+                  .policy()
+                  .read()
+                  .isMetBy(all, i -> ring.isDiskLow(all.get(i)) && ring.isReachable(all.get(i)))
+              && owners.committed().stream().noneMatch(ring::takesValues);
+      Quorum quorum = keys.get(k).policy().write(write.write().w());
+      if (canMiss
+          || ring.isDiskLow(shard.self())
+          || !quorum.isMetBy(all, i -> ring.takesValues(all.get(i)))) {
+        int withSpace = canMiss ? 0 : Math.min(quorum.size(), owners.count(ring::takesValues));
+        return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
+      }
+    }
+    return null;
+  }
+
+  private boolean isAnyDiskLow(List<NodeName> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      if (shard.ring().isDiskLow(nodes.get(i)) && shard.ring().isReachable(nodes.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Sends the rows of executed writes to the other owners; they have been staged here.
+   *
+   * @return to be run when they are stored here
+   */
+  Runnable replicate(List<PendingWrite> executed, Mutation rows) {
+    ReplicatedWrites writes = new ReplicatedWrites(shard, executed, rows);
+    replicated = writes;
+    writes.start(KeyReplicas.durability(keys));
+    return writes::onStoredHere;
+  }
+
+  /** Puts a write back in line, for an operation of its own. */
+  void startAgain(PendingWrite write) {
+    pipeline.enqueue(write);
+  }
+
+  /**
+   * Every write has been executed or refused. An owner that got the next rows of a key before these
+   * would take these for stale, so the keys stay taken until these have left.
+   */
+  void finish() {
+    if (replicated == null || replicated.hasSent()) {
+      pipeline.release(group);
+    } else {
+      replicated.whenSent(() -> pipeline.release(group));
+    }
+  }
+
+  /** None has been executed. */
+  void refuseAll(AttemptResult why) {
+    finish();
+    group.requests().forEach(write -> write.end(why));
+  }
+}

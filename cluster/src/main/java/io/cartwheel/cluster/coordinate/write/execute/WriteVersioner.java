@@ -1,0 +1,337 @@
+package io.cartwheel.cluster.coordinate.write.execute;
+
+import io.cartwheel.cluster.collection.Head;
+import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Minter;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.cluster.version.VersionVector;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes writes on the rows of their keys, and gives each new value its version: a fresh dot, and
+ * a context that covers what the write overwrites. Writes run one after the other, and each sees
+ * those before it. Pure, but for the clock.
+ *
+ * <p>For each key it keeps two rows. The <em>stored</em> one is what this node is to store. The
+ * <em>known</em> one also has the replicas' answers merged in, and may lack values that only others
+ * hold. A blind write needs only its versions, because its past covers what is missing. Other
+ * writes do not get here before all live values have been fetched.
+ */
+final class WriteVersioner {
+  /** What it needs of its shard. */
+  record Ports(
+      Minter minter, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
+
+  /**
+   * What is known of one key.
+   *
+   * @param own the row that this node holds
+   * @param learned what others have said about it
+   * @param isRead whether as many replicas have answered as a read needs
+   * @param newest whether its keyspace shows only the latest sibling
+   */
+  record Known(StoredRow own, Row learned, boolean isRead, boolean newest) {}
+
+  /** Live and dead siblings together may number this many times the limit for live ones. */
+  private static final int DEAD_FACTOR = 2;
+
+  private final Minter minter;
+  private final HybridClock clock;
+  private final RequestEvents events;
+  private final CoordinatorSettings settings;
+  private final List<Known> keys;
+  private final StoredRow[] stored;
+  private final Row[] known;
+  private final boolean[] touched;
+
+  WriteVersioner(Ports ports, List<Known> keys) {
+    this.minter = ports.minter;
+    this.clock = ports.clock;
+    this.events = ports.events;
+    this.settings = ports.settings;
+    this.keys = keys;
+    this.stored = new StoredRow[keys.size()];
+    this.known = new Row[stored.length];
+    this.touched = new boolean[stored.length];
+    for (int k = 0; k < stored.length; k++) {
+      stored[k] = keys.get(k).own;
+      Row learned = keys.get(k).learned;
+      known[k] = learned.isEmpty() ? stored[k].row() : stored[k].row().merge(learned);
+      // The disk may remember something later than an attempt when the process does not.
+      clock.observe(known[k].context().latestTime());
+      if (!learned.isEmpty() && known[k].isWhole() && isNews(known[k], stored[k].row())) {
+        stored[k] = new StoredRow(known[k], stored[k].mint());
+      }
+    }
+  }
+
+  /** The rows to be stored. */
+  List<StoredRow> rows() {
+    return Arrays.asList(stored);
+  }
+
+  /** Whether this key's row must be sent to the other owners. */
+  boolean isTouched(int k) {
+    return touched[k];
+  }
+
+  /**
+   * Executes a write that is in time.
+   *
+   * @param noSpace how it ends if it would store a value; null if disks have space
+   * @return why it is refused, or null if it has been executed. {@code NO_QUORUM} means that an
+   *     earlier attempt has been, and that its result is lost
+   */
+  @Nullable AttemptResult execute(PendingWrite pending, @Nullable AttemptResult noSpace) {
+    Write write = pending.write();
+    long nowMillis = clock.expiry().nowMillis();
+    Reading[] readings = new Reading[stored.length];
+    boolean found = false;
+    for (int k = 0; k < stored.length; k++) {
+      readings[k] = Reading.of(known[k], keys.get(k).newest, nowMillis);
+      found |= known[k].holds(write.request());
+    }
+    if (found && !write.kind().isRepeatable()) {
+      return onResultLost(write);
+    }
+    WorkingSet changes =
+        WorkingSet.ofValues(Arrays.asList(readings), nowMillis, events.areWanted());
+    try {
+      pending.requester().execute(changes);
+    } catch (StepTooLarge tooMuch) {
+      return AttemptResult.TOO_LARGE;
+    }
+    if (isUnread(pending, changes)) {
+      return AttemptResult.refused(Outcome.UNREAD);
+    }
+    if (noSpace != null && !found && storesValue(changes)) {
+      return noSpace;
+    }
+    if (found && !pending.requester().recallEarlierResult()) {
+      return onResultLost(write);
+    }
+    if (!pending.requester().reserveReply()) {
+      return AttemptResult.BUSY;
+    }
+    return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
+  }
+
+  private static boolean storesValue(WorkingSet changes) {
+    return IntStream.range(0, changes.size())
+        .anyMatch(k -> changes.change(k) instanceof Update.Change.Put);
+  }
+
+  /** What an earlier attempt left must get to its owners, whatever the client is told. */
+  private AttemptResult onResultLost(Write write) {
+    for (int k = 0; k < stored.length; k++) {
+      touched[k] |= known[k].holds(write.request());
+    }
+    return AttemptResult.UNKNOWN;
+  }
+
+  private boolean hasLater(long hybridTime) {
+    for (Row row : known) {
+      if (row.context().latestTime() > hybridTime) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether it reads a key, or leaves it as it is, after too few replicas have answered for it. */
+  private boolean isUnread(PendingWrite pending, WorkingSet changes) {
+    for (int k = 0; k < stored.length; k++) {
+      if (!keys.get(k).isRead
+          && (pending.needsRead() || leavesAsItIs(pending.write(), changes.change(k), k))
+          && !stored[k].row().holds(pending.write().request())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean leavesAsItIs(Write write, Update.Change change, int k) {
+    boolean isNothingToDelete = known[k].isEmpty() && write.past().isEmpty();
+    return change instanceof Update.Change.None
+        || (change instanceof Update.Change.Delete && isNothingToDelete);
+  }
+
+  private @Nullable AttemptResult stampAllOrNone(PendingWrite pending, WorkingSet changes) {
+    StoredRow[] before = stored.clone();
+    Row[] knownBefore = known.clone();
+    boolean[] touchedBefore = touched.clone();
+    AttemptResult refusal = stampAll(pending, changes);
+    if (refusal != null) {
+      System.arraycopy(before, 0, stored, 0, stored.length);
+      System.arraycopy(knownBefore, 0, known, 0, known.length);
+      System.arraycopy(touchedBefore, 0, touched, 0, touched.length);
+    }
+    return refusal;
+  }
+
+  /** Stops at the first key whose value is refused, and leaves that one as it is. */
+  private @Nullable AttemptResult stampAll(PendingWrite pending, WorkingSet changes) {
+    Write write = pending.write();
+    boolean stampedAny = false;
+    boolean foundAny = false;
+    for (int k = 0; k < stored.length; k++) {
+      if (stored[k].row().holds(write.request())) {
+        // A write that only others hold is stamped again: a plain write overwrites its earlier
+        // attempt, and readers see two siblings of one request as one.
+        foundAny = true;
+        touched[k] = true;
+      } else if (!leavesAsItIs(write, changes.change(k), k)) {
+        int inTheWay = stampKey(write, changes.change(k), k, changes.nowMillis());
+        if (inTheWay > 0) {
+          return AttemptResult.of(Outcome.TOO_MANY_SIBLINGS, inTheWay, 0);
+        }
+        stampedAny = true;
+        touched[k] = true;
+      }
+    }
+    if (stored.length > 1 && touchedBytes(pending) > settings.writeLimitBytes()) {
+      return AttemptResult.TOO_LARGE;
+    }
+    if (!stampedAny && !foundAny && write.retry() && hasLater(write.firstSent())) {
+      // An earlier attempt may have done what this one finds done, and be hidden by later writes.
+      return AttemptResult.UNKNOWN;
+    }
+    pending.onExecuted(stampedAny || foundAny);
+    pending.publishAtEnd(events, stampedAny ? changes.events() : null);
+    return null;
+  }
+
+  private long touchedBytes(PendingWrite pending) {
+    long bytes = 0;
+    for (int k = 0; k < stored.length; k++) {
+      bytes += touched[k] ? KeyedRow.sizeOf(pending.entries().get(k), stored[k].row()) : 0;
+    }
+    return bytes;
+  }
+
+  /** Returns 0, or as {@link #siblingsInTheWay} if it has changed nothing. */
+  private int stampKey(Write write, Update.Change change, int k, long nowMillis) {
+    Minter.NewValue value = newValue(write, change, k);
+    if (value.value() == null && isDeleted(write, k)) {
+      // There is nothing to stamp, but perhaps only this node knows what deleted it.
+      return 0;
+    }
+    VersionVector past = write.kind() == Kind.CONTEXT ? write.past() : pastOf(write, k);
+    boolean coversAll = past == known[k].context() || past.covers(known[k].context());
+    int inTheWay = coversAll ? 0 : siblingsInTheWay(known[k].discard(past), value, k, nowMillis);
+    if (inTheWay > 0) {
+      return inTheWay;
+    }
+    boolean knowsOnlyOwn = known[k] == stored[k].row();
+    stored[k] = stamp(write, past, value, k, nowMillis);
+    if (value.readModifyWrite() && change instanceof Update.Change.Put put && put.isIncrement()) {
+      stored[k] = Minter.counted(stored[k], Reading.of(known[k], keys.get(k).newest, nowMillis));
+    }
+    known[k] = knowsOnlyOwn ? stored[k].row() : known[k].merge(stored[k].row());
+    return 0;
+  }
+
+  /**
+   * How many siblings stand in the way of adding this value beside those that would stay, 0 if it
+   * may be added. Live siblings are limited. So are dead ones, because a client that repeats an old
+   * token would pile them up, and bytes, because a row that no message can carry cannot be
+   * replicated.
+   */
+  private int siblingsInTheWay(Row beside, Minter.NewValue value, int k, long nowMillis) {
+    int siblings = beside.count();
+    if (value.value() != null && beside.liveCount(nowMillis) + 1 > settings.siblingLimit()) {
+      return known[k].liveCount(nowMillis);
+    }
+    if (siblings + 1 > settings.siblingLimit() * DEAD_FACTOR && siblings + 1 > known[k].count()) {
+      return known[k].count();
+    }
+    int bytes = value.value() == null ? 0 : value.value().length;
+    return siblings > 0 && bytes > 0 && beside.sizeBytes() + bytes > settings.rowLimitBytes()
+        ? known[k].count()
+        : 0;
+  }
+
+  /** Who overwrites a collection deletes the elements in its past; a new expiry keeps them. */
+  private StoredRow stamp(
+      Write write, VersionVector past, Minter.NewValue value, int k, long nowMillis) {
+    ElementContext elements = known[k].elements();
+    if (Sibling.isCollection(value.type())) {
+      return minter.stamp(
+          new StoredRow(Head.besideNext(known[k], nowMillis), stored[k].mint()),
+          VersionVector.EMPTY,
+          value,
+          clock);
+    }
+    StoredRow stamped = minter.stamp(stored[k], past, value, clock);
+    if (elements.isEmpty()) {
+      return stamped;
+    }
+    Frontier seen = elements.written();
+    if (!past.covers(known[k].context())) {
+      seen = write.kind() == Kind.CONTEXT ? seen.within(past) : seen.upTo(write.firstSent());
+    }
+    return new StoredRow(stamped.row().knowing(elements.without(seen)), stamped.mint());
+  }
+
+  /** What to put under the new dot. */
+  private Minter.NewValue newValue(Write write, Update.Change change, int k) {
+    boolean computed = write.kind() == Kind.READ_MODIFY_WRITE;
+    if (change instanceof Update.Change.Put put) {
+      byte[] value =
+          Sibling.isCollection(put.type())
+              ? Head.of(put.value()).encode(known[k], true)
+              : put.value();
+      return new Minter.NewValue(value, put.type(), put.expiryMillis(), write.request(), computed);
+    }
+    return new Minter.NewValue(null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
+  }
+
+  /**
+   * The past of a write: everything that is known. For a retried plain write, it leaves out the
+   * siblings that came after its first attempt. Such a sibling may have overwritten that attempt,
+   * so the retry must not overwrite it. Or it may be older, stamped by a clock that runs ahead, so
+   * the retry must not be dropped for it. Nobody can tell, so both are kept.
+   */
+  private VersionVector pastOf(Write write, int k) {
+    VersionVector past = known[k].context();
+    if (write.retry() && write.kind() == Kind.PLAIN) {
+      for (Sibling sibling : known[k].siblings()) {
+        if (sibling.time() > write.firstSent() && !sibling.isOf(write.request())) {
+          past = past.before(sibling.dot());
+        }
+      }
+    }
+    return past;
+  }
+
+  /** Whether everything that this delete's token names is known here and gone. */
+  private boolean isDeleted(Write write, int k) {
+    Row row = stored[k].row();
+    return write.kind() == Kind.CONTEXT
+        && row.context().covers(write.past())
+        && row.siblings().stream().noneMatch(write.past()::covers);
+  }
+
+  private static boolean isNews(Row merged, Row before) {
+    return !merged.context().equals(before.context()) || !merged.sameDots(before);
+  }
+}

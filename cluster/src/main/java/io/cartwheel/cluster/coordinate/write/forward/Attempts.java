@@ -1,0 +1,101 @@
+package io.cartwheel.cluster.coordinate.write.forward;
+
+/**
+ * What may be done next for a write that its coordinator has not answered. Pure.
+ *
+ * <p>A write whose past does not depend on what its coordinator computes is sent again once the
+ * previous attempt can no longer begin. A read-modify-write is sent again only with proof that no
+ * earlier attempt was executed.
+ */
+final class Attempts {
+  /** Where a write stands. */
+  enum State {
+    /** Nothing is under way; an attempt may be sent. */
+    READY,
+    /** An attempt has been sent and may execute until its deadline. */
+    UNDER_WAY,
+    /**
+     * The last attempt may have executed, so no other may follow; only its answer ends the wait.
+     */
+    WAITING
+  }
+
+  private final boolean resendable;
+  private State state = State.READY;
+  private int sent;
+  private boolean repeated;
+  private boolean mayHaveExecuted;
+
+  /**
+   * @param resendable whether executing it twice does no harm
+   */
+  Attempts(boolean resendable) {
+    this.resendable = resendable;
+  }
+
+  State state() {
+    return state;
+  }
+
+  /** Whether another attempt may follow one that was not answered. */
+  boolean isResendable() {
+    return resendable;
+  }
+
+  /** The number of the last attempt, from 1; 0 if there was none. */
+  int number() {
+    return sent;
+  }
+
+  /** Whether an earlier attempt may have executed. */
+  boolean isRetry() {
+    return mayHaveExecuted;
+  }
+
+  /** Whether it may have executed, or may still do so. */
+  boolean mayTakeEffect() {
+    return mayHaveExecuted || state != State.READY;
+  }
+
+  void onSent() {
+    require(State.READY);
+    state = State.UNDER_WAY;
+    sent++;
+  }
+
+  /** The attempt was not sent, or was refused: it has not executed. */
+  void onNotExecuted() {
+    state = State.READY;
+    repeated = false;
+  }
+
+  /**
+   * The coordinator refused the attempt because it arrived late.
+   *
+   * @return whether to repeat it at that node, by that node's clock
+   */
+  boolean onLate() {
+    state = State.READY;
+    boolean again = !repeated;
+    repeated = again;
+    return again;
+  }
+
+  /** The attempt's deadline has passed without an answer. */
+  void onDeadline() {
+    require(State.UNDER_WAY);
+    repeated = false;
+    if (resendable) {
+      mayHaveExecuted = true;
+      state = State.READY;
+    } else {
+      state = State.WAITING;
+    }
+  }
+
+  private void require(State expected) {
+    if (state != expected) {
+      throw new IllegalStateException(state + ", not " + expected);
+    }
+  }
+}

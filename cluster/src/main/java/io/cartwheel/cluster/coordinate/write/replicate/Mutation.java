@@ -1,0 +1,124 @@
+package io.cartwheel.cluster.coordinate.write.replicate;
+
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.QuorumPolicy;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that one step has changed. Each replica gets all of its rows in one {@link Merge}, so no
+ * node stores a part of a write of several keys.
+ *
+ * <p>Keyspaces may keep different numbers of copies. The rows then fall into several replica sets,
+ * each with its own {@link Replication}; but whichever of these sends, the message has the
+ * receiver's rows of all sets.
+ */
+public final class Mutation {
+  /** Rows that have the same owners. */
+  static final class ReplicaSet {
+    /** That their keyspaces keep. */
+    final int copies;
+
+    /** When they were stamped. */
+    final Owners owners;
+
+    final List<KeyedRow> rows = new ArrayList<>(1);
+
+    /** The strictest of their keyspaces'. */
+    QuorumPolicy policy;
+
+    ReplicaSet(KeyReplicas key) {
+      this.copies = key.keyspace().n();
+      this.owners = key.owners();
+      this.policy = key.policy();
+    }
+  }
+
+  private final Ring ring;
+  private final long readTime;
+  private List<ReplicaSet> sets = List.of();
+  private boolean hasNewValue;
+  private long sizeBytes;
+
+  /**
+   * @param readTime hybrid time before anything of the rows was read
+   */
+  public Mutation(Ring ring, long readTime) {
+    this.ring = ring;
+    this.readTime = readTime;
+  }
+
+  /** Adds the row of a key, or of one of its elements. */
+  public void add(KeyReplicas key, EntryId entry, Row before, Row after) {
+    hasNewValue |= after.hasValueBeside(before);
+    sizeBytes += KeyedRow.sizeOf(entry, after);
+    ReplicaSet set = setOf(key);
+    set.policy = set.policy.and(key.policy());
+    set.rows.add(new KeyedRow(entry, after));
+  }
+
+  private ReplicaSet setOf(KeyReplicas key) {
+    for (int i = 0; i < sets.size(); i++) {
+      if (sets.get(i).copies == key.keyspace().n()) {
+        return sets.get(i);
+      }
+    }
+    ReplicaSet added = new ReplicaSet(key);
+    sets =
+        sets.isEmpty() ? List.of(added) : Stream.concat(sets.stream(), Stream.of(added)).toList();
+    return added;
+  }
+
+  List<ReplicaSet> sets() {
+    return sets;
+  }
+
+  /** When the oldest part of the rows was read; sending them later does not make them younger. */
+  long readTime() {
+    return readTime;
+  }
+
+  /** Whether the rows need space on a disk. */
+  boolean hasNewValue() {
+    return hasNewValue;
+  }
+
+  /** About how many bytes they take. */
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /**
+   * The rows for a node: those of one set, and those of other sets that it is to store too.
+   *
+   * @param hintFor the owner that the node stands in for; null for none
+   */
+  List<KeyedRow> rowsFor(ReplicaSet sent, NodeName to, @Nullable NodeName hintFor) {
+    if (sets.size() == 1) {
+      return sent.rows;
+    }
+    List<KeyedRow> rows = new ArrayList<>(sent.rows);
+    for (ReplicaSet other : sets) {
+      if (other.copies != sent.copies
+          && (isOwner(to, other) || (hintFor != null && isOwner(hintFor, other)))) {
+        rows.addAll(other.rows);
+      }
+    }
+    return rows;
+  }
+
+  /** The partition may have moved since the rows were stamped; a row too many is handed off. */
+  private boolean isOwner(NodeName node, ReplicaSet set) {
+    return set.owners.include(node)
+        || ring.owners(set.owners.partition(), set.copies).include(node);
+  }
+}

@@ -1,0 +1,308 @@
+package io.cartwheel.cluster.coordinate.write.replicate;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.PeerRequester;
+import io.cartwheel.cluster.coordinate.operation.PendingRequest;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes that have been executed together, until they are acknowledged and every owner has their
+ * rows or a hint. Each is acknowledged once its write quorum has stored the rows, this node
+ * included.
+ *
+ * <p>If another owner has forwarded a write, and the two nodes are a quorum, that owner gets the
+ * rows only after this node has stored them, with the reply piggybacked. It answers its client as
+ * soon as it has stored them too, which saves a round trip.
+ */
+public final class ReplicatedWrites extends Operation {
+  /** Up to about a second between two sends of a row. */
+  private static final int MAX_DOUBLINGS = 3;
+
+  /** A longer reply is not worth holding the rows back for. */
+  private static final int MAX_PIGGYBACKED_BYTES = 4 << 10;
+
+  /** What this takes in memory besides the rows. */
+  private static final int OVERHEAD_BYTES = 512;
+
+  private final List<PendingWrite> writes;
+  private final Mutation mutation;
+  private final Replication[] replications;
+  private final long begunMachineNanos;
+  private final long begunNanos;
+  private boolean isStoredHere;
+  private boolean lingers;
+  private int timesSent;
+
+  /** The writes whose replies travel with the rows; all from one peer. */
+  private List<PendingWrite> piggybacked = List.of();
+
+  private @Nullable Runnable onSent;
+
+  public ReplicatedWrites(RequestShard shard, List<PendingWrite> writes, Mutation mutation) {
+    super(shard);
+    this.writes = writes;
+    this.mutation = mutation;
+    this.begunMachineNanos = shard.time().machineNanos();
+    this.begunNanos = shard.time().nanosAt(begunMachineNanos);
+    this.replications = new Replication[mutation.sets().size()];
+    for (int i = 0; i < replications.length; i++) {
+      replications[i] = new Replication(shard, mutation, mutation.sets().get(i), this);
+    }
+  }
+
+  /**
+   * Sends the rows, in the turn that has staged them. They may leave before this node's commit,
+   * because a dot is never used twice.
+   *
+   * @param durability of this node's copy; no owner is kept waiting for a sync
+   */
+  public void start(Durability durability) {
+    if (replications.length == 1 && durability == Durability.BUFFERED) {
+      choosePiggybacked(replications[0]);
+    }
+    awaitMore(begunNanos, sendAll(begunNanos));
+  }
+
+  private void choosePiggybacked(Replication replication) {
+    NodeName chosen = null;
+    for (int i = 0; i < writes.size(); i++) {
+      PendingWrite write = writes.get(i);
+      if (write.hasRows()
+          && write.requester() instanceof PeerRequester<?> from
+          && (chosen == null || chosen.equals(from.peer()))
+          && piggybacked.size() < Message.Batch.MAX_MESSAGES
+          && from.resultBytes() <= MAX_PIGGYBACKED_BYTES
+          && replication.isQuorumWith(from.peer(), write.write().w())) {
+        piggybacked = chosen == null ? new ArrayList<>(writes.size()) : piggybacked;
+        piggybacked.add(write);
+        chosen = from.peer();
+      }
+    }
+    if (chosen != null) {
+      replication.holdBack(chosen);
+    }
+  }
+
+  /** Whether the rows have left for all owners that can be reached. */
+  public boolean hasSent() {
+    return piggybacked.isEmpty() || isStoredHere || !replications[0].isPiggybacking();
+  }
+
+  /** Runs a task once that is so. */
+  public void whenSent(Runnable task) {
+    onSent = task;
+  }
+
+  /** The rows have been stored here. */
+  public void onStoredHere() {
+    if (isEnded()) {
+      // The commit was held up for longer than anybody waited.
+      return;
+    }
+    isStoredHere = true;
+    for (Replication replication : replications) {
+      replication.onStoredHere();
+    }
+    if (!piggybacked.isEmpty() && replications[0].isPiggybacking()) {
+      List<Message.Forwarded> replies = new ArrayList<>(piggybacked.size());
+      for (PendingWrite write : piggybacked) {
+        replies.add(peerOf(write).reply(stored(write, 2)));
+      }
+      if (!replications[0].sendHeldBack(replies)) {
+        awaitMore(shard.time().nanos(), false);
+      }
+    }
+    onProgress();
+  }
+
+  private static PeerRequester<?> peerOf(PendingWrite write) {
+    return (PeerRequester<?>) write.requester();
+  }
+
+  /** The forwarder has stored the rows, and has thereby had its replies. */
+  void onRepliesDelivered() {
+    for (PendingWrite write : piggybacked) {
+      if (!write.isEnded()) {
+        peerOf(write).suppressReply();
+        write.end(stored(write, 2));
+      }
+    }
+  }
+
+  /** When the rows were first sent, by the time of requests. */
+  long begunNanos() {
+    return begunNanos;
+  }
+
+  /** Acknowledges the writes whose quorums are met, and ends if nothing is left to do. */
+  void onProgress() {
+    reportSent();
+    if (!isStoredHere || isEnded()) {
+      return;
+    }
+    boolean isAnyOpen = false;
+    for (int i = 0; i < writes.size(); i++) {
+      PendingWrite write = writes.get(i);
+      if (!write.isEnded() && !write.hasRows()) {
+        write.end(AttemptResult.UNCHANGED);
+      } else if (!write.isEnded() && !isPiggybacked(write) && shortOfQuorum(write) == null) {
+        write.end(stored(write, fewestOwners()));
+      }
+      isAnyOpen |= !write.isEnded();
+    }
+    if (!isAnyOpen && (isComplete() || !mayLinger())) {
+      finish();
+    }
+  }
+
+  private void reportSent() {
+    Runnable task = onSent;
+    if (task != null && (hasSent() || isEnded())) {
+      onSent = null;
+      task.run();
+    }
+  }
+
+  private boolean isPiggybacked(PendingWrite write) {
+    return !piggybacked.isEmpty()
+        && replications[0].isPiggybacking()
+        && piggybacked.contains(write);
+  }
+
+  /** A replica set in which too few have stored the write; null if there is none. */
+  private @Nullable Replication shortOfQuorum(PendingWrite write) {
+    for (Replication replication : replications) {
+      if (!replication.isMet(write.write().w())) {
+        return replication;
+      }
+    }
+    return null;
+  }
+
+  private AttemptResult stored(PendingWrite write, int owners) {
+    return AttemptResult.of(Outcome.DONE, owners, replications[0].quorum(write.write().w()).size());
+  }
+
+  private int fewestOwners() {
+    int fewest = Integer.MAX_VALUE;
+    for (Replication replication : replications) {
+      fewest = Math.min(fewest, replication.acks().countOwners());
+    }
+    return fewest;
+  }
+
+  private boolean isComplete() {
+    for (Replication replication : replications) {
+      if (!replication.isComplete()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Acknowledged writes wait for their last owners only while there is memory for that. */
+  private boolean mayLinger() {
+    lingers = lingers || shard.tryLinger(OVERHEAD_BYTES + mutation.sizeBytes());
+    return lingers;
+  }
+
+  /** Returns false if the rows could not be sent to an owner that is reachable. */
+  private boolean sendAll(long nowNanos) {
+    boolean hasLeft = true;
+    for (Replication replication : replications) {
+      hasLeft &= replication.send(nowNanos);
+    }
+    return hasLeft;
+  }
+
+  /** Sets the timer for the next attempt to send what is missing somewhere. */
+  private void awaitMore(long nowNanos, boolean hasLeft) {
+    long pauseNanos = shard.settings().retryPauseNanos();
+    if (hasLeft) {
+      // More messages do not help a busy node: exponential back-off.
+      pauseNanos =
+          shard.settings().replicaTimeoutNanos(mutation.sizeBytes())
+              << Math.min(timesSent, MAX_DOUBLINGS);
+      timesSent++;
+    }
+    long nextDeadline = lastDeadlineNanos();
+    for (int i = 0; i < writes.size(); i++) {
+      PendingWrite write = writes.get(i);
+      nextDeadline =
+          !write.isEnded() && write.hasRows()
+              ? Math.min(nextDeadline, write.deadlineNanos())
+              : nextDeadline;
+    }
+    setTimer(nowNanos, Math.min(pauseNanos, nextDeadline - nowNanos));
+  }
+
+  /** Rows without a write are those of an earlier attempt, and get as long as any others. */
+  private long lastDeadlineNanos() {
+    return writes.isEmpty()
+        ? begunNanos + shard.settings().requestTimeoutNanos()
+        : PendingRequest.lastDeadlineNanos(writes);
+  }
+
+  @Override
+  protected void onTimer() {
+    long now = shard.time().nanos();
+    for (Replication replication : replications) {
+      replication.stopPiggybacking();
+    }
+    onProgress();
+    for (PendingWrite write : writes) {
+      if (!write.isEnded() && write.deadlineNanos() <= now) {
+        write.extendDeadline(
+            shard.time().deadlineAfter(write.deadlineNanos(), begunMachineNanos, !isStoredHere));
+      }
+      if (!write.isEnded() && write.hasRows() && write.deadlineNanos() <= now) {
+        Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
+        write.end(
+            AttemptResult.of(
+                Outcome.NO_QUORUM, worst.acks().count(), worst.quorum(write.write().w()).size()));
+      }
+    }
+    if (isEnded()) {
+      return;
+    }
+    if (lastDeadlineNanos() <= now) {
+      finish();
+    } else {
+      awaitMore(now, sendAll(now));
+      onProgress();
+    }
+  }
+
+  /** Leaves the rest to hints. */
+  private void finish() {
+    end();
+    if (lingers) {
+      shard.onLingered(OVERHEAD_BYTES + mutation.sizeBytes());
+    }
+    for (Replication replication : replications) {
+      replication.end();
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      // Only a write without rows can be left, if this node's commit has not come in time.
+      writes.get(i).end(AttemptResult.UNKNOWN);
+    }
+    reportSent();
+  }
+
+  @Override
+  protected void onReachable(NodeName peer) {
+    for (Replication replication : replications) {
+      replication.onReachable(peer);
+    }
+  }
+}

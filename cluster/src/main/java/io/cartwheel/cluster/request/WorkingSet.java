@@ -1,0 +1,181 @@
+package io.cartwheel.cluster.request;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.Update.Change;
+import io.cartwheel.cluster.request.Update.Event;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a request as its {@link Update} sees and changes them. Each change is visible to what
+ * follows it, and nothing is stored before the update has returned. For one thread.
+ */
+public final class WorkingSet {
+  /** Of a value that the update has made, and that has no version yet. */
+  private static final Dot NO_DOT = new Dot(0, 1);
+
+  private static final RequestId NO_REQUEST = new RequestId(0, 1);
+
+  /** A key whose elements are not needed, which saves opening its index. */
+  private static final class Value {
+    private final Reading original;
+    private Change change = Change.NONE;
+
+    Value(Reading original) {
+      this.original = original;
+    }
+  }
+
+  // Exactly one of the two is null.
+  private final Value @Nullable [] values;
+  private final @Nullable List<Draft> drafts;
+
+  private final long nowMillis;
+  private final @Nullable List<Event> events;
+
+  private WorkingSet(
+      Value @Nullable [] values, @Nullable List<Draft> drafts, long nowMillis, boolean hasEvents) {
+    this.values = values;
+    this.drafts = drafts;
+    this.nowMillis = nowMillis;
+    this.events = hasEvents ? new ArrayList<>() : null;
+  }
+
+  /** For an update that uses no elements; its changes are collected in {@link #change}. */
+  public static WorkingSet ofValues(List<Reading> current, long nowMillis, boolean hasEvents) {
+    Value[] values = new Value[current.size()];
+    for (int k = 0; k < values.length; k++) {
+      values[k] = new Value(current.get(k));
+    }
+    return new WorkingSet(values, null, nowMillis, hasEvents);
+  }
+
+  /** For any update; its changes go to the drafts. */
+  public static WorkingSet ofDrafts(List<Draft> drafts, long nowMillis, boolean hasEvents) {
+    return new WorkingSet(null, drafts, nowMillis, hasEvents);
+  }
+
+  public int size() {
+    return values != null ? values.length : drafts().size();
+  }
+
+  /** The time by which expiry is judged. It stands still while the update runs. */
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  /** Collects what happens to the keys, in order; null if nobody listens. */
+  public @Nullable List<Event> events() {
+    return events;
+  }
+
+  /** The keys with their elements; only for an update that {@link Update#usesElements}. */
+  public List<Draft> drafts() {
+    return Objects.requireNonNull(drafts, "the update has not asked for elements");
+  }
+
+  /** What a key held before the request. */
+  public Reading original(int key) {
+    return values != null ? values[key].original : drafts().get(key).original();
+  }
+
+  /** What a key holds now. */
+  public Reading reading(int key) {
+    if (values == null) {
+      return drafts().get(key).reading();
+    }
+    Value value = values[key];
+    return value.change instanceof Change.None
+        ? value.original
+        : new Reading(value.original.context(), liveAfter(value.change));
+  }
+
+  /** What all keys hold now. */
+  public List<Reading> readings() {
+    return size() == 1
+        ? List.of(reading(0))
+        : IntStream.range(0, size()).mapToObj(this::reading).toList();
+  }
+
+  private List<Sibling> liveAfter(Change change) {
+    if (!(change instanceof Change.Put put)) {
+      return List.of();
+    }
+    Sibling value =
+        new Sibling(
+            NO_DOT,
+            HybridClock.ofMillis(nowMillis),
+            put.expiryMillis(),
+            put.type(),
+            Sibling.Form.VALUE,
+            put.value(),
+            NO_REQUEST,
+            true);
+    return value.isLive(nowMillis) ? List.of(value) : List.of();
+  }
+
+  /** Changes a key as a whole. */
+  public void apply(int key, Change change) {
+    if (values != null) {
+      values[key].change = Change.both(values[key].change, change);
+    } else if (change instanceof Change.Put put) {
+      put(drafts().get(key), put);
+    } else if (change instanceof Change.Delete) {
+      drafts().get(key).delete();
+    }
+  }
+
+  private static void put(Draft key, Change.Put put) {
+    if (Sibling.isCollection(put.type())) {
+      key.expireAt(put.expiryMillis());
+    } else if (put.isIncrement()) {
+      key.increment(put.value(), put.expiryMillis());
+    } else {
+      key.set(put.value(), put.type(), put.expiryMillis());
+    }
+  }
+
+  /** The net change of a key; only for a set {@link #ofValues}. */
+  public Change change(int key) {
+    return Objects.requireNonNull(values)[key].change;
+  }
+
+  /** The bytes of the values that have been put. Drafts count and limit theirs by themselves. */
+  public long putBytes() {
+    long bytes = 0;
+    for (int k = 0; values != null && k < values.length; k++) {
+      bytes += values[k].change instanceof Change.Put put ? put.value().length : 0;
+    }
+    return bytes;
+  }
+
+  /**
+   * Executes one command of a transaction or a script on some of the keys.
+   *
+   * @param keys their indices here, in the order in which the command expects them
+   */
+  public <R> R execute(Update<R> command, int[] keys) {
+    WorkingSet subset =
+        new WorkingSet(
+            values == null
+                ? null
+                : Arrays.stream(keys).mapToObj(k -> values[k]).toArray(Value[]::new),
+            drafts == null ? null : Arrays.stream(keys).mapToObj(drafts::get).toList(),
+            nowMillis,
+            events != null);
+    R result = command.execute(subset);
+    if (events != null && subset.events != null) {
+      subset.events.forEach(event -> events.add(new Event(keys[event.key()], event.number())));
+    }
+    return result;
+  }
+}

@@ -1,0 +1,64 @@
+package io.cartwheel.cluster.ring;
+
+/**
+ * All quorum arithmetic of one keyspace in one partition, which may have fewer owners than the
+ * keyspace asks for. Made by {@link Keyspace#quorums}.
+ *
+ * @param n how many copies there are
+ * @param r how many replicas a read asks
+ * @param w how many replicas have stored a write when it is acknowledged
+ */
+public record QuorumPolicy(int n, int r, int w) {
+  /** The keyspace's read quorum. */
+  public Quorum read() {
+    return new Quorum(r);
+  }
+
+  /**
+   * The quorum of one read.
+   *
+   * @param asked its client's R, 0 to leave it to the keyspace
+   */
+  public Quorum read(int asked) {
+    return new Quorum(asked == 0 ? r : Math.min(asked, n));
+  }
+
+  /**
+   * The quorum of one write.
+   *
+   * @param asked its client's W, 0 to leave it to the keyspace
+   */
+  public Quorum write(int asked) {
+    return new Quorum(asked == 0 ? w : Math.min(asked, n));
+  }
+
+  /** Replicas that intersect every write quorum: at most N - W have missed a write. */
+  public Quorum overlap() {
+    return new Quorum(n - w + 1);
+  }
+
+  /** A read quorum that misses no acknowledged write, even if R + W is not more than N. */
+  public Quorum strictRead() {
+    return read().and(overlap());
+  }
+
+  /**
+   * The quorum of a scan among all owners of the partition, who may be more than this keyspace's:
+   * every owner that is not asked may be one of its own.
+   *
+   * @param mayMiss whether the scan may miss what a read could miss too
+   */
+  public Quorum scan(int owners, boolean mayMiss) {
+    return new Quorum(owners - n + (mayMiss ? read() : strictRead()).size());
+  }
+
+  /** Every owner. */
+  public Quorum all() {
+    return new Quorum(n);
+  }
+
+  /** The policy for rows of two keyspaces with the same owners that are replicated together. */
+  public QuorumPolicy and(QuorumPolicy other) {
+    return other.w > w ? other : this;
+  }
+}
