@@ -12,12 +12,13 @@ import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.divided.DividedEngine;
 import io.cartwheel.storage.divided.Division;
+import io.cartwheel.storage.log.LoggedTables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Which storage engines a node has, for which keys, and what each is told. */
@@ -78,27 +79,57 @@ final class EngineChoice {
    *
    * @param plugins a directory with further engines; null for none
    * @param filesEach how many files an engine may keep open, unless its settings say otherwise
+   * @param beforeConversion reads a directory of an earlier release, and may throw to keep it so
    */
   StorageEngine open(
       @Nullable Path plugins,
       Path directory,
       List<Table> tables,
       Keyspaces keyspaces,
-      int filesEach) {
-    Function<String, StorageEngineProvider> provider =
-        name -> StorageEngines.provider(plugins, name);
-    if (names.size() == 1) {
-      String only = names.get(0);
-      return provider.apply(only).open(directory, tables, settingsOf(only, filesEach));
-    }
+      int filesEach,
+      Consumer<StorageEngine> beforeConversion) {
     List<Division.Source> sources =
         names.stream()
-            .map(name -> new Division.Source(provider.apply(name), settingsOf(name, filesEach)))
+            .map(
+                name ->
+                    new Division.Source(
+                        StorageEngines.provider(plugins, name), settingsOf(name, filesEach)))
             .toList();
-    return DividedEngine.open(
-        directory,
-        tables,
-        new Division(NodeStore.ROWS, sources, place -> engineOf(place, keyspaces), rule()));
+    try (StorageEngine old = openUnconverted(sources, directory, tables, keyspaces)) {
+      if (old != null) {
+        beforeConversion.accept(old);
+      }
+    }
+    return open(sources, directory, tables, keyspaces);
+  }
+
+  private StorageEngine open(
+      List<Division.Source> sources, Path directory, List<Table> tables, Keyspaces keyspaces) {
+    Division.Source main = sources.get(0);
+    return sources.size() == 1
+        ? main.provider().open(directory, tables, main.settings())
+        : DividedEngine.open(
+            directory,
+            tables,
+            new Division(NodeStore.ROWS, sources, place -> engineOf(place, keyspaces), rule()));
+  }
+
+  /** As {@link StorageEngineProvider#openUnconverted}. */
+  private @Nullable StorageEngine openUnconverted(
+      List<Division.Source> sources, Path directory, List<Table> tables, Keyspaces keyspaces) {
+    Division.Source main = sources.get(0);
+    StorageEngine engine =
+        sources.size() == 1
+            ? main.provider().openUnconverted(directory, tables, main.settings())
+            : null;
+    if (engine != null) {
+      return engine;
+    }
+    // Adding a table converts any engine. Its log tells which ones it has.
+    List<Table> logged = LoggedTables.of(directory);
+    return !logged.isEmpty() && tables.containsAll(logged) && !logged.containsAll(tables)
+        ? open(sources, directory, logged, keyspaces)
+        : null;
   }
 
   /** How many files and connections the engines keep open at most, if opened with this share. */

@@ -113,8 +113,11 @@ final class FileSettings {
     if (value instanceof ConfigList list) {
       return list.stream().map(FileSettings::asTyped).collect(Collectors.joining(","));
     }
-    // Only an engine knows which of its settings are numbers.
-    String text = isOfEngine(path) ? asTyped(value) : String.valueOf(value.unwrapped());
+    // Only an engine knows which of its settings are numbers. It can read 007 or 1.10 as either a
+    // number or a text, but 1e3 or 512.0 not as a whole number.
+    boolean staysAsTyped =
+        isOfEngine(path) && (value.unwrapped() instanceof Double || asTyped(value).matches("\\d+"));
+    String text = staysAsTyped ? asTyped(value) : String.valueOf(value.unwrapped());
     return text.equals("true") ? "yes" : text.equals("false") ? "no" : text;
   }
 

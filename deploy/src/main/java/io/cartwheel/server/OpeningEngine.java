@@ -25,7 +25,13 @@ final class OpeningEngine {
             () ->
                 settings
                     .engines()
-                    .open(pluginsDirectory, data, Node.TABLES, settings.keyspaces(), filesEach),
+                    .open(
+                        pluginsDirectory,
+                        data,
+                        Node.TABLES,
+                        settings.keyspaces(),
+                        filesEach,
+                        old -> Preflight.checkOwner(settings, old)),
             task -> new Thread(task, "open-engine").start());
   }
 

@@ -1,20 +1,29 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.StorageEngine;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that are made before the data directory is opened. Opening converts a directory of an
- * earlier release, which can then no longer read it; so what can fail the start must fail here.
+ * Checks that are made before the data directory is converted. The release that wrote it can no
+ * longer read it afterwards, so what can fail the start must fail here.
  */
 final class Preflight {
   private static final Logger log = LoggerFactory.getLogger(Preflight.class);
@@ -22,13 +31,14 @@ final class Preflight {
   /** In deploy/conf/cartwheel.conf, so everybody knows it. */
   private static final String SAMPLE_SECRET = "change-me";
 
+  private static final int CONNECT_MILLIS = 1_500;
+
   private Preflight() {}
 
   /**
    * @throws UserError if the node could not start
    */
   static void check(Settings settings, Path data) {
-    checkSecret(settings, data);
     try {
       Io.named(settings.text("node.io")).requireAvailable();
     } catch (Io.UnavailableException e) {
@@ -46,6 +56,20 @@ final class Preflight {
         probe("clients on", new InetSocketAddress(host, settings.clusterPort()), advice, taken);
       }
     }
+    checkSecret(settings, data);
+  }
+
+  /** Makes the node's own checks of its partitions and names, which a used directory has stored. */
+  static void checkOwner(Settings given, StorageEngine unconverted) {
+    NodeStore store =
+        NodeStore.open(
+            unconverted, given.number("cluster.partitions"), new SecureRandom()::nextLong);
+    DirectoryOwner stored = DirectoryOwner.stored(store);
+    if (stored != null) {
+      Settings settings = StoredNames.withOwner(given, stored);
+      new DirectoryOwner(settings.text("cluster.name"), new NodeName(settings.nodeName()))
+          .claim(store);
+    }
   }
 
   static UserError unavailable(Io.UnavailableException failure) {
@@ -60,10 +84,33 @@ final class Preflight {
     String problem =
         "setting cartwheel.cluster.secret is the sample file's, so whoever reaches the peer port can"
             + " read and change all data; set another on all nodes, as from openssl rand -hex 32";
-    if (!DataDirectory.exists(data)) {
-      throw UserError.usage(problem);
+    // No node of a new cluster gets past this point, so a seed that runs is of an existing one.
+    Stream<Address> seeds =
+        settings.list("cluster.seeds").stream()
+            .map(seed -> Objects.requireNonNull(Address.parse(seed.toString())));
+    if (!DataDirectory.exists(data) && seeds.noneMatch(Preflight::isRunning)) {
+      throw UserError.usage(
+          problem + ". To join a cluster that has this secret, start one of the seeds first");
     }
     log.warn(problem);
+  }
+
+  private static boolean isRunning(Address seed) {
+    try {
+      return Stream.of(InetAddress.getAllByName(seed.host()))
+          .anyMatch(host -> accepts(new InetSocketAddress(host, seed.port())));
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
+  private static boolean accepts(InetSocketAddress address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(address, CONNECT_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Binds without listening, so that nobody can connect to a socket that is about to close. */

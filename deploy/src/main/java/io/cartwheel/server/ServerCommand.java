@@ -9,7 +9,7 @@ final class ServerCommand {
   private static final String USAGE =
       """
       usage: cartwheel server [--config FILE] [-Dkey=value ...]
-        --config      settings in HOCON; deploy/conf/cartwheel.conf explains them all
+        --config      settings in HOCON; docs/reference/settings.md lists them
         -Dkey=value   one setting, as -Dcartwheel.resp.port=7001; wins over the environment (CARTWHEEL_RESP_PORT),
                       which wins over the file
       SIGTERM or Ctrl-C stops the node cleanly.""";

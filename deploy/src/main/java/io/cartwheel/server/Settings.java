@@ -370,7 +370,7 @@ final class Settings {
             + Setting.firstWord(path)
             + "; "
             + (similar.isEmpty()
-                ? "all settings are listed in deploy/conf/cartwheel.conf"
+                ? "all settings are listed in docs/reference/settings.md"
                 : "allowed: " + String.join(", ", similar)));
   }
 

@@ -44,6 +44,13 @@ class FileSettingsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"1e3, 1000", "512.0, 512", "3e9, 3000000000", "007, 007", "1.10, 1.10"})
+  void engineSetting_staysAsTyped_unlessItWouldNotParseAsTheWholeNumberThatItIs(
+      String typed, String text) throws IOException {
+    assertEquals(Map.of("storage.any.size", text), read("cartwheel.storage.any.size = " + typed));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n", "\r", "\r\r\n"})
   void everyLineEnd_endsAComment(String end) throws IOException {
     String text = String.join(end, "\uFEFF# node", "cartwheel {", "requirepass = p\u00e9", "}", "");

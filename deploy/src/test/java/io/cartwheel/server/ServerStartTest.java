@@ -6,13 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.storage.DataDirectory;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageException;
+import io.cartwheel.storage.Table;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a start does to a data directory, and what it accepts from one. */
 class ServerStartTest {
+  private static final List<Table> EARLIER_TABLES = NodeStore.TABLES.subList(0, 3);
+
   @TempDir Path directory;
 
   private Path data;
@@ -53,6 +60,53 @@ class ServerStartTest {
   }
 
   @Test
+  void wrongNameOrPartitions_leaveADirectoryOfAnEarlierFormatUnconverted() throws IOException {
+    Settings old = settings.with("node.name", "a");
+    writeEarlierDirectory(old.with("storage.rocksdb.log", "no"));
+    String format = Files.readString(data.resolve("FORMAT")).replaceFirst("=\\d+", "=1");
+    Files.writeString(data.resolve("FORMAT"), format);
+
+    assertOthersAreRefused(old);
+    assertEquals(format, Files.readString(data.resolve("FORMAT")));
+    assertFalse(Files.exists(data.resolve("LOG")));
+    open(old, EARLIER_TABLES).close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rocksdb, rocksdb", "mvstore, mvstore", "memory-log, mvstore"})
+  void wrongNameOrPartitions_addNoTable(String main, String other) {
+    Settings old =
+        settings
+            .with("node.name", "a")
+            .with("storage.engine", main)
+            .with("keyspaces.other.engine", other);
+    writeEarlierDirectory(old);
+
+    assertOthersAreRefused(old);
+    open(old, EARLIER_TABLES).close();
+
+    Server.start(old, "").close();
+    assertThrows(StorageException.class, () -> open(old, EARLIER_TABLES).close());
+  }
+
+  private void writeEarlierDirectory(Settings old) {
+    try (StorageEngine engine = open(old, EARLIER_TABLES)) {
+      new DirectoryOwner(old.text("cluster.name"), new NodeName(old.nodeName()))
+          .claim(NodeStore.open(engine, old.number("cluster.partitions"), () -> 1));
+    }
+  }
+
+  private StorageEngine open(Settings old, List<Table> tables) {
+    return old.engines().open(null, data, tables, old.keyspaces(), 64, unconverted -> {});
+  }
+
+  private static void assertOthersAreRefused(Settings old) {
+    assertRefused(old.with("node.name", "b"), "belongs to node 'a'");
+    assertRefused(old.with("cluster.name", "other"), "belongs to cluster");
+    assertRefused(old.with("cluster.partitions", "64"), "cluster.partitions is 64");
+  }
+
+  @Test
   void addressThatIsListedTwice_isRefusedBeforeTheDirectoryIsMade() {
     assertRefused(settings.with("resp.bind", "127.0.0.1 127.0.0.1"), "this address twice");
     assertFalse(Files.exists(data));
@@ -68,6 +122,21 @@ class ServerStartTest {
 
     DataDirectory.open(data, "rocksdb", 1).close();
     Preflight.check(exposed, data);
+  }
+
+  @Test
+  void sampleSecret_isAcceptedForANewDirectoryOnlyWhileASeedRuns() throws IOException {
+    Settings joining =
+        settings
+            .with("cluster.secret", "change-me")
+            .with("peer.announce", "127.0.0.1:" + settings.peerPort())
+            .with("peer.bind", "0.0.0.0");
+    try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String seeds = joining.peerAnnounce() + ",localhost:" + seed.getLocalPort();
+      joining = joining.with("cluster.seeds", seeds);
+      Preflight.check(joining, data);
+    }
+    assertRefused(joining, "cluster.secret is the sample file's");
   }
 
   @ParameterizedTest

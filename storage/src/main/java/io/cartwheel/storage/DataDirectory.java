@@ -58,6 +58,7 @@ public final class DataDirectory implements AutoCloseable {
   private final Path heldAs;
   private final FileChannel lockChannel;
   private boolean closed;
+  private boolean wasOutdated;
 
   private DataDirectory(Path path, Path heldAs, FileChannel lockChannel) {
     this.path = path;
@@ -79,6 +80,11 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Like {@link #open(Path, String, int)}; {@code sync} makes the names in a directory durable. */
   static DataDirectory open(Path path, String engine, int version, DirectorySync sync) {
+    return open(path, engine, version, sync, true);
+  }
+
+  private static DataDirectory open(
+      Path path, String engine, int version, DirectorySync sync, boolean converts) {
     try {
       if (Files.exists(path) && !Files.isDirectory(path)) {
         throw new StorageException(path + " is a file; a storage directory is needed there");
@@ -93,6 +99,10 @@ public final class DataDirectory implements AutoCloseable {
       boolean opened = false;
       try {
         directory.checkIdentity(engine, version, sync);
+        if (converts && directory.wasOutdated) {
+          // Before there is anything in it that an earlier release would overlook.
+          writeIdentity(path, engine, version, sync);
+        }
         createPrivate(directory.data(), sync);
         // Even if it was there: the process that made it may have been killed before this point.
         sync.sync(path);
@@ -106,6 +116,11 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw notWritable(path, e);
     }
+  }
+
+  /** Like {@link #open(Path, String, int)}, but a directory of an earlier version keeps it. */
+  public static DataDirectory openUnconverted(Path path, String engine, int version) {
+    return open(path, engine, version, DataDirectory::syncDirectory, false);
   }
 
   /** Whether an engine has ever been opened at this path; changes nothing. */
@@ -125,6 +140,11 @@ public final class DataDirectory implements AutoCloseable {
         close();
       }
     }
+  }
+
+  /** Whether it had an earlier version when it was opened. */
+  public boolean wasOutdated() {
+    return wasOutdated;
   }
 
   /** The directory as it was given. */
@@ -330,10 +350,7 @@ public final class DataDirectory implements AutoCloseable {
               + version
               + "; use the release that wrote it or a later one");
     }
-    if (written < version) {
-      // Before there is anything in it that an earlier release would overlook.
-      writeIdentity(path, engine, version, sync);
-    }
+    wasOutdated = written < version;
   }
 
   private static String named(String engine) {

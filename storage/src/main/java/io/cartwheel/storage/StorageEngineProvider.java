@@ -3,6 +3,7 @@ package io.cartwheel.storage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Opens engines of one kind; found by {@link java.util.ServiceLoader}. */
 public interface StorageEngineProvider {
@@ -28,6 +29,17 @@ public interface StorageEngineProvider {
    *     else or by a later format, or is open in another process
    */
   StorageEngine open(Path directory, List<Table> tables, Map<String, String> settings);
+
+  /**
+   * Opens a directory that {@link #open} would convert, with the format and the tables that it has.
+   * As long as the caller only reads, the release that wrote the directory can still open it.
+   *
+   * @return null if there is nothing to convert, or the engine does not support this
+   */
+  default @Nullable StorageEngine openUnconverted(
+      Path directory, List<Table> tables, Map<String, String> settings) {
+    return null;
+  }
 
   /** Whether anything is there again after a close. */
   default boolean isDurable() {
