@@ -459,8 +459,11 @@ public sealed interface Message
   /** Asks for a live key that the receiver holds in these partitions. */
   record RandomKey(long id, List<Integer> partitions) implements Message {}
 
-  /** A live key, or null if none was found. */
-  record RandomKeyFound(long id, byte @Nullable [] key) implements Reply {}
+  /**
+   * @param key a live key, or null if the search has found none within its limit
+   * @param occupied the partitions in which the receiver may hold live keys
+   */
+  record RandomKeyFound(long id, byte @Nullable [] key, List<Integer> occupied) implements Reply {}
 
   /**
    * Asks when the receiver's latest copy of its data was complete.

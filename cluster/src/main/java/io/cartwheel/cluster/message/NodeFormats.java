@@ -64,8 +64,11 @@ final class NodeFormats {
                 if (m.key() != null) {
                   out.writeBytes(m.key());
                 }
+                partitions(out, m.occupied());
               },
-              in -> new RandomKeyFound(in.readLong(), in.readBoolean() ? in.readBytes() : null)),
+              in ->
+                  new RandomKeyFound(
+                      in.readLong(), in.readBoolean() ? in.readBytes() : null, partitions(in))),
           new Format<>(
               13,
               StaleEpoch.class,

@@ -81,6 +81,11 @@ final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     return sum;
   }
 
+  /** Those of these partitions that are this shard's, and have live keys or are not counted yet. */
+  List<Integer> occupied(List<Integer> wanted, long nowMillis) {
+    return wanted.stream().filter(partition -> live(List.of(partition), nowMillis) != 0).toList();
+  }
+
   EventLoop loop() {
     return loop;
   }

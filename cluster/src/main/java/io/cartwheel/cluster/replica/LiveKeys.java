@@ -10,9 +10,12 @@ import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The live keys of a node, in all its shards together: how many there are, and any one of them.
@@ -68,14 +71,31 @@ final class LiveKeys {
     }
 
     private void onCount(NodeName from, Count asked) {
-      Sum sum = new Sum(shard, from, asked.id(), counts.size());
+      askShards(
+          ofShard -> ofShard.live(asked.partitions(), nowMillis()),
+          all -> {
+            long live = all.contains(-1L) ? -1 : all.stream().mapToLong(Long::longValue).sum();
+            shard.send(from, new Counted(asked.id(), live));
+          });
+    }
+
+    /** Asks each shard's counts on their loop, and hands over all answers on this shard's. */
+    private <T> void askShards(Function<LiveCounts, T> question, Consumer<List<T>> then) {
+      List<T> answers = new ArrayList<>();
+      Consumer<T> onAnswer =
+          answer -> {
+            answers.add(answer);
+            if (answers.size() == counts.size()) {
+              then.accept(answers);
+            }
+          };
       for (LiveCounts ofShard : counts) {
         ofShard
             .loop()
             .execute(
                 () -> {
-                  long live = ofShard.live(asked.partitions(), nowMillis());
-                  shard.loop().execute(() -> sum.add(live));
+                  T answer = question.apply(ofShard);
+                  shard.loop().execute(() -> onAnswer.accept(answer));
                 });
       }
     }
@@ -87,10 +107,17 @@ final class LiveKeys {
         return;
       }
       searches.incrementAndGet();
+      askShards(
+          ofShard -> ofShard.occupied(asked.partitions(), nowMillis()),
+          all -> search(from, asked.id(), all.stream().flatMap(List::stream).sorted().toList()));
+    }
+
+    /** Partitions without live keys are left out: they may hold any number of tombstones. */
+    private void search(NodeName from, long id, List<Integer> occupied) {
       SplittableRandom draws = random.split();
       LiveSearch search = new LiveSearch(disk, partitions, nowMillis());
       disk.onIo(
-          () -> new RandomKeyFound(asked.id(), search.in(asked.partitions(), draws)),
+          () -> new RandomKeyFound(id, search.in(occupied, draws), occupied),
           shard.loop(),
           found -> {
             searches.decrementAndGet();
@@ -100,30 +127,6 @@ final class LiveKeys {
 
     private long nowMillis() {
       return shard.hybrid().expiry().nowMillis();
-    }
-  }
-
-  /** Adds up what the shards report, and answers; on the loop of the shard that was asked. */
-  private static final class Sum {
-    private final Shard shard;
-    private final NodeName from;
-    private final long id;
-    private int missing;
-    private long live;
-
-    Sum(Shard shard, NodeName from, long id, int shards) {
-      this.shard = shard;
-      this.from = from;
-      this.id = id;
-      this.missing = shards;
-    }
-
-    void add(long shardLive) {
-      live = live < 0 || shardLive < 0 ? -1 : live + shardLive;
-      missing--;
-      if (missing == 0) {
-        shard.send(from, new Counted(id, live));
-      }
     }
   }
 }

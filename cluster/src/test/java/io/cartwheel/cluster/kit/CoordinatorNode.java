@@ -132,7 +132,13 @@ public final class CoordinatorNode extends FakeRing {
       send(0, from, new Message.Overloaded(ask.id()));
     } else if (message instanceof Message.RandomKey ask) {
       rows.randomKey(
-          ask.partitions(), key -> send(0, from, new Message.RandomKeyFound(ask.id(), key)));
+          ask.partitions(),
+          key ->
+              send(
+                  0,
+                  from,
+                  new Message.RandomKeyFound(
+                      ask.id(), key, key == null ? List.of() : ask.partitions())));
     }
   }
 

@@ -63,10 +63,13 @@ class MessageCodecTest {
   @Test
   void missingKey_andEmptyKeyAreTwoThings() {
     assertEquals(
-        null, ((Message.RandomKeyFound) decode(encode(new Message.RandomKeyFound(1, null)))).key());
+        null,
+        ((Message.RandomKeyFound) decode(encode(new Message.RandomKeyFound(1, null, List.of()))))
+            .key());
     assertEquals(
         0,
-        ((Message.RandomKeyFound) decode(encode(new Message.RandomKeyFound(1, new byte[0]))))
+        ((Message.RandomKeyFound)
+                decode(encode(new Message.RandomKeyFound(1, new byte[0], List.of(3)))))
             .key()
             .length);
   }

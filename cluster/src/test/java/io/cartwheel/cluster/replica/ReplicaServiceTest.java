@@ -120,6 +120,25 @@ class ReplicaServiceTest {
   }
 
   @Test
+  void randomKey_doesNotWalkPartitionsOfTombstones() {
+    FakeEngine engine = new FakeEngine();
+    ReplicaNode node = new ReplicaNode(1, engine);
+    for (int i = 0; i < 200; i++) {
+      node.put("{gone}" + i, null, Sibling.NO_EXPIRY);
+    }
+    node.put("kept", "v", Sibling.NO_EXPIRY);
+    node.service.start();
+    node.time.advanceMillis(1_000);
+    long walked = engine.walked;
+
+    for (int i = 0; i < 20; i++) {
+      assertEquals("kept", new String(node.randomKey(), StandardCharsets.UTF_8));
+    }
+
+    assertTrue(engine.walked - walked < 100, engine.walked - walked + " rows");
+  }
+
+  @Test
   void randomKeys_pastTheBoundAreRefused() {
     ReplicaNode node = new ReplicaNode(1, new FakeEngine());
     for (int i = 0; i <= LiveKeys.MAX_SEARCHES; i++) {

@@ -5,6 +5,8 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
+import io.cartwheel.cluster.request.Coordinator.ScanPage;
+import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
@@ -16,7 +18,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds some live key. Asks this node, then the other owners in random order, and reads the keys
  * that they name, because a single replica does not know whether a key lives.
+ *
+ * <p>A node's search is bounded, and its replicas may be stale. So before the answer is "none", the
+ * partitions that may still have a live key are scanned, page by page, each with a deadline of its
+ * own.
  */
 public final class RandomKeyOperation extends Operation implements Calls.Answer {
   /** How often a node that names dead keys is asked. */
@@ -32,12 +40,19 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   /** After this long a node is asked again that was searching for too many others. */
   private static final int BUSY_MILLIS = 5;
 
+  /** The scan picks one of about this many keys. */
+  private static final int PAGE_KEYS = 16;
+
   private final Coordinator coordinator;
   private final List<Integer> partitions;
   private final Consumer<Result<byte @Nullable []>> done;
   private final long begunMachineNanos;
   private long deadlineNanos;
   private final Deque<NodeName> toAsk = new ArrayDeque<>();
+  private final Set<NodeName> answered = new HashSet<>();
+
+  /** The partitions in which some node has said that it may hold live keys. */
+  private final Set<Integer> occupied = new HashSet<>();
 
   public RandomKeyOperation(
       RequestShard shard,
@@ -70,7 +85,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   private void next() {
     NodeName node = toAsk.poll();
     if (node == null) {
-      finish(new Result<>(null, null));
+      end();
+      scanFrom(0, inDoubt());
     } else if (isOver()) {
       giveUp();
     } else if (!shard.ring().isReachable(node)
@@ -78,6 +94,37 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       skip(node);
     } else {
       awaitAnswer();
+    }
+  }
+
+  /** The partitions that are occupied, or of which no owner has answered. */
+  private PartitionSet inDoubt() {
+    for (int partition : partitions) {
+      if (Collections.disjoint(answered, shard.ring().owners(partition).committed())) {
+        occupied.add(partition);
+      }
+    }
+    return PartitionSet.of(shard.ring().requireTable().partitions(), occupied::contains);
+  }
+
+  private void scanFrom(long position, PartitionSet wanted) {
+    coordinator.scan(
+        new ScanRequest(position, 0, PAGE_KEYS, Long.SIZE, true, wanted),
+        page -> shard.loop().execute(() -> onPage(page, wanted)));
+  }
+
+  private void onPage(Result<ScanPage> page, PartitionSet wanted) {
+    if (page.failure() != null) {
+      done.accept(new Result<>(null, page.failure()));
+      return;
+    }
+    List<byte[]> keys = page.value().keys();
+    if (!keys.isEmpty()) {
+      done.accept(new Result<>(keys.get(shard.random().nextInt(keys.size())), null));
+    } else if (page.value().next() == 0) {
+      done.accept(new Result<>(null, null));
+    } else {
+      scanFrom(page.value().next(), wanted);
     }
   }
 
@@ -116,6 +163,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
     if (reply instanceof Message.RandomKeyFound found) {
+      answered.add(from);
+      occupied.addAll(found.occupied());
       onNamed(from, found.key());
     } else {
       // It has not looked, which says nothing of its keys.

@@ -393,6 +393,15 @@ class ScansTest {
     assertTrue(new String(randomKey(1).value(), UTF_8).startsWith("key"));
   }
 
+  @Test
+  void randomKey_thatNoNodeNames_isFoundByAScan() {
+    plantDeadRows(cluster, 500);
+    cluster.awaitReply(cluster.set(1, "kept", "v"));
+    cluster.settle();
+
+    assertEquals("kept", new String(randomKey(1).value(), UTF_8));
+  }
+
   private Result<byte[]> randomKey(int entry) {
     Later<Result<byte[]>> later = new Later<>();
     cluster
