@@ -121,7 +121,7 @@ public final class ElementIndex {
   }
 
   /** How many elements have expired. */
-  long expired(long nowMillis) {
+  public long expired(long nowMillis) {
     long first = rankOf(Integer.MAX_VALUE);
     return first == tree.size()
         ? 0

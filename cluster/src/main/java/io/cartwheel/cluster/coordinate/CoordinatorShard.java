@@ -126,6 +126,11 @@ public final class CoordinatorShard implements Part {
     maintenance.settleAt(key, millis);
   }
 
+  /** As {@link CollectionMaintenance#isBusy}. */
+  public boolean isSettlingBusy() {
+    return maintenance.isBusy();
+  }
+
   /** One page of live keys from any shards; this shard's loop only puts it together. */
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
     if (admit(done)) {

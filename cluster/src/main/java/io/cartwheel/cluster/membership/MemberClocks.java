@@ -117,6 +117,7 @@ public final class MemberClocks {
         areEnough ? ClockVerdict.of(all, own, toleranceMillis, before) : ClockVerdict.NONE;
     verdict = after;
     expiry.follow(after.medianMillis());
+    expiry.setCompared(areEnough);
     for (NodeName name : after.wrong()) {
       if (!before.wrong().contains(name) || before.isAhead(name) != after.isAhead(name)) {
         warn(name, after);

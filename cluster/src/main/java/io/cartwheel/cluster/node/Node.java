@@ -19,6 +19,7 @@ import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.notice.NodeNotices;
+import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.HashRoots;
 import io.cartwheel.cluster.replica.HintBudget;
@@ -161,6 +162,7 @@ public final class Node {
     List<SuccessionShard> successions = assembly.successions(budget);
     this.handoff = new Handoff(handoffs, successions, settings.partitions());
     List<ReapShard> reapers = assembly.reapers(isAnyHandingOn(handoff));
+    List<ExpiryShard> expiries = assembly.expiries(notices, coordinators);
     List<RepairShard> exchanges = assembly.exchanges(ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, freshness, membership, common);
     this.ring =
@@ -187,6 +189,7 @@ public final class Node {
               handoffs.get(i),
               successions.get(i),
               reapers.get(i),
+              expiries.get(i),
               exchanges.get(i),
               replica.liveKeys(i),
               notices.part(i),

@@ -14,6 +14,8 @@ import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.SuccessionShard;
 import io.cartwheel.cluster.notice.NodeNotices;
 import io.cartwheel.cluster.reap.DeadRows;
+import io.cartwheel.cluster.reap.ExpiryPorts;
+import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.reap.ReapPorts;
 import io.cartwheel.cluster.reap.ReapShard;
@@ -109,17 +111,36 @@ record ShardAssembly(
                 replica.ranges(shard.index())));
   }
 
+  private DeadRows deadRows() {
+    return new DeadRows(
+        settings.limits().clockToleranceMillis(),
+        settings.limits().tombstoneGraceMillis(),
+        settings.repair().reapFloorMillis());
+  }
+
+  List<ExpiryShard> expiries(NodeNotices notices, List<CoordinatorShard> coordinators) {
+    return each(
+        shard -> {
+          CoordinatorShard coordinator = coordinators.get(shard.index());
+          ExpiryPorts ports =
+              new ExpiryPorts(
+                  shard,
+                  replica.rows(shard.index()),
+                  replica.expiries(shard.index()),
+                  replica.versions(shard.index()),
+                  notices::onExpired,
+                  key -> coordinator.settleAt(key, 0),
+                  coordinator::isSettlingBusy);
+          return new ExpiryShard(deadRows(), ports, new ReapMetrics(metrics));
+        });
+  }
+
   List<ReapShard> reapers(IntPredicate isAnyHandingOn) {
     ReapMetrics reapMetrics = new ReapMetrics(metrics);
-    DeadRows deadRows =
-        new DeadRows(
-            settings.limits().clockToleranceMillis(),
-            settings.limits().tombstoneGraceMillis(),
-            settings.repair().reapFloorMillis());
     return each(
         shard ->
             new ReapShard(
-                deadRows,
+                deadRows(),
                 new ReapPorts(
                     shard,
                     replica.rows(shard.index()),

@@ -31,8 +31,8 @@ public final class NodeNotices implements Notices {
   /**
    * @param partitions how many the ring has
    * @param replicaTimeoutMillis how long a read waits for owners to track its key
-   * @param roomBytes half for tracked keys, a quarter each for alarms of expiry and for notices
-   *     that wait; clients that block may take another half
+   * @param roomBytes half for tracked keys, a quarter each for keys that have expired and for
+   *     notices that wait; clients that block may take another half
    */
   public record Settings(int partitions, int replicaTimeoutMillis, long roomBytes) {}
 
@@ -61,6 +61,11 @@ public final class NodeNotices implements Notices {
   /** What takes the events of a shard's writes. */
   public RequestEvents events(int shard) {
     return parts.get(shard).events;
+  }
+
+  /** All values of a key have expired; on the loop of its shard, perhaps more than once. */
+  public void onExpired(Key key) {
+    partOf(key).expiries.onExpired(key);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Alarms;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;

@@ -16,6 +16,8 @@ import java.util.List;
  * @param floorMillis an expired row that hides something is kept for this long
  */
 public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis) {
+  private static final long MAX_PASS_MILLIS = 15_000;
+  private static final int PASSES_PER_FLOOR = 4;
 
   /** What to do with a row. */
   public enum Fate {
@@ -27,6 +29,11 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
     DROP,
     /** Nothing lives in it, and it is old enough to go once nothing that it hides is left. */
     REAP
+  }
+
+  /** The least time from a node's start to its first pass over all rows, and between two passes. */
+  public long passMillis() {
+    return Math.max(1, Math.min(MAX_PASS_MILLIS, floorMillis / PASSES_PER_FLOOR));
   }
 
   /** What to do with the row at this time. */
@@ -46,7 +53,12 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
 
   /** Whether nothing lives in the row, by any node's clock. */
   public boolean isDead(Row row, long nowMillis) {
-    return row.siblings().stream().allMatch(s -> isDead(s, nowMillis));
+    for (int i = 0; i < row.count(); i++) {
+      if (!isDead(row.sibling(i), nowMillis)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isDead(Sibling sibling, long nowMillis) {
@@ -61,9 +73,13 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
         && sibling.expiryMillis() <= nowMillis - toleranceMillis;
   }
 
-  private boolean hasBytesToStrip(Row row, long nowMillis) {
-    return row.siblings().stream()
-        .anyMatch(s -> s.form() == Sibling.Form.VALUE && hasExpired(s, nowMillis));
+  boolean hasBytesToStrip(Row row, long nowMillis) {
+    for (int i = 0; i < row.count(); i++) {
+      if (row.sibling(i).hasValue() && hasExpired(row.sibling(i), nowMillis)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The row without the bytes of expired values; the same object if there are none. */
@@ -73,7 +89,7 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
     }
     List<Sibling> siblings = new ArrayList<>(row.count());
     for (Sibling s : row.siblings()) {
-      siblings.add(s.form() == Sibling.Form.VALUE && hasExpired(s, nowMillis) ? s.stripped() : s);
+      siblings.add(s.hasValue() && hasExpired(s, nowMillis) ? s.stripped() : s);
     }
     return new Row(row.context(), List.copyOf(siblings)).knowing(row.elements());
   }

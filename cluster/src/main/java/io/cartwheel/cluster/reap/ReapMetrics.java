@@ -17,7 +17,7 @@ public final class ReapMetrics {
           gauge(
               "tombstones",
               "rows in which nothing lives, as counted by the last walk over all rows"),
-          counter(EXPIRED, "rows that have expired, each counted by its first owner"),
+          counter(EXPIRED, "keys that have expired, each counted by its first owner"),
           counter("stripped", "expired rows whose values have been removed from the disk"),
           counter("dropped", "expired rows removed because they hid nothing"),
           counter("reaped", "dead rows removed after what they hid was gone everywhere"));

@@ -7,13 +7,13 @@ import io.cartwheel.cluster.message.Message.ForgetDead;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -52,8 +52,8 @@ import java.util.function.IntPredicate;
  * back with it.
  */
 final class Reaper {
-  /** How many rows may wait; each takes some hundred bytes. */
-  private static final int MAX_WAITING_ROWS = 32_768;
+  /** What the rows that wait may take: about two million of them. */
+  private static final int MAX_WAITING_BYTES = 16 << 20;
 
   /** How many requests this node makes at the same time; each costs all owners a sync. */
   private static final int MAX_ASKING = 4;
@@ -75,11 +75,13 @@ final class Reaper {
   private final Shard shard;
   private final DeadRows deadRows;
   private final RowStore store;
+  private final RowWalk walk;
   private final ElementShard elements;
   private final IntPredicate isAnyHandingOn;
   private final ReapMetrics metrics;
   private final Set<Reaping> underWay = new LinkedHashSet<>();
-  private final Set<EntryId> entries = new LinkedHashSet<>();
+  private long waitingBytes;
+  private boolean isForgetting;
   private long lookedNanos;
   private boolean hasBeenStopped;
   private long stoppedNanos;
@@ -89,6 +91,7 @@ final class Reaper {
     this.shard = ports.shard();
     this.deadRows = deadRows;
     this.store = ports.rows();
+    this.walk = ports.walk();
     this.elements = ports.elements();
     this.isAnyHandingOn = ports.isAnyHandingOn();
     this.metrics = metrics;
@@ -112,40 +115,39 @@ final class Reaper {
   boolean isBusy() {
     int asking = 0;
     for (Reaping reaping : underWay) {
-      asking += reaping.state() == Reaping.State.WAITING ? 0 : 1;
+      asking += reaping.confirmed == null ? 1 : 0;
     }
     return asking >= MAX_ASKING;
   }
 
+  /** Whether rows of the partition are on their way out. */
+  boolean isReaping(int partition) {
+    return underWay.stream().anyMatch(reaping -> reaping.partition == partition);
+  }
+
   /**
-   * Begins to reap these rows, except those already begun with, if all conditions hold.
+   * Begins to reap these rows, if all conditions hold and there is memory for them.
    *
    * @param copies how many of the partition's owners keep these rows; this node is one of them
-   * @param rows dead rows, without the bytes of any value
+   * @param rows dead rows, without the bytes of any value; in storage order
+   * @return whether it has begun
    */
-  void reap(int partition, int copies, Reaping.Rows rows) {
+  boolean reap(int partition, int copies, Reaping.Rows rows) {
     Owners owners = shard.ring().owners(partition, copies);
-    for (EntryId entry : rows.entries()) {
-      if (entries.contains(entry) || entries.size() >= MAX_WAITING_ROWS) {
-        rows.remove(entry);
-      } else {
-        entries.add(entry);
-      }
-    }
     List<NodeName> others = new ArrayList<>(owners.committed());
     others.remove(shard.self());
     Reaping reaping = new Reaping(partition, owners.epoch(), List.copyOf(others), rows);
-    underWay.add(reaping);
-    if (rows.isEmpty() || !isSettled(reaping)) {
-      end(reaping);
-      return;
+    if (waitingBytes >= MAX_WAITING_BYTES || !isSettled(reaping)) {
+      return false;
     }
+    underWay.add(reaping);
     enter(reaping, Reaping.State.STORING);
     store.update(
         rows.entries(),
-        before -> keepUnchanged(reaping, before),
+        rows::keepUnchanged,
         Durability.SYNCED,
         () -> withoutOccupied(rows.keyed(), rows::remove, () -> ask(reaping)));
+    return true;
   }
 
   /**
@@ -172,30 +174,12 @@ final class Reaper {
     }
   }
 
-  /** Leaves out the rows that have changed meanwhile; stores nothing new. */
-  private static List<StoredRow> keepUnchanged(Reaping reaping, List<StoredRow> stored) {
-    List<KeyedRow> asked = reaping.rows.keyed();
-    for (int i = 0; i < asked.size(); i++) {
-      if (!isSame(stored.get(i).row(), asked.get(i).row())) {
-        reaping.rows.remove(asked.get(i).entry());
-      }
-    }
-    return stored;
-  }
-
-  /** Whether two rows have the same siblings and hide the same writes. */
-  private static boolean isSame(Row one, Row other) {
-    return one.sameDots(other)
-        && one.context().covers(other.context())
-        && other.context().covers(one.context());
-  }
-
   private void ask(Reaping reaping) {
     if (!isUnderWay(reaping)) {
       return;
     }
     if (reaping.others.isEmpty()) {
-      enter(reaping, Reaping.State.WAITING);
+      await(reaping);
       return;
     }
     enter(reaping, Reaping.State.ASKING);
@@ -216,6 +200,18 @@ final class Reaper {
     }
   }
 
+  /** All owners have confirmed the rows that are left. */
+  private void await(Reaping reaping) {
+    if (reaping.rows.isEmpty()) {
+      end(reaping);
+      return;
+    }
+    reaping.confirmed = new ConfirmedRows(reaping.rows.keyed());
+    reaping.rows = new Reaping.Rows();
+    waitingBytes += reaping.confirmed.sizeBytes();
+    enter(reaping, Reaping.State.WAITING);
+  }
+
   private void enter(Reaping reaping, Reaping.State state) {
     reaping.enter(state, shard.clock().monotonicNanos(), shard.hybrid().nowMillis());
   }
@@ -225,9 +221,10 @@ final class Reaper {
   }
 
   private void end(Reaping reaping) {
-    underWay.remove(reaping);
+    if (underWay.remove(reaping) && reaping.confirmed != null) {
+      waitingBytes -= reaping.confirmed.sizeBytes();
+    }
     reaping.calls.forEach(shard.calls()::close);
-    reaping.begunWith.forEach(entries::remove);
   }
 
   /**
@@ -253,9 +250,8 @@ final class Reaper {
       return;
     }
     if (reaping.onConfirmed(from, new LinkedHashSet<>(confirmed.entries()))) {
-      enter(reaping, Reaping.State.WAITING);
-    }
-    if (reaping.rows.isEmpty()) {
+      await(reaping);
+    } else if (reaping.confirmed == null && reaping.rows.isEmpty()) {
       end(reaping);
     }
   }
@@ -279,11 +275,12 @@ final class Reaper {
       if (!isSettled(reaping)) {
         end(reaping);
       } else if (hasLasted && reaping.state() == Reaping.State.WAITING) {
-        forget(reaping);
+        enter(reaping, Reaping.State.FORGETTING);
       } else if (hasLasted) {
         end(reaping);
       }
     }
+    forgetNext();
   }
 
   /**
@@ -307,50 +304,65 @@ final class Reaper {
         && !isAnyHandingOn.test(reaping.partition);
   }
 
-  private void forget(Reaping reaping) {
-    List<EntryId> asked = reaping.rows.entries();
-    end(reaping);
-    store.update(
-        asked,
-        stored -> {
-          keepUnchanged(reaping, stored);
-          return forgotten(reaping.rows, asked, stored);
-        },
-        Durability.BUFFERED,
-        () -> tell(reaping));
+  private void forgetNext() {
+    for (Reaping reaping : underWay) {
+      ConfirmedRows confirmed = reaping.confirmed;
+      if (!isForgetting && confirmed != null && reaping.state() == Reaping.State.FORGETTING) {
+        isForgetting = true;
+        confirmed.readNext(walk, rows -> onReadAgain(reaping, rows, confirmed.isExhausted()));
+        return;
+      }
+    }
   }
 
-  private void tell(Reaping reaping) {
-    if (reaping.rows.isEmpty()) {
+  private void onReadAgain(Reaping reaping, Reaping.Rows rows, boolean areLast) {
+    boolean mayForget = isUnderWay(reaping) && isSettled(reaping) && !wasStopped();
+    if (areLast || !mayForget) {
+      end(reaping);
+    }
+    Reaping.Rows toForget = mayForget ? rows : new Reaping.Rows();
+    forget(
+        toForget,
+        () -> {
+          tell(reaping, toForget.keyed());
+          isForgetting = false;
+          forgetNext();
+        });
+  }
+
+  private void tell(Reaping reaping, List<KeyedRow> rows) {
+    if (rows.isEmpty()) {
       return;
     }
-    List<KeyedRow> rows = reaping.rows.keyed();
     for (NodeName other : reaping.others) {
       shard.calls().tell(other, id -> new ForgetDead(id, reaping.partition, reaping.epoch, rows));
     }
   }
 
-  /** The rows to store: those that still are as they were told become absent. */
-  private List<StoredRow> forgotten(
-      Reaping.Rows told, List<EntryId> asked, List<StoredRow> stored) {
-    List<StoredRow> after = new ArrayList<>(stored);
-    for (int i = 0; i < asked.size(); i++) {
-      Row row = told.of(asked.get(i));
-      if (row != null && isSame(stored.get(i).row(), row)) {
-        after.set(i, StoredRow.ABSENT);
-        metrics.reaped.inc();
-      }
-    }
-    return after;
+  /** Removes the rows that are still the same here, and leaves the others out of {@code rows}. */
+  private void forget(Reaping.Rows rows, Runnable stored) {
+    List<EntryId> entries = rows.entries();
+    store.update(
+        entries,
+        before -> {
+          List<StoredRow> after = new ArrayList<>(rows.keepUnchanged(before));
+          for (int i = 0; i < entries.size(); i++) {
+            if (rows.of(entries.get(i)) != null) {
+              after.set(i, StoredRow.ABSENT);
+              metrics.reaped.inc();
+            }
+          }
+          return after;
+        },
+        Durability.BUFFERED,
+        stored);
   }
 
   private void onForgetDead(NodeName from, ForgetDead told) {
     if (wasStopped() || shard.ring().refusal(from, told) != null) {
       return;
     }
-    Reaping.Rows rows = rowsOf(told, told.rows());
-    List<EntryId> asked = rows.entries();
-    store.update(asked, stored -> forgotten(rows, asked, stored), Durability.BUFFERED, () -> {});
+    forget(rowsOf(told, told.rows()), () -> {});
   }
 
   private void onConfirmDead(NodeName from, ConfirmDead asked) {
@@ -374,7 +386,7 @@ final class Reaper {
             Row row = keyed.get(i).row();
             StoredRow merged = stored.get(i).merge(row);
             after.add(merged);
-            if (isSame(merged.row(), row)) {
+            if (Reaping.Rows.isSame(merged.row(), row)) {
               confirmed.add(keyed.get(i).entry());
             }
           }
@@ -397,16 +409,10 @@ final class Reaper {
     Reaping.Rows rows = new Reaping.Rows();
     for (KeyedRow row : keyed) {
       EntryId entry = row.entry();
-      if (entry.partition(partitions) == request.partition() && isBare(row.row())) {
+      if (entry.partition(partitions) == request.partition() && Reaping.Rows.isBare(row.row())) {
         rows.put(entry, row.row());
       }
     }
     return rows;
-  }
-
-  /** Whether nothing can ever live in it. */
-  private static boolean isBare(Row row) {
-    return row.siblings().stream()
-        .allMatch(s -> s.form() == Sibling.Form.TOMBSTONE || s.form() == Sibling.Form.STRIPPED);
   }
 }

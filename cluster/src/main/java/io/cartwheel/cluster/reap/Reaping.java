@@ -4,7 +4,10 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,12 +26,42 @@ final class Reaping {
     /**
      * All owners have the rows and nothing else; this node waits for whatever was under way before.
      */
-    WAITING
+    WAITING,
+    /** The wait is over; the rows are read again and forgotten, one reaping after the other. */
+    FORGETTING
   }
 
   /** Rows by their entries, in order. */
   static final class Rows {
     private final Map<EntryId, Row> rows = new LinkedHashMap<>();
+
+    /** Whether two rows have the same siblings and hide the same writes. */
+    static boolean isSame(Row one, Row other) {
+      return one.sameDots(other)
+          && one.context().covers(other.context())
+          && other.context().covers(one.context());
+    }
+
+    /** Whether nothing can ever live in the row. */
+    static boolean isBare(Row row) {
+      return row.siblings().stream().noneMatch(Sibling::hasValue);
+    }
+
+    /**
+     * Leaves out the rows that have changed meanwhile.
+     *
+     * @param stored the current rows, in the order of {@link #entries}
+     * @return {@code stored}
+     */
+    List<StoredRow> keepUnchanged(List<StoredRow> stored) {
+      Iterator<StoredRow> current = stored.iterator();
+      for (Iterator<Row> known = rows.values().iterator(); known.hasNext(); ) {
+        if (!isSame(current.next().row(), known.next())) {
+          known.remove();
+        }
+      }
+      return stored;
+    }
 
     void put(EntryId entry, Row row) {
       rows.put(entry, row);
@@ -51,6 +84,10 @@ final class Reaping {
       return rows.get(entry);
     }
 
+    int size() {
+      return rows.size();
+    }
+
     boolean isEmpty() {
       return rows.isEmpty();
     }
@@ -68,11 +105,11 @@ final class Reaping {
   /** All owners but this node. */
   final List<NodeName> others;
 
-  /** The rows that all who have answered hold just like this. */
-  final Rows rows;
+  /** The rows that all who have answered hold just like this; empty once all have answered. */
+  Rows rows;
 
-  /** All rows that the reaping began with. */
-  final List<EntryId> begunWith;
+  /** Null until all have answered. */
+  @Nullable ConfirmedRows confirmed;
 
   /** The open calls to the other owners, closed when the reaping ends. */
   final List<Long> calls = new ArrayList<>(2);
@@ -90,7 +127,6 @@ final class Reaping {
     this.epoch = epoch;
     this.others = others;
     this.rows = rows;
-    this.begunWith = rows.entries();
     this.silent = new LinkedHashSet<>(others);
   }
 

@@ -16,16 +16,18 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks all rows of one shard again and again: strips rows, drops them, or hands them to the {@link
- * Reaper}. Slices are short and the pauses between them long, the longer the more time a slice has
- * taken: so this costs little whatever the rows are, and gives way when the machine is busy. A pass
- * over few rows is short; one over very many takes hours. A partition in which all rows were found
- * {@linkplain RowWalk#isLasting lasting} is left out until another kind is stored there, and so is
- * the rest of a collection without dead elements. On the shard's loop only.
+ * Walks all rows of one shard again and again, and hands dead rows to the {@link Reaper}. It also
+ * catches what the prompt paths have missed: expired values, and elements of deleted collections.
+ *
+ * <p>While it finds little, slices are short and the pauses between them long, the longer the more
+ * time a slice has taken: so it costs little, and a pass over very many rows takes hours. While it
+ * finds much garbage it does not pause, so that garbage stays a bounded share of the rows however
+ * fast it is made. A partition in which all rows were found {@linkplain RowWalk#isLasting lasting}
+ * is left out until another kind is stored there, and so is the rest of a collection without dead
+ * elements. On the shard's loop only.
  */
 final class Sweeper implements RowStore.Listener {
   /**
@@ -36,18 +38,18 @@ final class Sweeper implements RowStore.Listener {
 
   private static final long PAUSE_MILLIS = 50;
 
+  /** The sweeper hurries after a slice in which at least one row in this many was garbage. */
+  private static final int ROWS_PER_GARBAGE = 8;
+
+  private static final RowWalk.Limits HURRIED_SLICE = new RowWalk.Limits(2_048, 512 << 10);
+
+  /** How soon it looks again whether the reaper and the sweeps of elements take more work. */
+  private static final long BUSY_MILLIS = 5;
+
   /** A pause lasts at least this many times what the slice before it has taken, up to a bound. */
   private static final int YIELD = 50;
 
   private static final long MOST_PAUSE_MILLIS = 500;
-
-  /**
-   * The least time from the start of one pass to the next, or a quarter of the floor if that is
-   * less.
-   */
-  private static final long PASS_MILLIS = 15_000;
-
-  private static final int PASSES_PER_FLOOR = 4;
 
   /**
    * The first owner reaps a row; each further owner tries this many floors later, in case the first
@@ -61,6 +63,7 @@ final class Sweeper implements RowStore.Listener {
   private final RowWalk walk;
   private final ElementShard elements;
   private final Reaper reaper;
+  private final ValueRemover remover;
   private final ReapMetrics metrics;
 
   /**
@@ -80,6 +83,14 @@ final class Sweeper implements RowStore.Listener {
   private long deadThisPass;
   private long deadLastPass;
 
+  private boolean isHurrying;
+
+  /** How many rows the current slice has set on their way out. */
+  private long garbage;
+
+  /** Runs when the changes of the current slice are stored. */
+  private Runnable afterSlice = () -> {};
+
   /** How many changes of the current slice are not stored yet. */
   private int changing;
 
@@ -90,6 +101,7 @@ final class Sweeper implements RowStore.Listener {
     this.walk = ports.walk();
     this.elements = ports.elements();
     this.reaper = reaper;
+    this.remover = new ValueRemover(deadRows, shard.ring(), metrics);
     this.metrics = metrics;
   }
 
@@ -97,7 +109,7 @@ final class Sweeper implements RowStore.Listener {
   void start() {
     rows.listen(this);
     passBegunNanos = shard.clock().monotonicNanos();
-    shard.loop().schedule(passMillis(), this::beginPass);
+    shard.loop().schedule(deadRows.passMillis(), this::beginPass);
   }
 
   @Override
@@ -105,10 +117,6 @@ final class Sweeper implements RowStore.Listener {
     if (!RowWalk.isLasting(id, after.row()) && !lasting.isEmpty()) {
       lasting.clear(shard.ring().requireTable().partitionOf(id));
     }
-  }
-
-  private long passMillis() {
-    return Math.max(1, Math.min(PASS_MILLIS, deadRows.floorMillis() / PASSES_PER_FLOOR));
   }
 
   private void beginPass() {
@@ -124,26 +132,31 @@ final class Sweeper implements RowStore.Listener {
     while (from == null && lasting.get(partition)) {
       partition += shard.share().shards();
     }
-    if (table == null) {
-      shard.loop().schedule(passMillis(), this::beginPass);
+    // Peers refuse a node whose clock is far ahead; alone, it would take live values for expired.
+    boolean isClockChecked =
+        shard.hybrid().expiry().isCompared() || !shard.ring().reachable().isEmpty();
+    if (table == null || !isClockChecked) {
+      shard.loop().schedule(deadRows.passMillis(), this::beginPass);
     } else if (partition >= table.partitions()) {
       endPass();
-    } else if (reaper.isBusy()) {
-      shard.loop().schedule(PAUSE_MILLIS, this::step);
+    } else if (reaper.isBusy() || elements.hasSweepBacklog()) {
+      shard.loop().schedule(BUSY_MILLIS, this::step);
     } else {
       long nowMillis = shard.hybrid().expiry().nowMillis();
       if (from == null) {
         lasting.set(partition);
         Long before = reapedNanos.get(partition);
         long floorNanos = deadRows.floorMillis() * 1_000_000;
-        reapsPartition = before == null || shard.clock().monotonicNanos() - before >= floorNanos;
+        reapsPartition =
+            (before == null || shard.clock().monotonicNanos() - before >= floorNanos)
+                && !reaper.isReaping(partition);
       }
       sliceBegunNanos = shard.clock().monotonicNanos();
       walk.slice(
           partition,
           table.partitions(),
           from,
-          SLICE,
+          isHurrying ? HURRIED_SLICE : SLICE,
           stored -> isToBeSeen(stored.row(), nowMillis),
           this::onSlice);
     }
@@ -158,7 +171,9 @@ final class Sweeper implements RowStore.Listener {
     deadLastPass = deadThisPass;
     long tookMillis =
         TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - passBegunNanos);
-    shard.loop().schedule(Math.max(PAUSE_MILLIS, passMillis() - tookMillis), this::beginPass);
+    shard
+        .loop()
+        .schedule(Math.max(PAUSE_MILLIS, deadRows.passMillis() - tookMillis), this::beginPass);
   }
 
   private void onSlice(RowWalk.Slice slice) {
@@ -167,13 +182,17 @@ final class Sweeper implements RowStore.Listener {
     TreeMap<Integer, Reaping.Rows> toReap = new TreeMap<>();
     // One for the slice itself: a change may be stored before the next one is counted.
     changing = 1 + slice.collections().size();
-    slice.collections().forEach((key, head) -> elements.tend(key, head, this::onChanged));
+    garbage = 0;
+    int sliceRows = slice.rows();
+    long pauseMillis = pauseMillis(slice, tookNanos);
+    afterSlice = () -> pause(sliceRows, pauseMillis);
+    slice.collections().forEach((key, head) -> elements.tend(key, head, this::onTended));
     for (RowWalk.Found found : slice.found()) {
       look(found, nowMillis, toReap);
     }
     if (reapsPartition && !toReap.isEmpty()) {
       reapedNanos.put(partition, shard.clock().monotonicNanos());
-      toReap.forEach((copies, reapable) -> reaper.reap(partition, copies, reapable));
+      toReap.forEach(this::reap);
     }
     if (!slice.isAllLasting() || !slice.collections().isEmpty()) {
       lasting.clear(partition);
@@ -184,15 +203,31 @@ final class Sweeper implements RowStore.Listener {
     if (slice.unfinished() != null) {
       passOverIfLive(slice.unfinished());
     }
-    long pauseMillis =
-        1
-            + Math.max(
-                PAUSE_MILLIS * slice.rows() / SLICE.rows(),
-                PAUSE_MILLIS * Math.min(slice.bytes(), SLICE.bytes()) / SLICE.bytes());
-    long yieldMillis =
-        Math.min(MOST_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
-    int admittedMillis = shard.admission().pauseMillis();
-    shard.loop().schedule(admittedMillis + Math.max(pauseMillis, yieldMillis), this::onChanged);
+    onChanged();
+  }
+
+  private static long pauseMillis(RowWalk.Slice slice, long tookNanos) {
+    long byRows = PAUSE_MILLIS * Math.min(slice.rows(), SLICE.rows()) / SLICE.rows();
+    long byBytes = PAUSE_MILLIS * Math.min(slice.bytes(), SLICE.bytes()) / SLICE.bytes();
+    long byTime = Math.min(MOST_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
+    return Math.max(1 + Math.max(byRows, byBytes), byTime);
+  }
+
+  private void pause(int sliceRows, long usualMillis) {
+    isHurrying = garbage > 0 && garbage * ROWS_PER_GARBAGE >= sliceRows;
+    shard
+        .loop()
+        .schedule(isHurrying ? 0 : shard.admission().pauseMillis() + usualMillis, this::step);
+  }
+
+  private void reap(int copies, Reaping.Rows reapable) {
+    int count = reapable.size();
+    garbage += reaper.reap(partition, copies, reapable) ? count : 0;
+  }
+
+  private void onTended(long leaving) {
+    garbage += leaving;
+    onChanged();
   }
 
   private void passOverIfLive(Key collection) {
@@ -213,13 +248,10 @@ final class Sweeper implements RowStore.Listener {
     deadThisPass += deadRows.isDead(row, nowMillis) ? 1 : 0;
     switch (deadRows.of(row, nowMillis)) {
       case KEEP -> {}
-      case STRIP -> change(found.id(), stored -> strip(stored, place, nowMillis));
+      case STRIP -> removeValues(found.id(), nowMillis);
       case DROP -> {
-        // A row that only others own is not dropped before they have it.
-        if (place >= 0) {
-          change(found.id(), stored -> drop(stored, place, nowMillis));
-        } else {
-          change(found.id(), stored -> strip(stored, place, nowMillis));
+        if (place >= 0 || deadRows.hasBytesToStrip(row, nowMillis)) {
+          removeValues(found.id(), nowMillis);
         }
       }
       case REAP -> {
@@ -232,11 +264,12 @@ final class Sweeper implements RowStore.Listener {
     }
   }
 
-  private void change(EntryId entry, UnaryOperator<StoredRow> step) {
+  private void removeValues(EntryId entry, long nowMillis) {
     changing++;
+    garbage++;
     rows.update(
         List.of(entry),
-        before -> List.of(step.apply(before.get(0))),
+        before -> List.of(remover.remove(entry, before.get(0), nowMillis)),
         Durability.BUFFERED,
         this::onChanged);
   }
@@ -244,35 +277,7 @@ final class Sweeper implements RowStore.Listener {
   private void onChanged() {
     changing--;
     if (changing == 0) {
-      step();
-    }
-  }
-
-  private StoredRow strip(StoredRow stored, int place, long nowMillis) {
-    Row stripped = deadRows.stripped(stored.row(), nowMillis);
-    if (stripped.equals(stored.row())) {
-      return stored;
-    }
-    metrics.stripped.inc();
-    countExpired(place);
-    return new StoredRow(stripped, stored.mint());
-  }
-
-  private StoredRow drop(StoredRow stored, int place, long nowMillis) {
-    if (deadRows.of(stored.row(), nowMillis) != DeadRows.Fate.DROP) {
-      return stored;
-    }
-    metrics.dropped.inc();
-    boolean isStripped = deadRows.stripped(stored.row(), nowMillis).equals(stored.row());
-    if (!isStripped) {
-      countExpired(place);
-    }
-    return StoredRow.ABSENT;
-  }
-
-  private void countExpired(int place) {
-    if (place == 0) {
-      metrics.expired.inc();
+      afterSlice.run();
     }
   }
 }

@@ -6,7 +6,8 @@
  * until no older value that it hides can come back from anywhere, which {@link
  * io.cartwheel.cluster.reap.Reaper} makes sure of with the other owners. {@link
  * io.cartwheel.cluster.reap.Sweeper} slowly walks all rows of a shard, again and again, and shows
- * them to both.
+ * them to both. {@link io.cartwheel.cluster.reap.ExpiryShard} needs no walk: it takes keys from the
+ * expiry index as they fall due.
  *
  * <p>May import {@code replica}, {@code shard} and the floors below. Start with {@code DeadRows};
  * {@code Reaper} explains why nothing comes back.

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.replica.elements.ElementPorts;
 import io.cartwheel.cluster.replica.elements.ElementShard;
+import io.cartwheel.cluster.replica.expiry.ExpiryIndex;
 import io.cartwheel.cluster.replica.rows.ContextLimit;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowLimits;
@@ -14,6 +15,7 @@ import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.Syncer;
+import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.Part;
@@ -49,7 +51,9 @@ public final class ReplicaService {
       Hints hints,
       HashTrees trees,
       RowRanges ranges,
-      ElementShard elements) {}
+      ElementShard elements,
+      ExpiryIndex expiries,
+      VersionReader versions) {}
 
   /**
    * How rows are kept.
@@ -119,6 +123,8 @@ public final class ReplicaService {
       rows.listen(elements);
       rows.maintain(elements);
       rows.consult(elements);
+      VersionReader versions = new VersionReader(rows, disk, loop);
+      rows.listen(versions);
       shards.add(
           new ShardRows(
               loop,
@@ -132,7 +138,9 @@ public final class ReplicaService {
               hints,
               trees,
               new RowRanges(rows, disk, loop),
-              elements));
+              elements,
+              new ExpiryIndex(shard, settings.partitions(), disk, rows, survey),
+              versions));
     }
     List<LiveCounts> counts = shards.stream().map(ShardRows::counts).toList();
     LiveKeys keys = new LiveKeys(settings.partitions(), counts, disk);
@@ -144,7 +152,7 @@ public final class ReplicaService {
     syncer.start();
     for (ShardRows shard : shards) {
       List<RowSurvey.Surveyor> surveyors =
-          List.of(shard.counts, shard.ids, shard.shortRows, shard.trees);
+          List.of(shard.counts, shard.ids, shard.shortRows, shard.trees, shard.expiries);
       shard.loop.execute(() -> shard.survey.start(surveyors));
     }
   }
@@ -210,6 +218,16 @@ public final class ReplicaService {
   /** The collections of a shard. */
   public ElementShard elements(int shard) {
     return shards.get(shard).elements;
+  }
+
+  /** The keys of a shard that expire, by time. */
+  public ExpiryIndex expiries(int shard) {
+    return shards.get(shard).expiries;
+  }
+
+  /** Reads the versions of many rows of a shard, for one user. */
+  public VersionReader versions(int shard) {
+    return shards.get(shard).versions;
   }
 
   /** The same rows, for walking in slices. */

@@ -22,6 +22,8 @@ public final class ExpiryClock {
   /** How far the time of day is ahead of the monotonic clock; null to use this machine's own. */
   private volatile @Nullable Long aheadOfMonotonicMillis;
 
+  private volatile boolean isCompared;
+
   private final AtomicLong last = new AtomicLong();
 
   ExpiryClock(Clock clock) {
@@ -44,6 +46,16 @@ public final class ExpiryClock {
       last.compareAndSet(before, now);
     }
     return now;
+  }
+
+  /** Whether enough members' clocks are known to outvote a wrong one, or all that there are. */
+  public boolean isCompared() {
+    return isCompared;
+  }
+
+  /** Sets what {@link #isCompared} says; after {@link #follow}. */
+  public void setCompared(boolean compared) {
+    isCompared = compared;
   }
 
   /**

@@ -217,10 +217,14 @@ public final class Sibling {
     return byActor != 0 ? byActor : Long.compare(counter, other.counter);
   }
 
+  /** Whether its value is still stored, expired or not; this copy may have left it out. */
+  public boolean hasValue() {
+    return form == Form.VALUE || form == Form.OMITTED;
+  }
+
   /** Whether it shows a value to readers at this time. */
   public boolean isLive(long nowMillis) {
-    return (form == Form.VALUE || form == Form.OMITTED)
-        && (expiryMillis == NO_EXPIRY || nowMillis < expiryMillis);
+    return hasValue() && (expiryMillis == NO_EXPIRY || nowMillis < expiryMillis);
   }
 
   /**

@@ -160,16 +160,17 @@ class NoticesTest {
   }
 
   @Test
-  void expiry_isToldOnce_atOnceOrByTheSweepIfTheKeyIsOlderThanTheInterest() {
+  void expiry_isToldOnceAndAtOnce_alsoIfTheKeyIsOlderThanTheInterest() {
     start();
-    setFor("old", 1_000);
+    setFor("old", 700);
     want(1L << Notices.EXPIRED);
     setFor("new", 1_000);
     setFor("saved", 1_000);
     write("saved", TestUpdates.set("for good"));
-    assertHeard(900);
-    assertHeard(200, "new expired");
-    assertHeard(60_000, "old expired");
+    assertHeard(600);
+    assertHeard(300, "old expired");
+    assertHeard(300, "new expired");
+    assertHeard(60_000);
   }
 
   @Test

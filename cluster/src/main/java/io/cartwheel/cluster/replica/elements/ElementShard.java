@@ -13,8 +13,9 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Freshness;
 import io.cartwheel.cluster.shard.OwnElements;
 import io.cartwheel.cluster.shard.Part;
-import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayDeque;
@@ -24,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -34,16 +36,8 @@ import java.util.function.ObjLongConsumer;
  */
 public final class ElementShard
     implements OwnElements, RowStore.Listener, RowStore.ElementIndexes, SecondaryIndex {
-  /** Fewer dead rows are left to the pass over all rows. */
+  /** Fewer dead rows of a collection that lives on are left to the pass over all rows. */
   private static final int LEAST_SWEPT_AT_ONCE = 256;
-
-  /** So many keys may wait for their sweeps; that pass finds the others. */
-  private static final int MAX_UNSWEPT = 1_024;
-
-  private static final int SWEEPS_AT_ONCE = 4;
-
-  /** The floor of a queue rises all the time: it rests so many times as long as its sweep took. */
-  private static final int REST_FACTOR = 10;
 
   /**
    * Once so many others have been opened, a small collection is closed unless it is busy: objects
@@ -71,8 +65,7 @@ public final class ElementShard
 
   private final PageJournal.Budget journals;
   private Set<HeldKey> changed = new LinkedHashSet<>();
-  private final Set<HeldKey> unswept = new LinkedHashSet<>();
-  private final Set<HeldKey> sweeping = new LinkedHashSet<>();
+  private final Sweeps sweeps;
   private final long[] departureTimes;
   private ObjLongConsumer<Key> onDue = (key, millis) -> {};
   private long openBytes;
@@ -85,6 +78,7 @@ public final class ElementShard
   public ElementShard(ElementPorts ports, int partitions, long cacheBytes) {
     this.ports = ports;
     this.partitions = partitions;
+    this.sweeps = new Sweeps(ports);
     this.cacheBytes = cacheBytes;
     this.roots = new RecordCache(cacheBytes / 2);
     this.journals = new PageJournal.Budget(cacheBytes / 2);
@@ -139,20 +133,29 @@ public final class ElementShard
     open(key).open.read(index -> index.dead() == 0, then);
   }
 
-  /** Takes up what is left to do for a key; for the pass over all rows. */
-  public void tend(Key key, Row head, Runnable done) {
+  /** Whether so many collections wait for their sweeps that the pass over all rows should wait. */
+  public boolean hasSweepBacklog() {
+    return sweeps.hasBacklog();
+  }
+
+  /**
+   * Takes up what is left to do for a key; for the pass over all rows.
+   *
+   * @param done told how many dead rows and expired fields it has set on their way out
+   */
+  public void tend(Key key, Row head, LongConsumer done) {
     HeldKey held = open(key);
+    long nowMillis = ports.shard().hybrid().expiry().nowMillis();
     held.open.read(
-        index -> index,
-        index -> {
-          look(
-              held,
-              index,
-              ports.shard().nanos() < held.restsUntilNanos ? worthASweep(held, index) : 0);
-          if (!Head.agrees(head, index, ports.shard().hybrid().expiry().nowMillis())) {
+        index -> index.expired(nowMillis),
+        expired -> {
+          ElementIndex index = held.open.index();
+          long queued = look(held, index, true);
+          if (!Head.agrees(head, index, nowMillis)) {
             onDue.accept(key, 0);
           }
-          done.run();
+          Ring ring = ports.shard().ring();
+          done.accept(queued + (expired > 0 && ring.isWhole() && ring.heads(key) ? expired : 0));
         });
   }
 
@@ -161,16 +164,18 @@ public final class ElementShard
     return LEAST_SWEPT_AT_ONCE + index.live() / 2 + 2 * held.sweptDead;
   }
 
-  private void look(HeldKey held, ElementIndex index, long leastDead) {
-    if (held.sifter.isSifted(index)
-        && index.needsSweep()
-        && index.dead() >= leastDead
-        && unswept.size() < MAX_UNSWEPT
-        && !sweeping.contains(held)
-        && unswept.add(held)) {
-      held.open.use();
-      ports.loop().execute(this::sweepNext);
-    }
+  /**
+   * @param isEager whether even a few dead rows are swept, unless the key rests
+   * @return how many dead rows it has queued for a sweep
+   */
+  private long look(HeldKey held, ElementIndex index, boolean isEager) {
+    long dead = index.dead();
+    boolean isQueued =
+        held.sifter.isSifted(index)
+            && index.needsSweep()
+            && (dead >= worthASweep(held, index)
+                || (isEager && ports.shard().nanos() >= held.restsUntilNanos))
+            && sweeps.offer(held, dead);
     held.open.read(
         ElementIndex::nextExpiryMillis,
         millis -> {
@@ -178,34 +183,7 @@ public final class ElementShard
             onDue.accept(held.key(), millis);
           }
         });
-  }
-
-  private void sweepNext() {
-    if (sweeping.size() == SWEEPS_AT_ONCE || unswept.isEmpty()) {
-      return;
-    }
-    HeldKey held = unswept.iterator().next();
-    unswept.remove(held);
-    sweeping.add(held);
-    held.open.read(
-        index -> index,
-        index -> {
-          Frontier floor = index.context().floor();
-          long begunNanos = ports.shard().nanos();
-          new Sweep(
-                  held.open,
-                  index,
-                  () -> held.snapshots.isAnyBelow(floor),
-                  deadLeft -> {
-                    held.sweptDead = deadLeft;
-                    long nowNanos = ports.shard().nanos();
-                    held.restsUntilNanos = nowNanos + REST_FACTOR * (nowNanos - begunNanos);
-                    sweeping.remove(held);
-                    held.open.leave();
-                    sweepNext();
-                  })
-              .start();
-        });
+    return isQueued ? dead : 0;
   }
 
   @Override
@@ -219,6 +197,18 @@ public final class ElementShard
     if (!isString && id instanceof Key key && after.row().count() > 1) {
       onDue.accept(key, 0);
     }
+    if (held != null && !isString && id instanceof Key && deletes(before.row(), after.row())) {
+      held.isDeleted = true;
+    }
+  }
+
+  /** Whether a change of a key's row ends a collection other than by removing its last element. */
+  private static boolean deletes(Row before, Row after) {
+    return !before.elements().floor().covers(after.elements().floor())
+        && after.count() > 0
+        && !after.sibling(0).isCollection()
+        && !(after.sibling(0).type() == Sibling.EMPTIED
+            && after.sibling(0).form() == Sibling.Form.TOMBSTONE);
   }
 
   @Override
@@ -264,7 +254,8 @@ public final class ElementShard
     for (HeldKey held : committed) {
       held.onCommitted();
       ElementIndex index = held.open.index();
-      look(held, index, worthASweep(held, index));
+      look(held, index, held.isDeleted);
+      held.isDeleted = false;
       count(held);
     }
   }

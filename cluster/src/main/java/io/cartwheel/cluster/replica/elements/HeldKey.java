@@ -60,7 +60,10 @@ final class HeldKey implements OwnElements.Held {
   /** How many dead rows the last sweep has left. */
   long sweptDead;
 
-  /** Until then the pass over all rows begins no sweep for a few of them. */
+  /** Whether this turn has deleted or overwritten the whole collection. */
+  boolean isDeleted;
+
+  /** Until then no sweep begins for a few dead rows. */
   long restsUntilNanos = Long.MIN_VALUE;
 
   HeldKey(

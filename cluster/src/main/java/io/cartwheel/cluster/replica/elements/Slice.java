@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * @param until how far they have been looked at
  */
 record Slice(List<RowWalk.Found> found, byte[] until) {
-  private static final int MAX_ROWS = 1_024;
+  static final int MAX_ROWS = 1_024;
   private static final int MAX_BYTES = 512 << 10;
 
   /** Picks from the first rows of a range of stored names; {@code wanted} runs on an I/O thread. */

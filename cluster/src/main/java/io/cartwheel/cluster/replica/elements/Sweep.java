@@ -28,7 +28,13 @@ final class Sweep {
   /** It goes on so soon after a snapshot has gone. */
   private static final int LOOK_MILLIS = 200;
 
+  /**
+   * A sweep of fewer rows costs about as much as the command that caused it, and does not yield.
+   */
+  private static final int SMALL_ROWS = 256;
+
   private final OpenKey open;
+  private final boolean isSmall;
   private final ElementContext context;
   private final long abandonedPages;
   private final BooleanSupplier mustWait;
@@ -41,6 +47,7 @@ final class Sweep {
    */
   Sweep(OpenKey open, ElementIndex index, BooleanSupplier mustWait, LongConsumer onEnded) {
     this.open = open;
+    this.isSmall = index.dead() + index.live() < SMALL_ROWS;
     this.context = index.context();
     this.abandonedPages = index.abandonedPages();
     this.mustWait = mustWait;
@@ -55,10 +62,12 @@ final class Sweep {
 
   private void afterPause(Runnable next) {
     Admission admission = open.ports.shard().admission();
-    admission.onWork();
+    if (!isSmall) {
+      admission.onWork();
+    }
     if (mustWait.getAsBoolean() || open.pages.isFetchingBelow(abandonedPages)) {
       open.ports.loop().schedule(LOOK_MILLIS, () -> afterPause(next));
-    } else if (admission.pauseMillis() == 0) {
+    } else if (isSmall || admission.pauseMillis() == 0) {
       next.run();
     } else {
       open.ports.loop().schedule(admission.pauseMillis(), next);

@@ -33,6 +33,9 @@ public final class Disk {
   /** After this many rows a walk lets other work have its thread. */
   private static final int ROWS_PER_SLICE = 4_096;
 
+  /** Or after keys of this many bytes, which the caller may be collecting. */
+  private static final int KEY_BYTES_PER_SLICE = 1 << 20;
+
   /** An engine that could not be reached is not asked for the same again any sooner. */
   private static final long AGAIN_MILLIS = 200;
 
@@ -246,6 +249,11 @@ public final class Disk {
     return engine.iterate(NodeStore.PAGES, from, to);
   }
 
+  /** Like {@link #snapshot}, for the expiry index. */
+  public StorageIterator snapshotOfExpiries(byte[] from, byte[] to) {
+    return engine.iterate(NodeStore.EXPIRIES, from, to);
+  }
+
   /** Like {@link #snapshot}, for all hints. */
   public StorageIterator snapshotOfHints() {
     return engine.iterate(NodeStore.HINTS, null, null);
@@ -268,29 +276,33 @@ public final class Disk {
    * Hands all rows of a snapshot to {@code each} on I/O threads, and closes it. Lets other work
    * have the threads between slices.
    *
+   * @param afterSlice called on the loop after each slice; the walk goes on when it runs its
+   *     argument
    * @param then runs on the loop
    */
   public void walkAll(
-      StorageIterator snapshot, BiConsumer<EntryId, Row> each, EventLoop loop, Runnable then) {
+      StorageIterator snapshot,
+      BiConsumer<EntryId, Row> each,
+      EventLoop loop,
+      Consumer<Runnable> afterSlice,
+      Runnable then) {
     Consumer<Boolean> onSlice =
-        more -> {
-          if (more) {
-            walkAll(snapshot, each, loop, then);
-          } else {
-            then.run();
-          }
-        };
+        more ->
+            afterSlice.accept(more ? () -> walkAll(snapshot, each, loop, afterSlice, then) : then);
     onIo(() -> walkSlice(snapshot, each), loop, onSlice);
   }
 
   /** Returns whether there is more; closes the snapshot at its end. */
   private static boolean walkSlice(StorageIterator snapshot, BiConsumer<EntryId, Row> each) {
-    for (int i = 0; i < ROWS_PER_SLICE; i++) {
+    long keyBytes = 0;
+    for (int i = 0; i < ROWS_PER_SLICE && keyBytes < KEY_BYTES_PER_SLICE; i++) {
       if (!snapshot.next()) {
         snapshot.close();
         return false;
       }
-      each.accept(entryAt(snapshot.key()), decode(snapshot.value()).row());
+      byte[] key = snapshot.key();
+      keyBytes += key.length;
+      each.accept(entryAt(key), decode(snapshot.value()).row());
     }
     return true;
   }

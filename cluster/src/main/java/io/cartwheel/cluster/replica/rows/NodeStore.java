@@ -30,8 +30,11 @@ public final class NodeStore implements Memory {
   /** The indexes of collections, in pages. */
   public static final Table PAGES = new Table("pages");
 
+  /** The keys that expire, by time. Derived from the rows, and rebuilt at each start. */
+  public static final Table EXPIRIES = new Table("expiries");
+
   /** The engine is opened with these. */
-  public static final List<Table> TABLES = List.of(META, ROWS, HINTS, PAGES);
+  public static final List<Table> TABLES = List.of(META, ROWS, HINTS, PAGES, EXPIRIES);
 
   private static final String IDENTITY_PREFIX = "directory/";
   private static final String DATA_ID = IDENTITY_PREFIX + "id";

@@ -31,6 +31,13 @@ public final class RowSurvey {
     /** The next row; on one I/O thread after the other, never on two at once. */
     void add(EntryId id, Row row);
 
+    /**
+     * On the loop after some rows, also after the last; the survey waits until {@code next} runs.
+     */
+    default void afterSlice(Runnable next) {
+      next.run();
+    }
+
     /** That was the last one; on the loop. */
     void complete();
   }
@@ -73,10 +80,19 @@ public final class RowSurvey {
               snapshot,
               (id, row) -> summaries.forEach(summary -> summary.add(id, row)),
               loop,
+              next -> afterSlice(summaries, next),
               () -> {
                 summaries.forEach(Summary::complete);
                 then.run();
               });
         });
+  }
+
+  private static void afterSlice(List<Summary> summaries, Runnable next) {
+    if (summaries.isEmpty()) {
+      next.run();
+    } else {
+      summaries.get(0).afterSlice(() -> afterSlice(summaries.subList(1, summaries.size()), next));
+    }
   }
 }

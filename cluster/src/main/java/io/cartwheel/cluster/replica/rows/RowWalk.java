@@ -101,6 +101,13 @@ public final class RowWalk {
     rows.atBoundary(() -> disk.walk(begin, end, walker, loop, then));
   }
 
+  /** The same for the beginning of any range within a partition, without {@link Orphans}. */
+  public void slice(
+      Place from, Place to, Limits limits, Predicate<StoredRow> wanted, Consumer<Slice> then) {
+    rows.atBoundary(
+        () -> disk.walk(from, to, range -> walk(range, from, limits, wanted), loop, then));
+  }
+
   private static Slice walk(
       StorageIterator range, Place begin, Limits limits, Predicate<StoredRow> wanted) {
     List<Found> found = new ArrayList<>();

@@ -77,6 +77,11 @@ public final class CollectionMaintenance {
     due.put(key, alarms.set(millis, key));
   }
 
+  /** Whether so many keys wait that a caller who can hold more back should do so. */
+  public boolean isBusy() {
+    return readyBytes > MAX_BYTES / 4;
+  }
+
   /** It begins no more writes. */
   public void stop() {
     isStopped = true;

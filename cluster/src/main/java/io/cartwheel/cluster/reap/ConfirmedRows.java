@@ -1,0 +1,84 @@
+package io.cartwheel.cluster.reap;
+
+import com.dynatrace.hash4j.hashing.HashStream64;
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.version.Row;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Dead rows that all owners have confirmed, while they wait to be forgotten. They wait for a whole
+ * floor, so the memory that they take limits how fast rows can be reaped. Only their range and a
+ * 64-bit fingerprint of each are kept, and they are read again at the end.
+ */
+final class ConfirmedRows {
+  /** What the objects of one reaping take besides fingerprints and keys. */
+  private static final int OVERHEAD_BYTES = 600;
+
+  private static final RowWalk.Limits SLICE = new RowWalk.Limits(2_048, 512 << 10);
+
+  private final long[] fingerprints;
+  private final Place to;
+  private final long sizeBytes;
+  private Place from;
+
+  /**
+   * @param rows at least one, in storage order
+   */
+  ConfirmedRows(List<KeyedRow> rows) {
+    this.fingerprints =
+        rows.stream().mapToLong(row -> fingerprint(row.entry(), row.row())).sorted().toArray();
+    this.from = Place.of(rows.get(0).entry());
+    byte[] last = Place.bytesOf(rows.get(rows.size() - 1).entry());
+    this.to = new Place(Arrays.copyOf(last, last.length + 1));
+    this.sizeBytes =
+        OVERHEAD_BYTES + (long) Long.BYTES * rows.size() + from.bytes().length + last.length;
+  }
+
+  /** Covers what {@link Reaping.Rows#isSame} compares. */
+  private static long fingerprint(EntryId id, Row row) {
+    HashStream64 hash = Hashing.xxh3_64().hashStream().putLong(id.hash()).putInt(row.count());
+    for (int i = 0; i < row.count(); i++) {
+      hash.putLong(row.sibling(i).actor()).putLong(row.sibling(i).counter());
+    }
+    for (int i = 0; i < row.context().size(); i++) {
+      hash.putLong(row.context().actorAt(i)).putLong(row.context().counterAt(i));
+    }
+    return hash.getAsLong();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Whether {@link #readNext} has come to the end of the range. */
+  boolean isExhausted() {
+    return from.equals(to);
+  }
+
+  /** Reads the next slice of the range, and hands over the confirmed rows that are unchanged. */
+  void readNext(RowWalk walk, Consumer<Reaping.Rows> then) {
+    walk.slice(
+        from,
+        to,
+        SLICE,
+        stored -> Reaping.Rows.isBare(stored.row()),
+        slice -> {
+          Place next = slice.next();
+          from = next == null ? to : next;
+          Reaping.Rows unchanged = new Reaping.Rows();
+          for (RowWalk.Found found : slice.found()) {
+            Row row = found.row().row();
+            if (Arrays.binarySearch(fingerprints, fingerprint(found.id(), row)) >= 0) {
+              unchanged.put(found.id(), row);
+            }
+          }
+          then.accept(unchanged);
+        });
+  }
+}

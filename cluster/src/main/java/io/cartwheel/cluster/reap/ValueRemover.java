@@ -1,0 +1,40 @@
+package io.cartwheel.cluster.reap;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.StoredRow;
+
+/** Removes expired values from rows, as {@link DeadRows} decides, and counts that. */
+final class ValueRemover {
+  private final DeadRows deadRows;
+  private final Ring ring;
+  private final ReapMetrics metrics;
+
+  ValueRemover(DeadRows deadRows, Ring ring, ReapMetrics metrics) {
+    this.deadRows = deadRows;
+    this.ring = ring;
+    this.metrics = metrics;
+  }
+
+  /** The row to store in place of this one; the same object if there is nothing to remove. */
+  StoredRow remove(EntryId id, StoredRow stored, long nowMillis) {
+    // A row that only others own is not dropped before they have it.
+    if (deadRows.of(stored.row(), nowMillis) == DeadRows.Fate.DROP
+        && ring.ownersOf(id).ownPlace() >= 0) {
+      metrics.dropped.inc();
+      return StoredRow.ABSENT;
+    }
+    if (!deadRows.hasBytesToStrip(stored.row(), nowMillis)) {
+      return stored;
+    }
+    metrics.stripped.inc();
+    return new StoredRow(deadRows.stripped(stored.row(), nowMillis), stored.mint());
+  }
+
+  /** An expired key is being removed or overwritten. Only its first owner counts it. */
+  void countExpired(EntryId key) {
+    if (ring.table() != null && ring.ownersOf(key).ownPlace() == 0) {
+      metrics.expired.inc();
+    }
+  }
+}
