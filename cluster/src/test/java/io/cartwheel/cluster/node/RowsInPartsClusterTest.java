@@ -81,7 +81,7 @@ class RowsInPartsClusterTest {
 
   private static void write(SimulatedCluster cluster, int at, List<EntryId> ids, String value) {
     Coordinator.WriteRequest<byte[]> request =
-        new Coordinator.WriteRequest(
+        new Coordinator.WriteRequest<>(
             ids, Kind.PLAIN, TestUpdates.set(value), VersionVector.EMPTY, 0);
     Result<byte[]> result =
         cluster.call(
