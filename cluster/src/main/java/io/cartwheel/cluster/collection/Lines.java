@@ -57,7 +57,7 @@ public interface Lines {
    * @param arrivalMicros when the client's command arrived, by its node's clock
    * @param isCalled whether it answers a call to the place, or renews it; if not, it is a newcomer
    * @param nextMicros the place's rank if a called client is served; or {@link #NOBODY}
-   * @param othersWaiting how many other clients wait at the place
+   * @param othersWaiting how many other clients wait at the place; one on n keys counts as 1/n
    */
   record Claim(
       Place place, long arrivalMicros, boolean isCalled, long nextMicros, int othersWaiting) {

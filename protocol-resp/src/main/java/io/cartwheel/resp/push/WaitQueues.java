@@ -34,6 +34,9 @@ public final class WaitQueues {
    */
   private static final long FRESH_MICROS = Lines.RENEWAL_MILLIS * 900L;
 
+  /** The weight of a client that waits for one key; every number up to 16 divides it. */
+  private static final long WHOLE_CLIENT = 720_720;
+
   /**
    * A request that a client is to send.
    *
@@ -48,6 +51,9 @@ public final class WaitQueues {
     private final boolean isShared;
     private final NavigableSet<Member> idle =
         new TreeSet<>(Comparator.comparingLong(member -> member.arrivalMicros));
+
+    /** The sum of their {@link Member#weight}s. */
+    private long idleWeight;
 
     /** The idle ones, and those that have a request under way for any key. */
     private int members;
@@ -80,6 +86,12 @@ public final class WaitQueues {
 
     boolean isFresh(long nowMicros) {
       return Math.abs(nowMicros - confirmedMicros) < FRESH_MICROS;
+    }
+
+    void setIdle(Member member, boolean isIdle) {
+      if (isIdle ? idle.add(member) : idle.remove(member)) {
+        idleWeight += isIdle ? member.weight() : -member.weight();
+      }
     }
 
     void onRequestEnded() {
@@ -264,7 +276,7 @@ public final class WaitQueues {
     /** The client waits for a call. */
     public void park() {
       synchronized (WaitQueues.this) {
-        queues.forEach(queue -> queue.idle.add(this));
+        queues.forEach(queue -> queue.setIdle(this, true));
         queues.forEach(WaitQueues.this::dispatch);
       }
     }
@@ -293,7 +305,7 @@ public final class WaitQueues {
         Map<Integer, Lines.Place> released = new LinkedHashMap<>(0);
         for (int key = 0; key < queues.size(); key++) {
           Queue queue = queues.get(key);
-          queue.idle.remove(this);
+          queue.setIdle(this, false);
           if (--queue.members == 0) {
             joinable.remove(queue.line, queue);
             byTicket.remove(queue.place.ticket());
@@ -309,7 +321,7 @@ public final class WaitQueues {
 
     /** One request takes all called keys of the slot, so that the client's preference decides. */
     private void wakeFor(int slot) {
-      queues.forEach(queue -> queue.idle.remove(this));
+      queues.forEach(queue -> queue.setIdle(this, false));
       wake.accept(
           begin(
               IntStream.range(0, queues.size())
@@ -333,7 +345,13 @@ public final class WaitQueues {
         nextMicros = Lines.Claim.NOBODY;
         joinable.remove(queue.line, queue);
       }
-      return new Lines.Claim(queue.place, arrivalMicros, isCalled, nextMicros, queue.idle.size());
+      int others = (int) (queue.idleWeight / WHOLE_CLIENT);
+      return new Lines.Claim(queue.place, arrivalMicros, isCalled, nextMicros, others);
+    }
+
+    /** A client needs one element from all its keys together, not one from each. */
+    private long weight() {
+      return WHOLE_CLIENT / queues.size();
     }
 
     private int slotOf(int key) {

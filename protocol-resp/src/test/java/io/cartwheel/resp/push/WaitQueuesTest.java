@@ -67,6 +67,15 @@ class WaitQueuesTest {
   }
 
   @Test
+  void clientOnThreeKeys_countsAsAThirdAtEach() {
+    Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
+    WaitQueues.Member single =
+        queues.join(new NodeName("self"), LINES.subList(0, 1), true, attempt -> {});
+
+    assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
+  }
+
+  @Test
   void callOfAClientThatFails_goesToTheNext() {
     WaitQueues.Member first = block("first");
     block("second");

@@ -146,6 +146,22 @@ class BlockedClientTest {
   }
 
   @Test
+  void newcomer_doesNotAskForAKeyWhoseManyItemsOthersAreAheadFor() throws Exception {
+    other.send("RPUSH a" + " x".repeat(40) + "\r\n").expect(":40\r\n");
+    server.coordinator.lines = (claim, line, supply) -> false;
+    try (RawClient first = server.client()) {
+      first.call("BLPOP", "a", "b", "0");
+      awaitInfo("blocked_clients:1");
+      server.faults.answers = heldAnswers::add;
+
+      client.call("BLPOP", "a", "b", "0");
+
+      awaitInfo("blocked_clients:2");
+      assertTrue(heldAnswers.isEmpty());
+    }
+  }
+
+  @Test
   void laterCommands_waitBehindIt() throws Exception {
     client.send("BLPOP q 0\r\nSET later v\r\n");
     awaitInfo("blocked_clients:1");

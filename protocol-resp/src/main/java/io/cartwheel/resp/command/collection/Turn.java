@@ -76,11 +76,16 @@ final class Turn {
           new Lines.Outcome(
               claims.get(key), line(key), passed.get(key) ? Lines.Finding.PASSED : finding));
       boolean hasOtherType = keys.get(key).type() != Draft.NONE && !hasWantedType(key);
-      open.set(
-          key, isRefused || hasOtherType || backlogged.get(key) || supply(key) >= Lines.PLENTY);
+      open.set(key, isRefused || hasOtherType || backlogged.get(key) || admitsNewcomers(key));
     }
     keys.get(0).occasion().visit(new Lines.Visit(outcomes, waits, List.of()));
     return open;
+  }
+
+  private boolean admitsNewcomers(int key) {
+    Lines.Claim latest = new Lines.Claim(claims.get(key).place(), Long.MAX_VALUE, false, 0, 0);
+    return supply(key) >= Lines.PLENTY
+        && keys.get(key).occasion().isTurnOf(latest, line(key), supply(key));
   }
 
   private boolean hasWantedType(int key) {
