@@ -45,6 +45,19 @@ public final class WaitQueues {
    */
   public record Attempt(List<Integer> keys, List<Lines.Claim> claims) {}
 
+  /** How a command relates to others that wait for the same keys. */
+  public enum Sharing {
+    /** It needs places of its own. */
+    NONE,
+    /** It shares places, and prefers its earlier keys. */
+    IN_ORDER,
+    /**
+     * It shares places, and any key will do. Among other clients it asks for one key at a time,
+     * because requests for overlapping sets of keys exclude each other at the coordinator.
+     */
+    ANY_KEY
+  }
+
   private static final class Queue {
     private final Lines.Line line;
     private final Lines.Place place;
@@ -115,11 +128,11 @@ public final class WaitQueues {
    * A command that may block has arrived.
    *
    * @param lines of its keys, each once, the preferred one first
-   * @param isShared false if the command needs places of its own
    * @param wake gets the attempt for a call while the member is idle; must only hand it to a loop
    */
   public synchronized Member join(
-      NodeName self, List<Lines.Line> lines, boolean isShared, Consumer<Attempt> wake) {
+      NodeName self, List<Lines.Line> lines, Sharing sharing, Consumer<Attempt> wake) {
+    boolean isShared = sharing != Sharing.NONE;
     List<Queue> queues = new ArrayList<>(lines.size());
     for (Lines.Line line : lines) {
       Queue queue = isShared ? joinable.get(line) : null;
@@ -132,7 +145,7 @@ public final class WaitQueues {
       queues.add(queue);
     }
     lastArrivalMicros = Math.max(lastArrivalMicros + 1, nowMicros());
-    return new Member(queues, lastArrivalMicros, wake);
+    return new Member(queues, sharing, lastArrivalMicros, wake);
   }
 
   /** A coordinator calls these places. Those that have been released meanwhile are ignored. */
@@ -152,7 +165,7 @@ public final class WaitQueues {
 
   private void dispatch(Queue queue) {
     if (queue.isCalled && !queue.idle.isEmpty()) {
-      queue.idle.first().wakeFor(queue.line.key().slot());
+      queue.idle.first().wakeFor(queue);
     }
   }
 
@@ -175,7 +188,12 @@ public final class WaitQueues {
     private final long arrivalMicros;
     private final Consumer<Attempt> wake;
 
-    /** The next key of the first pass. */
+    private final boolean takesAnyKey;
+
+    /** Whether its first pass asks for single keys; then each member begins at another. */
+    private final boolean asksSingly;
+
+    /** How many keys the first pass has behind it. */
     private int cursor;
 
     /** The last key at which it has awaited another client's reply. */
@@ -184,10 +202,18 @@ public final class WaitQueues {
     private boolean hasSkipped;
     private @Nullable Attempt attempt;
 
-    private Member(List<Queue> queues, long arrivalMicros, Consumer<Attempt> wake) {
+    private Member(
+        List<Queue> queues, Sharing sharing, long arrivalMicros, Consumer<Attempt> wake) {
       this.queues = queues;
       this.arrivalMicros = arrivalMicros;
       this.wake = wake;
+      this.takesAnyKey = sharing == Sharing.ANY_KEY;
+      this.asksSingly =
+          takesAnyKey && queues.stream().allMatch(queue -> queue.isFresh(arrivalMicros));
+    }
+
+    private int nextKey() {
+      return asksSingly ? (int) ((arrivalMicros + cursor) % queues.size()) : cursor;
     }
 
     /**
@@ -199,13 +225,13 @@ public final class WaitQueues {
     public boolean follows(Runnable resume) {
       synchronized (WaitQueues.this) {
         long nowMicros = nowMicros();
-        for (; cursor < queues.size() && maySkip(queues.get(cursor), nowMicros); cursor++) {
+        for (; cursor < queues.size() && maySkip(queues.get(nextKey()), nowMicros); cursor++) {
           hasSkipped = true;
         }
         if (queues.size() == 1 || cursor == queues.size() || cursor == followedAt) {
           return false;
         }
-        Queue queue = queues.get(cursor);
+        Queue queue = queues.get(nextKey());
         if (queue.requests == 0 || queue.hasServed || queue.isCalled) {
           return false;
         }
@@ -221,10 +247,10 @@ public final class WaitQueues {
         long nowMicros = nowMicros();
         List<Integer> keys = new ArrayList<>(1);
         for (; cursor < queues.size(); cursor++) {
-          if (maySkip(queues.get(cursor), nowMicros)) {
+          if (maySkip(queues.get(nextKey()), nowMicros)) {
             hasSkipped = true;
-          } else if (keys.isEmpty() || slotOf(cursor) == slotOf(keys.get(0))) {
-            keys.add(cursor);
+          } else if (keys.isEmpty() || (!asksSingly && slotOf(cursor) == slotOf(keys.get(0)))) {
+            keys.add(nextKey());
           } else {
             break;
           }
@@ -319,13 +345,15 @@ public final class WaitQueues {
       }
     }
 
-    /** One request takes all called keys of the slot, so that the client's preference decides. */
-    private void wakeFor(int slot) {
+    /** A client that prefers some keys gets all called keys of the slot, and chooses among them. */
+    private void wakeFor(Queue called) {
+      int slot = called.line.key().slot();
       queues.forEach(queue -> queue.setIdle(this, false));
       wake.accept(
           begin(
               IntStream.range(0, queues.size())
                   .filter(key -> queues.get(key).isCalled && slotOf(key) == slot)
+                  .filter(key -> !takesAnyKey || queues.get(key) == called)
                   .boxed()
                   .toList()));
     }

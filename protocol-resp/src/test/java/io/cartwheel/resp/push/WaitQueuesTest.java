@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.push.WaitQueues.Sharing;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,8 +44,10 @@ class WaitQueuesTest {
 
   @Test
   void clientsThatArriveTogether_shareOneRequestForAKey() {
-    WaitQueues.Member first = queues.join(new NodeName("self"), LINES, true, attempt -> {});
-    WaitQueues.Member second = queues.join(new NodeName("self"), LINES, true, attempt -> {});
+    WaitQueues.Member first =
+        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, attempt -> {});
+    WaitQueues.Member second =
+        queues.join(new NodeName("self"), LINES, Sharing.IN_ORDER, attempt -> {});
     first.nextOfFirstPass();
 
     assertTrue(second.follows(() -> attempts.add("resumed")));
@@ -70,9 +73,29 @@ class WaitQueuesTest {
   void clientOnThreeKeys_countsAsAThirdAtEach() {
     Stream.of("u", "v", "w", "x", "y", "z").forEach(this::block);
     WaitQueues.Member single =
-        queues.join(new NodeName("self"), LINES.subList(0, 1), true, attempt -> {});
+        queues.join(new NodeName("self"), LINES.subList(0, 1), Sharing.IN_ORDER, attempt -> {});
 
     assertEquals(2, single.nextOfFirstPass().claims().get(0).othersWaiting());
+  }
+
+  @Test
+  void consumerOfOneSlot_asksForAllKeysAlone_butForOneAmongOthers() {
+    List<Lines.Line> streams =
+        Stream.of("{s}a", "{s}b")
+            .map(key -> new Lines.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
+            .toList();
+    WaitQueues.Member alone =
+        queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, attempt -> {});
+    assertEquals(List.of(0, 1), alone.nextOfFirstPass().keys());
+    alone.onAnswered(true, BitSet.valueOf(new long[] {3}));
+
+    for (int i = 0; i < 2; i++) {
+      WaitQueues.Member next =
+          queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, attempt -> {});
+      attempts.add(next.nextOfFirstPass().keys().toString());
+    }
+
+    assertAttempts("[1]", "[0]");
   }
 
   @Test
@@ -146,7 +169,10 @@ class WaitQueuesTest {
   private WaitQueues.Member block(String name) {
     WaitQueues.Member member =
         queues.join(
-            new NodeName("self"), LINES, true, attempt -> attempts.add(name + attempt.keys()));
+            new NodeName("self"),
+            LINES,
+            Sharing.IN_ORDER,
+            attempt -> attempts.add(name + attempt.keys()));
     for (var next = member.nextOfFirstPass(); next != null; next = member.nextOfFirstPass()) {
       attempts.add(name + next.keys());
       member.onAnswered(true, new BitSet());

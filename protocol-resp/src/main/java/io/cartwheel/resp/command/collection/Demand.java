@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.WaitQueues;
 
 /**
  * What a blocking command waits for.
@@ -53,9 +54,13 @@ public record Demand(Mode mode, ElementKind kind, String group, long timeoutMill
     return mode == Mode.GROUP || mode == Mode.GROUP_WITH_IDS;
   }
 
-  /** Whether a key that has nothing for one such command has nothing for any of them. */
-  boolean isShared() {
-    return mode != Mode.READ && mode != Mode.GROUP_WITH_IDS;
+  /** Commands share a place if a key that has nothing for one has nothing for any of them. */
+  WaitQueues.Sharing sharing() {
+    return switch (mode) {
+      case POP, MOVE -> WaitQueues.Sharing.IN_ORDER;
+      case GROUP -> WaitQueues.Sharing.ANY_KEY;
+      case GROUP_WITH_IDS, READ -> WaitQueues.Sharing.NONE;
+    };
   }
 
   /** A group is called for every change, since it must also learn that its stream is gone. */

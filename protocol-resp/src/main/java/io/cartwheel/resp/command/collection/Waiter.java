@@ -84,7 +84,7 @@ final class Waiter {
             .join(
                 call.services().ring().self(),
                 (isMove() ? keys.subList(0, 1) : keys).stream().map(this::lineOf).toList(),
-                demand != null && demand.isShared(),
+                demand == null ? WaitQueues.Sharing.NONE : demand.sharing(),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
   }
 
