@@ -18,7 +18,7 @@ run_stage() { # name, command...
 delete_reports() { rm -rf ./*/target/surefire-reports; }
 
 # Adds the reports of the last run to class_lines. Fails if a test has failed, or if none has run.
-collect_reports() { # [note to the names]
+collect_reports() { # [one word to append to the names]
   local lines
   lines="$(
     find ./*/target -path '*/surefire-reports/TEST-*.xml' -exec grep -h -m 1 '<testsuite ' {} + | awk -v note="${1:-}" '
@@ -29,7 +29,7 @@ collect_reports() { # [note to the names]
       {
         failed = attribute("failures") + attribute("errors")
         passed = attribute("tests") - failed - attribute("skipped")
-        print attribute("time"), passed, failed, attribute("skipped"), attribute("name") (note ? " (" note ")" : "")
+        print attribute("time"), passed, failed, attribute("skipped"), attribute("name") (note ? "/" note : "")
       }'
   )"
   if [ -z "$lines" ]; then
@@ -44,13 +44,13 @@ collect_reports() { # [note to the names]
 print_summary() {
   if [ -n "$class_lines" ]; then
     echo "== slowest classes"
-    printf %s "$class_lines" | LC_ALL=C sort -rn | awk 'NR <= 20 { printf "%7.0f s  %s %s\n", $1, $5, $6 }'
+    printf %s "$class_lines" | LC_ALL=C sort -rn | awk 'NR <= 20 { printf "%7.0f s  %s\n", $1, $5 }'
   fi
   echo "== stages"
   printf '%s\n' "${stage_lines[@]}"
   printf '%7d s  in all\n' "$SECONDS"
   printf %s "$class_lines" | awk '
-    $3 > 0 { print "FAILED:", $5, $6 }
+    $3 > 0 { print "FAILED:", $5 }
     { passed += $2; failed += $3; skipped += $4 }
     END { if (NR) printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped }'
   $all_stages_passed

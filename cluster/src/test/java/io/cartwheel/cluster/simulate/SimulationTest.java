@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -67,10 +68,26 @@ class SimulationTest {
                 + "\n"
                 + failed.get(0));
     for (Fault fault : Fault.values()) {
-      assertTrue(
-          reached.of(fault) > 0 || fault == Fault.EXECUTED_LATE,
-          fault.label() + " was never reached");
+      boolean isTooRare = fault == Fault.EXECUTED_LATE || (fault == Fault.REMOVED && !LONG);
+      assertTrue(reached.of(fault) > 0 || isTooRare, fault.label() + " was never reached");
     }
+  }
+
+  /** So few plain seeds remove a node that any change could leave the quick tier without one. */
+  @Test
+  void removalOfADeadNode_keepsAllPromises() {
+    Seeds moves = new Seeds(new Plan.Given(0, 0, true), Backing.IN_MEMORY, false, Run.SILENT);
+    for (long seed = 0; seed < 2_000; seed++) {
+      if (Plan.draw(seed, moves.given()).has(Fault.REMOVED)) {
+        Report report = moves.one(seed);
+        assertNull(report.failure(), "repeat by deploy/bin/simulate --moves --seed " + seed);
+        if (report.counts().of(Fault.REMOVED) > 0) {
+          System.out.println("a node is removed with seed " + seed);
+          return;
+        }
+      }
+    }
+    fail("no seed has removed a node");
   }
 
   @Test
