@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.kit;
 
-import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ChannelLoop;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * SimulatedTime#newLoop}. A task that arrives during a turn runs in it or in the next one, as the
  * seed has it.
  */
-public final class FakeEventLoop implements EventLoop {
+public final class FakeEventLoop implements ChannelLoop {
   private static final Phase[] PHASES = Phase.values();
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -71,6 +71,17 @@ public final class FakeEventLoop implements EventLoop {
   @Override
   public long step() {
     return steps;
+  }
+
+  @Override
+  public void nextStep() {
+    steps++;
+  }
+
+  @Override
+  public void run(Runnable task) {
+    steps++;
+    task.run();
   }
 
   @Override

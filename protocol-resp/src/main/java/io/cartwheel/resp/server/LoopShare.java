@@ -1,9 +1,9 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.environment.StepClock;
-import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.resp.command.collection.Batches;
 import io.cartwheel.resp.protocol.ReadBuffers;
 import java.util.ArrayDeque;
@@ -49,7 +49,7 @@ final class LoopShare {
   /** How often to look at sessions that wait for something they will not be told of. */
   private static final int TICK_MILLIS = 100;
 
-  final NettyEventLoop loop;
+  final ChannelLoop loop;
   final Batches batches;
   final ClientRoom room;
   final StepClock time;
@@ -95,7 +95,7 @@ final class LoopShare {
     void onSecond(long slowMillis);
   }
 
-  LoopShare(NettyEventLoop loop, Clock clock, ClientRoom room, Window window) {
+  LoopShare(ChannelLoop loop, Clock clock, ClientRoom room, Window window) {
     this.time = new StepClock(loop, clock);
     this.loop = loop;
     this.batches = new Batches(loop);

@@ -1,15 +1,10 @@
 package io.cartwheel.resp.server;
 
-import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.transport.loop.Io;
-import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
-import io.cartwheel.resp.metrics.FrontMetrics;
-import io.cartwheel.resp.push.Switchboard;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -24,9 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Listens for Redis clients. Their channels live on the loops of the node's shards, each on one of
@@ -42,68 +35,22 @@ public final class RespServer implements AutoCloseable {
   /** After so many without an answer a client is dead, in about as long as it was silent before. */
   private static final int KEEPALIVE_PROBES = 3;
 
-  private static final long SWEEP_MILLIS = 1000;
-
-  /**
-   * Which keys clients have read may take one part in this many on top of what they take
-   * themselves.
-   */
-  private static final int TRACKED_SHARE = 8;
-
-  /** A command that has had no answer for this long is logged: the deadlines are far shorter. */
-  private static final long SLOW_MILLIS = 60_000;
-
   private final NettyLoops loops;
-  private final ServerLimits limits;
-  private final SessionRegistry registry;
-  private final NodeServices services;
+  private final FrontEnd frontEnd;
+  private final Services services;
   private final AcceptLimit acceptLimit;
-  private final List<LoopShare> shares = new ArrayList<>();
   private final List<Channel> listening = new ArrayList<>();
   private volatile boolean closed;
 
   public RespServer(Backend backend, CommandTable commands, NettyLoops loops, ServerLimits limits) {
     this.loops = loops;
-    this.limits = limits;
-    ClientRoom room = new ClientRoom(backend.config()::clientsMaxMemoryBytes);
-    Pause pause = new Pause(backend.clock());
-    this.registry = new SessionRegistry(room, pause);
+    this.frontEnd = new FrontEnd(backend, commands, loops.all(), limits);
+    this.services = frontEnd.services();
     ServerConfig config = backend.config();
     // Clients stay when maxclients is lowered below their number.
     this.acceptLimit =
-        new AcceptLimit(() -> Math.max(config.maxClients(), registry.count()) + MAX_REFUSALS);
-    Switchboard switchboard =
-        new Switchboard(
-            backend.notices(),
-            config::keyspaceEvents,
-            () -> room.maxBytes() / TRACKED_SHARE,
-            registry::client);
-    ScriptCache scripts = ScriptCache.at(switchboard);
-    switchboard.start();
-    this.services =
-        new NodeServices(
-            backend.coordinator(),
-            backend.ring(),
-            registry,
-            backend.config(),
-            backend.metrics(),
-            new FrontMetrics(backend.metrics()),
-            commands,
-            backend.facts(),
-            backend.process(),
-            backend.clock(),
-            pause,
-            new Monitors(backend.clock()),
-            switchboard,
-            scripts,
-            false);
-    for (NettyEventLoop loop : loops.all()) {
-      Window window = new Window(limits.window(), backend.clock().monotonicNanos());
-      LoopShare share = new LoopShare(loop, backend.clock(), room, window);
-      shares.add(share);
-      sweepLater(share);
-    }
-    measureLater(shares.get(0), backend.clock());
+        new AcceptLimit(
+            () -> Math.max(config.maxClients(), services.clients().count()) + MAX_REFUSALS);
   }
 
   /** What this server's commands use. */
@@ -118,7 +65,7 @@ public final class RespServer implements AutoCloseable {
    * @throws IOException if it cannot listen on the address
    */
   public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-    return listen(address, services);
+    return listen(address, false);
   }
 
   /**
@@ -126,10 +73,10 @@ public final class RespServer implements AutoCloseable {
    * slots that this node heads, so that a client that asks every node sees each key once.
    */
   public InetSocketAddress listenForClusterClients(InetSocketAddress address) throws IOException {
-    return listen(address, services.asClusterFace());
+    return listen(address, true);
   }
 
-  private InetSocketAddress listen(InetSocketAddress address, NodeServices face)
+  private InetSocketAddress listen(InetSocketAddress address, boolean clusterFace)
       throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
@@ -146,7 +93,7 @@ public final class RespServer implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel, face);
+                    accept(channel, clusterFace);
                   }
                 })
             .bind(address)
@@ -167,33 +114,17 @@ public final class RespServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  private void accept(SocketChannel channel, NodeServices face) {
+  private void accept(SocketChannel channel, boolean clusterFace) {
     services.frontMetrics().connectionsReceived.inc();
     if (closed) {
       Future<?> unused = channel.close();
     } else if (isStranger(channel.remoteAddress())) {
       refuse(channel, Refusals.PROTECTED);
-    } else if (!registry.enter(services.config().maxClients())) {
-      refuse(channel, Refusals.MAX_CLIENTS);
+    } else if (frontEnd.open(channel, loops.of(channel.eventLoop()).index(), clusterFace)) {
+      probeWhenSilent(channel, services.config().keepAliveSeconds());
     } else {
-      open(channel, face);
+      refuse(channel, Refusals.MAX_CLIENTS);
     }
-  }
-
-  private void open(SocketChannel channel, NodeServices face) {
-    probeWhenSilent(channel, services.config().keepAliveSeconds());
-    LoopShare share = shares.get(loops.of(channel.eventLoop()).index());
-    Session session =
-        new Session(
-            channel,
-            share,
-            face,
-            limits,
-            new ClientState.Identity(
-                registry.nextId(), text(channel.remoteAddress()), text(channel.localAddress())));
-    registry.add(session);
-    share.add(session);
-    channel.pipeline().addLast(new SessionHandler(session, share, registry));
   }
 
   private void probeWhenSilent(SocketChannel channel, int afterSeconds) {
@@ -225,35 +156,6 @@ public final class RespServer implements AutoCloseable {
         .addListener(ChannelFutureListener.CLOSE);
   }
 
-  /** {@code ip:port}, an IPv6 address in brackets, as Redis writes it. */
-  static String text(InetSocketAddress address) {
-    String ip = address.getAddress().getHostAddress();
-    return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();
-  }
-
-  private void sweepLater(LoopShare share) {
-    share.loop.schedule(
-        SWEEP_MILLIS,
-        () -> {
-          if (!closed) {
-            share.onSecond(SLOW_MILLIS);
-            sweepLater(share);
-          }
-        });
-  }
-
-  private void measureLater(LoopShare share, Clock clock) {
-    share.loop.schedule(
-        SWEEP_MILLIS,
-        () -> {
-          if (!closed) {
-            services.frontMetrics().onSecond(clock.monotonicNanos());
-            registry.onSecond();
-            measureLater(share, clock);
-          }
-        });
-  }
-
   /** As {@link #close(long)}, with a few seconds. */
   @Override
   public void close() {
@@ -269,19 +171,6 @@ public final class RespServer implements AutoCloseable {
     synchronized (listening) {
       listening.forEach(channel -> channel.close().awaitUninterruptibly());
     }
-    registry.unpause();
-    List<Session> open = registry.all();
-    CountDownLatch left = new CountDownLatch(open.size());
-    for (Session session : open) {
-      session.onceClosed(left::countDown);
-      session.loop().execute(session::finish);
-    }
-    try {
-      if (!left.await(timeoutMillis, TimeUnit.MILLISECONDS)) {
-        registry.all().forEach(Session::disconnect);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    frontEnd.close(timeoutMillis);
   }
 }

@@ -13,6 +13,6 @@
  * buffer.
  *
  * <p>May import {@code command}, {@code metrics}, {@code protocol}, Netty, the cluster's {@code
- * ring} and its event loops. Start with {@code Session}.
+ * ring} and its event loops. Start with {@code FrontEnd}, then {@code Session}.
  */
 package io.cartwheel.resp.server;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.transport.loop;
 
-import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.ring.Share;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Once the loop has been shut down, tasks are dropped.
  */
-public final class NettyEventLoop implements EventLoop {
+public final class NettyEventLoop implements ChannelLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NettyEventLoop.class);
   private static final Phase[] PHASES = Phase.values();
 
@@ -172,7 +172,7 @@ public final class NettyEventLoop implements EventLoop {
     return steps;
   }
 
-  /** Says that time has passed, for a task that does one thing after the other. */
+  @Override
   public void nextStep() {
     steps++;
   }
@@ -204,10 +204,7 @@ public final class NettyEventLoop implements EventLoop {
     return running;
   }
 
-  /**
-   * Runs {@code task} here and now, the way the loop runs its tasks. For channel handlers, whose
-   * exceptions Netty would otherwise swallow. Only on the loop.
-   */
+  @Override
   public void run(Runnable task) {
     if (broken) {
       return;

@@ -1,0 +1,166 @@
+package io.cartwheel.resp.server;
+
+import io.cartwheel.cluster.environment.ChannelLoop;
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.Switchboard;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves the clients of one node, on channels that somebody else has accepted: {@link RespServer}
+ * from sockets, or a simulation in memory. Safe for use by all threads.
+ */
+public final class FrontEnd {
+  private static final long SWEEP_MILLIS = 1000;
+
+  /**
+   * Which keys clients have read may take one part in this many on top of what they take
+   * themselves.
+   */
+  private static final int TRACKED_SHARE = 8;
+
+  /** A command that has had no answer for this long is logged: the deadlines are far shorter. */
+  private static final long SLOW_MILLIS = 60_000;
+
+  private final ServerLimits limits;
+  private final SessionRegistry registry;
+  private final NodeServices services;
+  private final NodeServices clusterServices;
+  private final List<LoopShare> shares = new ArrayList<>();
+  private volatile boolean closed;
+
+  public FrontEnd(
+      Backend backend,
+      CommandTable commands,
+      List<? extends ChannelLoop> loops,
+      ServerLimits limits) {
+    this.limits = limits;
+    ClientRoom room = new ClientRoom(backend.config()::clientsMaxMemoryBytes);
+    Pause pause = new Pause(backend.clock());
+    this.registry = new SessionRegistry(room, pause);
+    ServerConfig config = backend.config();
+    Switchboard switchboard =
+        new Switchboard(
+            backend.notices(),
+            config::keyspaceEvents,
+            () -> room.maxBytes() / TRACKED_SHARE,
+            registry::client);
+    ScriptCache scripts = ScriptCache.at(switchboard);
+    switchboard.start();
+    this.services =
+        new NodeServices(
+            backend.coordinator(),
+            backend.ring(),
+            registry,
+            backend.config(),
+            backend.metrics(),
+            new FrontMetrics(backend.metrics()),
+            commands,
+            backend.facts(),
+            backend.process(),
+            backend.clock(),
+            pause,
+            new Monitors(backend.clock()),
+            switchboard,
+            scripts,
+            false);
+    this.clusterServices = services.asClusterFace();
+    for (ChannelLoop loop : loops) {
+      Window window = new Window(limits.window(), backend.clock().monotonicNanos());
+      LoopShare share = new LoopShare(loop, backend.clock(), room, window);
+      shares.add(share);
+      sweepLater(share);
+    }
+    measureLater(shares.get(0), backend.clock());
+  }
+
+  /** What the commands use. */
+  public Services services() {
+    return services;
+  }
+
+  /**
+   * Starts a session on a channel that has IP addresses. Call it on the channel's loop.
+   *
+   * @param loop the index of that loop
+   * @param clusterFace whether the client has come to the port for clients of Redis Cluster
+   * @return false, with the channel untouched, if {@code maxclients} is reached
+   */
+  public boolean open(Channel channel, int loop, boolean clusterFace) {
+    if (!registry.enter(services.config().maxClients())) {
+      return false;
+    }
+    LoopShare share = shares.get(loop);
+    ClientState.Identity identity =
+        new ClientState.Identity(
+            registry.nextId(),
+            text((InetSocketAddress) channel.remoteAddress()),
+            text((InetSocketAddress) channel.localAddress()));
+    Session session =
+        new Session(channel, share, clusterFace ? clusterServices : services, limits, identity);
+    registry.add(session);
+    share.add(session);
+    channel.pipeline().addLast(new SessionHandler(session, share, registry));
+    return true;
+  }
+
+  /** {@code ip:port}, an IPv6 address in brackets, as Redis writes it. */
+  private static String text(InetSocketAddress address) {
+    String ip = address.getAddress().getHostAddress();
+    return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();
+  }
+
+  private void sweepLater(LoopShare share) {
+    share.loop.schedule(
+        SWEEP_MILLIS,
+        () -> {
+          if (!closed) {
+            share.onSecond(SLOW_MILLIS);
+            sweepLater(share);
+          }
+        });
+  }
+
+  private void measureLater(LoopShare share, Clock clock) {
+    share.loop.schedule(
+        SWEEP_MILLIS,
+        () -> {
+          if (!closed) {
+            services.frontMetrics().onSecond(clock.monotonicNanos());
+            registry.onSecond();
+            measureLater(share, clock);
+          }
+        });
+  }
+
+  /**
+   * Answers what has been read, and closes all connections; those that are left after the timeout
+   * get no answer. Not to be called on a loop.
+   */
+  void close(long timeoutMillis) {
+    closed = true;
+    registry.unpause();
+    List<Session> open = registry.all();
+    CountDownLatch left = new CountDownLatch(open.size());
+    for (Session session : open) {
+      session.onceClosed(left::countDown);
+      session.loop().execute(session::finish);
+    }
+    try {
+      if (!left.await(timeoutMillis, TimeUnit.MILLISECONDS)) {
+        registry.all().forEach(Session::disconnect);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
