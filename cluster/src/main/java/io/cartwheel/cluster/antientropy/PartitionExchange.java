@@ -251,13 +251,11 @@ final class PartitionExchange {
     if (conversation.isEnded()) {
       return;
     }
-    if (row.isEmpty()) {
-      onGiven();
-      return;
-    }
-    if (LargeTransfers.isLarge(entry, row)) {
-      large.give(entry);
-      // Not called directly: there may be many large rows in succession, and the calls would nest.
+    if (row.isEmpty() || LargeTransfers.isLarge(entry, row)) {
+      if (!row.isEmpty()) {
+        large.give(entry);
+      }
+      // Not called directly: there may be many such rows in succession, and the calls would nest.
       ports.loop().execute(this::onGiven);
       return;
     }

@@ -22,6 +22,7 @@ import io.cartwheel.cluster.message.Message.RowsCompared;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.replica.HashTree;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -172,6 +173,22 @@ class ExchangeTest {
     assertEquals(1, conversation.taken());
     assertEquals(1, conversation.given());
     assertTrue(freshness.isCurrent(0));
+  }
+
+  @Test
+  void manyWantedRowsThatAreGone_doNotOverflowTheStack() {
+    begin();
+    answer(new RootsCompared(asked(CompareRoots.class).id(), List.of(0), List.of()));
+    List<Integer> children = IntStream.range(0, HashTree.FANOUT).boxed().toList();
+    List<Long> leaves = Collections.nCopies(HashTree.LEAVES, 0L);
+    answer(new ChildrenCompared(asked(CompareChildren.class).id(), children, leaves));
+
+    CompareRows asked = asked(CompareRows.class);
+    List<EntryId> gone = Collections.nCopies(20_000, OneShard.key("gone"));
+    answer(new RowsCompared(asked.id(), shard.clock.now(), asked.to(), List.of(), List.of(), gone));
+    shard.time.advanceMillis(60_000);
+
+    assertEquals(List.of(Exchange.End.COMPLETE), ends);
   }
 
   @Test
