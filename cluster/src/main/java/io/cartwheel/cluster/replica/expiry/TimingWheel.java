@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The further away an entry's time is, the higher its level and the wider its bucket. So each
  * level has few buckets in use, and many entries share one record: adding an entry appends some
  * bytes to a buffer, and costs no write of its own. A bucket of level 0 is read when it has ended.
- * A higher one is read a bucket's width before it begins, and its entries move down. Lower levels
- * are read first, so a large bucket that moves down does not delay the entries that are due.
+ * A higher one is read a bucket's width before it begins, and its entries move down. The levels
+ * take turns, so neither a large bucket that moves down nor a stream of short-lived keys holds up
+ * the others.
  *
  * <p>Entries cannot be removed one by one. Instead the owner {@linkplain #beginGeneration begins a
  * generation}, adds again all that it needs, and {@linkplain #dropOldGenerations drops the rest}. A
@@ -84,6 +85,7 @@ final class TimingWheel implements SecondaryIndex {
   private long sequence;
   private long bufferedBytes;
   private long generationBytes;
+  private int lastReadLevel;
   private boolean isFlushing;
   private boolean isFlushScheduled;
 
@@ -107,7 +109,7 @@ final class TimingWheel implements SecondaryIndex {
 
   void add(Due entry) {
     long atMillis = Math.max(0, entry.atMillis());
-    // What is long overdue goes to a high level too, where it does not delay what falls due now.
+    // What is long overdue goes to a high level too, where it takes turns with what falls due now.
     long distance = Math.abs(atMillis - nowMillis());
     int level = 0;
     while (level < LEVELS - 1 && distance >= BUCKETS_PER_LEVEL * widthMillis(level)) {
@@ -149,14 +151,16 @@ final class TimingWheel implements SecondaryIndex {
     return dueLevel(nowMillis()) < LEVELS;
   }
 
+  /** The next level in turn that has something due, or {@link #LEVELS}. */
   private int dueLevel(long nowMillis) {
-    int level = 0;
-    while (level < LEVELS
-        && levels.get(level).firstStoredMillis > nowMillis
-        && !levels.get(level).isBufferDue(nowMillis)) {
-      level++;
+    for (int i = 1; i <= LEVELS; i++) {
+      int number = (lastReadLevel + i) % LEVELS;
+      Level level = levels.get(number);
+      if (level.firstStoredMillis <= nowMillis || level.isBufferDue(nowMillis)) {
+        return number;
+      }
     }
-    return level;
+    return LEVELS;
   }
 
   /** As {@link ExpiryIndex#poll}. */
@@ -167,6 +171,7 @@ final class TimingWheel implements SecondaryIndex {
       then.accept(List.of());
       return;
     }
+    lastReadLevel = level;
     if (levels.get(level).isBufferDue(nowMillis)) {
       flush();
     }

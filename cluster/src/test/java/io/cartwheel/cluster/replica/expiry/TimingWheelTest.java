@@ -72,6 +72,20 @@ class TimingWheelTest {
   }
 
   @Test
+  void aStreamOfNearEntries_doesNotStarveAFarOne() {
+    Due far = add("far", now() + 20_000);
+    List<Due> came = new ArrayList<>();
+
+    while (now() < far.atMillis() + 1_000) {
+      add("near", now());
+      shard.time.advanceMillis(2 * FINEST_BUCKET_MILLIS);
+      came.addAll(poll());
+    }
+
+    assertTrue(came.contains(far));
+  }
+
+  @Test
   void aStalledEngine_losesNoEntry() {
     shard.engine.stalls = true;
     Due first = add("first", now() + 100);
@@ -97,11 +111,15 @@ class TimingWheelTest {
   private List<Due> drain() {
     List<Due> all = new ArrayList<>();
     while (wheel.isDue()) {
-      List<List<Due>> polled = new ArrayList<>();
-      shard.loop.execute(() -> wheel.poll(polled::add));
-      assertTrue(shard.time.runUntil(() -> !polled.isEmpty(), 1_000));
-      all.addAll(polled.get(0));
+      all.addAll(poll());
     }
     return all;
+  }
+
+  private List<Due> poll() {
+    List<List<Due>> polled = new ArrayList<>();
+    shard.loop.execute(() -> wheel.poll(polled::add));
+    assertTrue(shard.time.runUntil(() -> !polled.isEmpty(), 1_000));
+    return polled.get(0);
   }
 }
