@@ -13,20 +13,31 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts live keys. Asks the first reachable owner of each wanted partition, with one message per
- * node. Asks another owner if one fails, and asks again if one is still counting.
+ * node. Asks another owner if one fails, is silent, or is still counting after its start.
  */
 public final class CountOperation extends Operation implements Calls.TimedAnswer {
+  private record Question(NodeName node, List<Integer> partitions) {}
+
   private final PartitionSet wanted;
   private final Consumer<Result<Long>> done;
   private final long begunMachineNanos;
   private long deadlineNanos;
-  private final Map<Long, List<Integer>> asked = new LinkedHashMap<>();
+  private final Map<Long, Question> asked = new LinkedHashMap<>();
   private final Set<NodeName> failed = new HashSet<>();
+
+  /** Nodes that have no count yet; they are asked again after the next timeout. */
+  private final Set<NodeName> counting = new HashSet<>();
+
+  /** Nodes that did not answer within a timeout; they are asked only if no other owner is left. */
+  private final Set<NodeName> silent = new HashSet<>();
+
   private final List<Integer> left = new ArrayList<>();
   private long live;
   private boolean stillCounting;
@@ -48,12 +59,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     Map<NodeName, List<Integer>> byNode = new LinkedHashMap<>();
     List<Integer> nobody = new ArrayList<>();
     for (int partition : left) {
-      NodeName owner = null;
-      for (NodeName candidate : shard.ring().owners(partition).committed()) {
-        if (owner == null && shard.ring().isReachable(candidate) && !failed.contains(candidate)) {
-          owner = candidate;
-        }
-      }
+      NodeName owner = ownerToAsk(partition);
       if (owner == null) {
         nobody.add(partition);
       } else {
@@ -71,48 +77,72 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     }
   }
 
+  private @Nullable NodeName ownerToAsk(int partition) {
+    NodeName lastResort = null;
+    for (NodeName owner : shard.ring().owners(partition).committed()) {
+      if (shard.ring().isReachable(owner) && !failed.contains(owner) && !counting.contains(owner)) {
+        if (!silent.contains(owner)) {
+          return owner;
+        }
+        lastResort = lastResort == null ? owner : lastResort;
+      }
+    }
+    return lastResort;
+  }
+
+  /**
+   * Takes back each open question that other owners can answer; the rest have until the deadline.
+   */
+  private void passOverSilentNodes() {
+    asked.values().forEach(question -> silent.add(question.node));
+    for (long id : List.copyOf(asked.keySet())) {
+      List<Integer> partitions = Objects.requireNonNull(asked.get(id)).partitions;
+      if (partitions.stream()
+          .map(this::ownerToAsk)
+          .allMatch(o -> o != null && !silent.contains(o))) {
+        closeCall(id);
+        asked.remove(id);
+        left.addAll(partitions);
+      }
+    }
+  }
+
   private void ask(NodeName node, List<Integer> partitions) {
     long id = call(node, this, callId -> new Message.Count(callId, partitions));
     if (id == 0) {
       failed.add(node);
       left.addAll(partitions);
     } else {
-      asked.put(id, partitions);
-    }
-  }
-
-  private void onCount(List<Integer> partitions, long count) {
-    if (count >= 0) {
-      live += count;
-    } else {
-      stillCounting = true;
-      left.addAll(partitions);
-    }
-    if (left.isEmpty() && asked.isEmpty()) {
-      finish(new Result<>(live, null));
+      asked.put(id, new Question(node, partitions));
     }
   }
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    List<Integer> partitions = asked.remove(reply.id());
-    if (partitions != null) {
-      if (reply instanceof Message.Counted counted) {
-        onCount(partitions, counted.live());
-      } else {
-        failed.add(from);
-        left.addAll(partitions);
-      }
+    Question question = asked.remove(reply.id());
+    if (question == null) {
+      return;
     }
+    if (!(reply instanceof Message.Counted counted)) {
+      failed.add(from);
+      left.addAll(question.partitions);
+    } else if (counted.live() < 0) {
+      stillCounting = true;
+      counting.add(from);
+      left.addAll(question.partitions);
+    } else {
+      live += counted.live();
+    }
+    step();
   }
 
   @Override
   public void onDisconnected(long id, NodeName peer) {
     closeCall(id);
     failed.add(peer);
-    List<Integer> partitions = asked.remove(id);
-    if (partitions != null) {
-      left.addAll(partitions);
+    Question question = asked.remove(id);
+    if (question != null) {
+      left.addAll(question.partitions);
       step();
     }
   }
@@ -137,7 +167,8 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
                   : new Failure.NoQuorum(0, 1, waitedMillis, false)));
       return;
     }
-    // Silent nodes have until the deadline: a count is cheap, but never a quorum.
+    passOverSilentNodes();
+    counting.clear();
     step();
   }
 

@@ -356,9 +356,24 @@ class ScansTest {
   }
 
   @Test
-  void count_isNotReadyWhileSomebodyCounts() {
-    fill(5);
+  void count_asksOtherOwnersWhileOneIsStillCounting() {
+    fill(80);
     cluster.node(2).rows.hasCounted = false;
+    assertEquals(new Result<>(80L, null), count(1));
+    assertEquals(new Result<>(80L, null), count(2));
+  }
+
+  @Test
+  void count_asksOtherOwnersIfOneIsSilent() {
+    fill(80);
+    cluster.lost = sent -> sent.is(Message.Count.class, "n2");
+    assertEquals(new Result<>(80L, null), count(1));
+  }
+
+  @Test
+  void count_isNotReadyWhileAllOwnersCount() {
+    fill(5);
+    cluster.nodes.values().forEach(node -> node.rows.hasCounted = false);
     assertInstanceOf(Failure.NotReady.class, count(1).failure());
     Later<Result<Long>> later = new Later<>();
     cluster
@@ -366,7 +381,7 @@ class ScansTest {
         .loop
         .execute(() -> cluster.node(1).coordinator.count(PartitionSet.ALL, later::set));
     cluster.time.advanceMillis(300);
-    cluster.node(2).rows.hasCounted = true;
+    cluster.nodes.values().forEach(node -> node.rows.hasCounted = true);
     assertEquals(new Result<>(5L, null), cluster.await(later));
   }
 
