@@ -109,7 +109,7 @@ final class TestNode {
     return this;
   }
 
-  /** Returns once the node answers and its ring is there. */
+  /** Returns once the node answers and its ring is there, whether or not it has a quorum. */
   TestNode awaitServing() {
     Await.until(
         "node " + port + " serves",
@@ -123,7 +123,7 @@ final class TestNode {
             if (!password.isEmpty()) {
               client.call("AUTH", password);
             }
-            return client.call("CLUSTER", "INFO").contains("cluster_state:ok");
+            return client.call("CLUSTER", "INFO").contains("cluster_slots_assigned:16384");
           } catch (IOException e) {
             return false;
           }

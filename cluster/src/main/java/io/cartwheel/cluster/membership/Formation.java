@@ -8,7 +8,6 @@ import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Seat;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,12 +37,12 @@ final class Formation {
   }
 
   private final Member self;
-  private final List<String> seeds;
+  private final Seeds seeds;
   private final int partitions;
   private final int copies;
 
-  /** Who answered at each seed except our own. */
-  private final SortedMap<String, Member> answered = new TreeMap<>();
+  /** The member that each seed has led to, in this run or an earlier one. */
+  private final SortedMap<String, NodeName> answeredBy = new TreeMap<>();
 
   private final SortedSet<NodeName> saidNoTable = new TreeSet<>();
   private final SortedMap<NodeName, Member> connected = new TreeMap<>();
@@ -63,8 +62,8 @@ final class Formation {
    */
   Formation(Member self, List<String> seeds, int partitions, int copies) {
     this.self = self;
-    this.seeds = seeds.stream().distinct().sorted().toList();
-    this.ringSeeds = this.seeds;
+    this.seeds = new Seeds(self, seeds);
+    this.ringSeeds = this.seeds.configured();
     this.partitions = partitions;
     this.copies = copies;
   }
@@ -76,14 +75,8 @@ final class Formation {
     ring.computeIfPresent(self.name(), (name, seat) -> seat.meet(self));
     table = recollection.table();
     ringSeeds = recollection.seeds();
-    recollection
-        .answeredBy()
-        .forEach(
-            (seed, name) -> {
-              if (seeds.contains(seed) && ring.containsKey(name)) {
-                answered.put(seed, ring.get(name).member());
-              }
-            });
+    answeredBy.putAll(recollection.answeredBy());
+    answeredBy.keySet().retainAll(seeds.configured());
   }
 
   /** What to remember; only once there is a table. */
@@ -91,9 +84,19 @@ final class Formation {
     if (table == null) {
       throw new IllegalStateException("there is nothing to remember without a table");
     }
-    SortedMap<String, NodeName> answeredBy = new TreeMap<>();
-    answered.forEach((seed, member) -> answeredBy.put(seed, member.name()));
-    return new Recollection(ringSeeds, answeredBy, origin, seats(), table);
+    return new Recollection(ringSeeds, answeredBy(), origin, seats(), table);
+  }
+
+  private SortedMap<String, NodeName> answeredBy() {
+    SortedMap<String, NodeName> known = new TreeMap<>(answeredBy);
+    known.putAll(seeds.soleNodes());
+    known.values().retainAll(requireRing().keySet());
+    return known;
+  }
+
+  /** Notes the IP addresses of a host name that is dialled. */
+  void onResolved(String name, List<String> addresses) {
+    seeds.onResolved(name, addresses);
   }
 
   /**
@@ -101,20 +104,15 @@ final class Formation {
    * changed.
    */
   boolean onAnswered(String address, Member who) {
-    if (!seeds.contains(address) || (ring != null && !ring.containsKey(who.name()))) {
-      return false;
-    }
-    Member before = answered.put(address, who);
-    return ring != null && (before == null || !before.name().equals(who.name()));
+    SortedMap<String, NodeName> before = ring == null ? null : answeredBy();
+    seeds.onAnswered(address, who);
+    return before != null && !before.equals(answeredBy());
   }
 
   /** Returns whether the ring's members have changed. */
   boolean onConnected(Member peer) {
     connected.put(peer.name(), peer);
-    if (ring == null && seeds.contains(peer.peerAddress())) {
-      answered.put(peer.peerAddress(), peer);
-    }
-    answered.replaceAll((seed, who) -> who.name().equals(peer.name()) ? peer : who);
+    seeds.onConnected(peer);
     if (ring == null) {
       return false;
     }
@@ -237,7 +235,7 @@ final class Formation {
   /** All nodes that are known, in order of their names. */
   List<Seat> seats() {
     return ring == null
-        ? seedMembers().values().stream().map(m -> Seat.of(m, Seat.Status.MEMBER)).toList()
+        ? seeds.members().values().stream().map(m -> Seat.of(m, Seat.Status.MEMBER)).toList()
         : List.copyOf(ring.values());
   }
 
@@ -329,18 +327,11 @@ final class Formation {
     if (waiting != null) {
       return waiting;
     }
-    List<String> missing =
-        seeds.stream()
-            .filter(seed -> !seed.equals(self.peerAddress()) && !answered.containsKey(seed))
-            .toList();
-    if (!missing.isEmpty()) {
-      return "waiting for seeds " + String.join(", ", missing);
+    String amongSeeds = seeds.obstacle();
+    if (amongSeeds != null) {
+      return amongSeeds;
     }
-    String clash = clash();
-    if (clash != null) {
-      return clash;
-    }
-    SortedMap<NodeName, Member> met = seedMembers();
+    SortedMap<NodeName, Member> met = seeds.members();
     for (Member peer : connected.values()) {
       if (!met.containsKey(peer.name())) {
         return "node '"
@@ -358,49 +349,6 @@ final class Formation {
     return unheard.isEmpty()
         ? null
         : "waiting for nodes " + String.join(", ", unheard) + " to say what they know of the ring";
-  }
-
-  /**
-   * A name used by two nodes, or a data directory used under two names, among those at the seeds.
-   */
-  private @Nullable String clash() {
-    Map<NodeName, Member> byName = new TreeMap<>(Map.of(self.name(), self));
-    Map<Long, Member> byId = new TreeMap<>(Map.of(self.dataId(), self));
-    for (Member member : answered.values()) {
-      Member named = byName.putIfAbsent(member.name(), member);
-      if (named != null && named.dataId() != member.dataId()) {
-        return "two nodes are named '" + member.name() + "': " + places(named, member);
-      }
-      if (named != null && !named.peerAddress().equals(member.peerAddress())) {
-        return "node '" + member.name() + "' runs twice: " + places(named, member);
-      }
-      Member same = byId.putIfAbsent(member.dataId(), member);
-      if (same != null && !same.name().equals(member.name())) {
-        return "nodes '"
-            + same.name()
-            + "' and '"
-            + member.name()
-            + "' have the same data directory: "
-            + places(same, member);
-      }
-    }
-    return null;
-  }
-
-  private SortedMap<NodeName, Member> seedMembers() {
-    SortedMap<NodeName, Member> met = byName(answered.values());
-    met.put(self.name(), self);
-    return met;
-  }
-
-  private static SortedMap<NodeName, Member> byName(Collection<Member> members) {
-    SortedMap<NodeName, Member> map = new TreeMap<>();
-    members.forEach(member -> map.put(member.name(), member));
-    return map;
-  }
-
-  private static String places(Member one, Member other) {
-    return "one at " + one.peerAddress() + ", one at " + other.peerAddress();
   }
 
   private static SortedMap<NodeName, Seat> seatsByName(Collection<Seat> seats) {

@@ -90,7 +90,7 @@ public final class Membership {
 
   /** Set by {@link #start}, like the next two fields; before, nothing is sent. */
   @SuppressWarnings("NullAway.Init")
-  private Network.Links links;
+  private volatile Network.Links links;
 
   @SuppressWarnings("NullAway.Init")
   private Listener listener;
@@ -170,9 +170,20 @@ public final class Membership {
     return view;
   }
 
+  /** As {@link Network.Links#refusals}; from any thread. */
+  public List<String> refusals() {
+    return links == null ? List.of() : links.refusals();
+  }
+
   /** Why this peer may not connect, in one line, or null; from any thread. */
   public @Nullable String refuse(Member peer) {
     return members.refuse(peer);
+  }
+
+  /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onResolved}. */
+  public void onResolved(String name, List<String> found) {
+    formation.onResolved(name, found);
+    formIfPossible();
   }
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onAnswered}. */

@@ -3,14 +3,21 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@link RingView} over what membership knows. */
 final class NodeRing implements RingView {
+  /** A reason names at most so many refusals. */
+  private static final int MAX_REFUSALS = 3;
+
   private final String clusterName;
   private final Ring ring;
   private final Membership membership;
@@ -51,6 +58,33 @@ final class NodeRing implements RingView {
   @Override
   public @Nullable String notReadyReason() {
     return membership.view().notReadyReason();
+  }
+
+  @Override
+  public @Nullable String unavailableReason() {
+    Ownership ownership = ownership();
+    String reason =
+        ownership == null
+            ? Objects.requireNonNullElse(notReadyReason(), "the first table is being made")
+            : missingQuorum(ownership);
+    return reason == null
+        ? null
+        : Stream.concat(Stream.of(reason), membership.refusals().stream().limit(MAX_REFUSALS))
+            .collect(Collectors.joining("; "));
+  }
+
+  private @Nullable String missingQuorum(Ownership ownership) {
+    String missing =
+        QuorumCheck.missingQuorum(ownership, ring.keyspaces().all(), ring::isReachable);
+    List<String> unreachable =
+        membership.view().members().stream()
+            .map(Member::name)
+            .filter(name -> !ring.isReachable(name))
+            .map(NodeName::value)
+            .toList();
+    return missing == null || unreachable.isEmpty()
+        ? missing
+        : missing + "; unreachable: " + String.join(" ", unreachable);
   }
 
   @Override

@@ -52,6 +52,11 @@ final class PeerEvents implements Transport.Listener {
   }
 
   @Override
+  public void onResolved(String name, List<String> addresses) {
+    onControl(() -> membership.onResolved(name, addresses));
+  }
+
+  @Override
   public void onAnswered(String address, Member who) {
     onControl(() -> membership.onAnswered(address, who));
   }

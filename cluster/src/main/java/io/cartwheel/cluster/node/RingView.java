@@ -30,6 +30,12 @@ public interface RingView {
   /** Why there is no table, in one line, or null. */
   @Nullable String notReadyReason();
 
+  /**
+   * Why this node cannot serve the read and write quorums of all keyspaces, in one line; null if it
+   * can. Includes {@link #notReadyReason}, and why peers refuse this node or are refused.
+   */
+  @Nullable String unavailableReason();
+
   /** All members in order of their names, this node among them. */
   List<Peer> members();
 

@@ -5,6 +5,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,10 +16,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the machine behind {@code host:port}. Names are looked up on separate threads, because that
- * may take long; numeric addresses are answered at once.
+ * Finds the machines behind {@code host:port}. Names are looked up on separate threads, because
+ * that may take long; numeric addresses are answered at once.
  */
 final class Addresses implements AutoCloseable {
+  /** Looks up a host name; may take long. */
+  interface Resolver {
+    InetAddress[] resolve(String host) throws UnknownHostException;
+  }
+
   /** How many names are looked up at a time: one that hangs must not hold up all others. */
   private static final int THREADS = 4;
 
@@ -35,29 +42,31 @@ final class Addresses implements AutoCloseable {
           new LinkedBlockingQueue<>(MAX_WAITING),
           new DefaultThreadFactory("cartwheel-names", true));
 
-  Addresses() {
+  private final Resolver resolver;
+
+  Addresses(Resolver resolver) {
+    this.resolver = resolver;
     threads.allowCoreThreadTimeOut(true);
   }
 
   /**
-   * @param done told on {@code where}, or on the caller's thread, of the address, or of what is
-   *     wrong with it
+   * @param done told on {@code where}, or on the caller's thread, of all addresses; or of none, and
+   *     of what is wrong
    */
   void find(
       String hostAndPort,
       Executor where,
-      BiConsumer<@Nullable InetSocketAddress, @Nullable String> done) {
-    int colon = hostAndPort.lastIndexOf(':');
-    int port = colon < 1 ? -1 : portOf(hostAndPort.substring(colon + 1));
+      BiConsumer<List<InetSocketAddress>, @Nullable String> done) {
+    int port = portOf(hostAndPort);
     if (port < 0) {
-      done.accept(null, "it is not host:port");
+      done.accept(List.of(), "it is not host:port");
       return;
     }
-    String host = unbracketed(hostAndPort.substring(0, colon));
+    String host = hostOf(hostAndPort);
     byte[] number = NetUtil.createByteArrayFromIpAddressString(host);
     if (number != null) {
       try {
-        done.accept(new InetSocketAddress(InetAddress.getByAddress(number), port), null);
+        done.accept(List.of(new InetSocketAddress(InetAddress.getByAddress(number), port)), null);
       } catch (UnknownHostException e) {
         throw new IllegalStateException("an address of " + number.length + " bytes", e);
       }
@@ -66,33 +75,46 @@ final class Addresses implements AutoCloseable {
     try {
       threads.execute(() -> lookUp(host, port, where, done));
     } catch (RejectedExecutionException e) {
-      done.accept(null, "too many names are being looked up");
+      done.accept(List.of(), "too many names are being looked up");
     }
   }
 
-  private static void lookUp(
+  private void lookUp(
       String host,
       int port,
       Executor where,
-      BiConsumer<@Nullable InetSocketAddress, @Nullable String> done) {
+      BiConsumer<List<InetSocketAddress>, @Nullable String> done) {
     try {
-      InetSocketAddress found = new InetSocketAddress(InetAddress.getByName(host), port);
+      List<InetSocketAddress> found =
+          Arrays.stream(resolver.resolve(host))
+              .distinct()
+              .map(address -> new InetSocketAddress(address, port))
+              .toList();
       where.execute(() -> done.accept(found, null));
     } catch (UnknownHostException e) {
-      where.execute(() -> done.accept(null, "unknown host"));
+      where.execute(() -> done.accept(List.of(), "unknown host"));
     }
   }
 
-  private static int portOf(String text) {
+  /** Whether this is {@code host:port} with a host that has to be looked up. */
+  static boolean isHostName(String hostAndPort) {
+    return portOf(hostAndPort) > 0
+        && NetUtil.createByteArrayFromIpAddressString(hostOf(hostAndPort)) == null;
+  }
+
+  /** The port; -1 if this is not {@code host:port}. */
+  static int portOf(String hostAndPort) {
+    int colon = hostAndPort.lastIndexOf(':');
     try {
-      int port = Integer.parseInt(text);
+      int port = colon < 1 ? -1 : Integer.parseInt(hostAndPort.substring(colon + 1));
       return port < 1 || port > MAX_PORT ? -1 : port;
     } catch (NumberFormatException e) {
       return -1;
     }
   }
 
-  private static String unbracketed(String host) {
+  private static String hostOf(String hostAndPort) {
+    String host = hostAndPort.substring(0, hostAndPort.lastIndexOf(':'));
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 

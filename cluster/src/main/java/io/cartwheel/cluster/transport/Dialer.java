@@ -1,20 +1,23 @@
 package io.cartwheel.cluster.transport;
 
-import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.DialTarget.Endpoint;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps links to whoever answers at the known addresses. Of two nodes, the one with the smaller
  * name dials the lanes. The other one dials too while there is no link, but only to introduce
- * itself: it does not know whom it will meet, and the peer may not know its address. All on the
- * control loop.
+ * itself: it does not know whom it will meet, and the peer may not know its address. A host name is
+ * looked up anew for each attempt, and all its IP addresses are dialled. All on the control loop,
+ * unless a method says otherwise.
  */
 final class Dialer implements LinkTable.Watcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
@@ -31,14 +35,15 @@ final class Dialer implements LinkTable.Watcher {
   /** How many addresses are kept, given or announced by peers; no further ones are learned. */
   private static final int MAX_TARGETS = 4096;
 
+  /** A host name that leads to a linked peer is looked up so many times more rarely. */
+  private static final int IDLE_FACTOR = 5;
+
   /** What the dialer needs of the transport. */
   interface Sockets {
     /**
      * Looks up an address; {@code done} is told on the control loop what it is, or what is wrong.
      */
-    void find(
-        String address,
-        java.util.function.BiConsumer<@Nullable InetSocketAddress, @Nullable String> done);
+    void find(String address, BiConsumer<List<InetSocketAddress>, @Nullable String> done);
 
     /** Dials one lane; {@code caller} is told on the loop of the lane. */
     void dial(InetSocketAddress at, String address, Call call, DialerHandshake.Caller caller);
@@ -50,24 +55,6 @@ final class Dialer implements LinkTable.Watcher {
   /** Which connection is dialled. */
   record Call(long link, int lane, int lanes) {}
 
-  /** An address, and what was found there. */
-  private static final class Target {
-    private final String address;
-    private final boolean learned;
-    private final Backoff backoff;
-    private @Nullable NodeName name;
-    private boolean self;
-    private boolean dialling;
-    private boolean complained;
-    private EventLoop.@Nullable Timer timer;
-
-    Target(String address, boolean learned, Backoff backoff) {
-      this.address = address;
-      this.learned = learned;
-      this.backoff = backoff;
-    }
-  }
-
   private final NettyLoops loops;
   private final NettyEventLoop control;
   private final Handshake handshake;
@@ -77,7 +64,8 @@ final class Dialer implements LinkTable.Watcher {
   private final RepeatedWarnings warnings;
   private final TransportSettings settings;
   private final SplittableRandom random;
-  private final Map<String, Target> targets = new LinkedHashMap<>();
+  private final Map<String, DialTarget> targets = new LinkedHashMap<>();
+  private volatile List<String> refusals = List.of();
   private long links;
   private boolean closed;
 
@@ -110,130 +98,159 @@ final class Dialer implements LinkTable.Watcher {
 
   /** Dials this address no more. */
   void remove(String address) {
-    Target target = targets.remove(address);
+    DialTarget target = targets.remove(address);
     if (target != null) {
-      cancelTimer(target);
+      target.cancelTimer();
+      publishRefusals();
     }
   }
 
-  /** A peer whose name is greater than ours waits for us to dial. */
-  void onIntroduction(Member peer) {
-    Target target = targets.get(peer.peerAddress());
+  /** As {@link Network.Links#refusals}; from any thread. */
+  List<String> refusals() {
+    return refusals;
+  }
+
+  /**
+   * A peer whose name is greater than ours waits for us to dial.
+   *
+   * @param from where its connection came from
+   */
+  void onIntroduction(Member peer, @Nullable InetAddress from) {
+    DialTarget target = targets.get(peer.peerAddress());
     if (target == null) {
       if (targets.size() >= MAX_TARGETS) {
         return;
       }
       target = target(peer.peerAddress(), true);
     }
-    target.name = peer.name();
+    target.onIntroduction(peer.name(), from);
     attempt(target);
   }
 
   void close() {
     closed = true;
-    for (Target target : targets.values()) {
-      cancelTimer(target);
-    }
+    targets.values().forEach(DialTarget::cancelTimer);
   }
 
   @Override
   public void onUp(Member peer) {
-    targets.values().removeIf(t -> t.learned && isStale(t, peer));
     if (!targets.containsKey(peer.peerAddress()) && targets.size() < MAX_TARGETS) {
-      target(peer.peerAddress(), true).name = peer.name();
+      target(peer.peerAddress(), true).node = peer.name();
     }
-    for (Target target : targets.values()) {
-      if (peer.name().equals(target.name)) {
-        target.backoff.reset();
-        target.complained = false;
-        cancelTimer(target);
+    for (DialTarget target : List.copyOf(targets.values())) {
+      if (target.learned
+          && peer.name().equals(target.node)
+          && !target.address.equals(peer.peerAddress())) {
+        remove(target.address);
+      } else if (target.leadsTo(peer.name()::equals)) {
+        target.onUp();
+        attemptLater(target);
+      } else if (target.isHostName && target.node == null) {
+        // The new peer may be one of those that the name stands for.
+        attempt(target);
       }
     }
-  }
-
-  private static boolean isStale(Target target, Member peer) {
-    return peer.name().equals(target.name)
-        && !target.address.equals(peer.peerAddress())
-        && !target.dialling
-        && target.timer == null;
+    publishRefusals();
   }
 
   @Override
   public void onEnd(NodeName peer) {
-    for (Target target : targets.values()) {
-      if (peer.equals(target.name) && !target.dialling) {
+    for (DialTarget target : targets.values()) {
+      if (target.leadsTo(peer::equals)) {
         attemptLater(target);
       }
     }
   }
 
-  private Target target(String address, boolean learned) {
+  private DialTarget target(String address, boolean learned) {
     Backoff backoff =
         new Backoff(settings.minBackoffMillis(), settings.maxBackoffMillis(), random.split());
-    Target target = new Target(address, learned, backoff);
+    DialTarget target = new DialTarget(address, learned, backoff);
     targets.put(address, target);
     return target;
   }
 
-  private void attempt(Target target) {
-    cancelTimer(target);
-    if (closed || target.self || target.dialling || isLinked(target)) {
+  private void attempt(DialTarget target) {
+    target.cancelTimer();
+    if (!target.resolving && isWanted(target)) {
+      target.resolving = true;
+      sockets.find(target.address, (found, problem) -> onResolved(target, found, problem));
+    }
+  }
+
+  private void onResolved(
+      DialTarget target, List<InetSocketAddress> found, @Nullable String problem) {
+    target.resolving = false;
+    if (!isWanted(target)) {
       return;
     }
-    target.dialling = true;
-    sockets.find(
-        target.address,
-        (found, problem) -> {
-          if (problem != null) {
-            complain(target, problem);
-            ended(target);
-          } else if (!closed) {
-            Call call = new Call(++links, 0, loops.count() + 1);
-            sockets.dial(found, target.address, call, new FirstLane(target, found, call));
-          }
-        });
-  }
-
-  private boolean isLinked(Target target) {
-    return target.name != null && table.get(target.name) != null;
-  }
-
-  private void ended(Target target) {
-    target.dialling = false;
+    if (problem != null) {
+      complain(target, problem);
+    } else if (target.onResolved(found) && target.isHostName) {
+      listener.onResolved(target.address, target.resolvedAddresses());
+      publishRefusals();
+    }
+    for (Endpoint endpoint : target.endpoints()) {
+      if (!endpoint.dialling && !endpoint.isSelf && !isLinked(endpoint.peer)) {
+        endpoint.dialling = true;
+        Call call = new Call(++links, 0, loops.count() + 1);
+        sockets.dial(endpoint.at, endpoint.address, call, new FirstLane(target, endpoint, call));
+      }
+    }
+    // Without waiting for these dials: one that hangs must not delay the next lookup.
     attemptLater(target);
   }
 
-  private void attemptLater(Target target) {
-    cancelTimer(target);
-    if (!closed && !target.self && !isLinked(target) && targets.containsValue(target)) {
-      target.timer = control.schedule(target.backoff.nextMillis(), () -> attempt(target));
+  /** Whether there may be somebody at the target to whom this node has no link. */
+  private boolean isWanted(DialTarget target) {
+    return !closed
+        && target.equals(targets.get(target.address))
+        && !handshake.own().member().name().equals(target.node)
+        && !isLinked(target.node);
+  }
+
+  private boolean isLinked(@Nullable NodeName peer) {
+    return peer != null && table.get(peer) != null;
+  }
+
+  private void attemptLater(DialTarget target) {
+    target.cancelTimer();
+    if (isWanted(target)) {
+      boolean isIdle = target.node == null && target.leadsTo(this::isLinked);
+      long millis = target.backoff.nextMillis() * (isIdle ? IDLE_FACTOR : 1);
+      target.timer = control.schedule(millis, () -> attempt(target));
     }
   }
 
-  private static void cancelTimer(Target target) {
-    if (target.timer != null) {
-      target.timer.cancel();
-      target.timer = null;
-    }
-  }
-
-  private void complain(Target target, String problem) {
+  private void complain(DialTarget target, String problem) {
     if (!target.complained) {
       target.complained = true;
       LOG.warn("cannot connect to {}: {}; still trying", target.address, problem);
     }
   }
 
+  private void publishRefusals() {
+    refusals =
+        targets.values().stream()
+            .filter(this::isWanted)
+            .flatMap(target -> target.endpoints().stream())
+            .filter(endpoint -> !isLinked(endpoint.peer))
+            .map(endpoint -> endpoint.refusal)
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+  }
+
   /** Lane 0, which belongs to the control loops; dialled first, to see who is there. */
   private final class FirstLane implements DialerHandshake.Caller {
-    private final Target target;
-    private final InetSocketAddress at;
+    private final DialTarget target;
+    private final Endpoint endpoint;
     private final Call call;
     private @Nullable Link link;
 
-    FirstLane(Target target, InetSocketAddress at, Call call) {
+    FirstLane(DialTarget target, Endpoint endpoint, Call call) {
       this.target = target;
-      this.at = at;
+      this.endpoint = endpoint;
       this.call = call;
     }
 
@@ -245,9 +262,9 @@ final class Dialer implements LinkTable.Watcher {
         return false;
       }
       if (handshake.isSelf(card)) {
-        target.self = true;
+        target.onAnswered(endpoint, peer, true);
         dialled.hangUp();
-        listener.onAnswered(target.address, peer);
+        listener.onAnswered(endpoint.address, peer);
         return false;
       }
       String reason = table.refusal(card);
@@ -255,8 +272,8 @@ final class Dialer implements LinkTable.Watcher {
         dialled.refuse(reason);
         return false;
       }
-      target.name = peer.name();
-      listener.onAnswered(target.address, peer);
+      target.onAnswered(endpoint, peer, false);
+      listener.onAnswered(endpoint.address, peer);
       if (table.get(peer.name()) != null) {
         // Linked already, at another of its addresses, or because it has dialled us meanwhile.
         dialled.hangUp();
@@ -273,38 +290,44 @@ final class Dialer implements LinkTable.Watcher {
       if (link == null) {
         // The peer should have dialled us; it orders names differently.
         channel.close();
-        ended(target);
+        onEnded(null);
         return;
       }
-      target.dialling = false;
+      onEnded(null);
       sockets.attach(link, 0, channel);
       List<Call> rest = new ArrayList<>();
       for (int lane = 1; lane < call.lanes(); lane++) {
         rest.add(new Call(call.link(), lane, call.lanes()));
       }
       for (Call next : rest) {
-        sockets.dial(at, target.address, next, new FurtherLane(link, next));
+        sockets.dial(endpoint.at, endpoint.address, next, new FurtherLane(link, next));
       }
     }
 
     @Override
     public void onIntroduced() {
-      ended(target);
+      onEnded(null);
     }
 
     @Override
     public void onFailed(@Nullable String refusal) {
-      if (refusal != null) {
-        warnings.warn(refusal);
-      } else if (link == null && target.name == null && !target.self) {
-        complain(target, "nobody answers");
-      }
-      target.dialling = false;
       if (link != null) {
         table.end(link, "the handshake failed");
       }
-      if (target.timer == null) {
-        attemptLater(target);
+      onEnded(refusal);
+      if (refusal != null) {
+        warnings.warn(refusal);
+      } else if (!target.leadsTo(anybody -> true)
+          && target.endpoints().stream().noneMatch(other -> other.dialling)) {
+        complain(target, "nobody answers");
+      }
+    }
+
+    private void onEnded(@Nullable String refusal) {
+      endpoint.dialling = false;
+      if (refusal != null || endpoint.refusal != null) {
+        endpoint.refusal = refusal;
+        publishRefusals();
       }
     }
   }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.HybridClock;
+import java.net.InetAddress;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,8 @@ public final class NettyNetwork implements Network {
       SplittableRandom random,
       MetricRegistry metrics) {
     this.environment =
-        new NettyTransport.Environment(loops, facts, settings, new SystemClock(), random, metrics);
+        new NettyTransport.Environment(
+            loops, facts, settings, InetAddress::getAllByName, new SystemClock(), random, metrics);
   }
 
   NettyNetwork(NettyTransport.Environment environment) {

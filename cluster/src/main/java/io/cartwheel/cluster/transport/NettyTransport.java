@@ -32,6 +32,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -63,6 +65,7 @@ final class NettyTransport implements Network.Links {
       NettyLoops loops,
       ClusterFacts facts,
       TransportSettings settings,
+      Addresses.Resolver resolver,
       Clock clock,
       SplittableRandom random,
       MetricRegistry metrics) {}
@@ -88,7 +91,7 @@ final class NettyTransport implements Network.Links {
   private final Handshake handshake;
   private final LinkTable table;
   private final Dialer dialer;
-  private final Addresses addresses = new Addresses();
+  private final Addresses addresses;
   private final ChannelGroup channels =
       new DefaultChannelGroup("peers", GlobalEventExecutor.INSTANCE, true);
   private final AtomicInteger strangers = new AtomicInteger();
@@ -107,6 +110,7 @@ final class NettyTransport implements Network.Links {
     this.control = loops.control();
     this.clock = hybridClock;
     this.settings = environment.settings();
+    this.addresses = new Addresses(environment.resolver());
     this.rooms =
         new Lane.Rooms(
             new ByteBudget(settings.maxSentBytes()), new ReceivedRoom(settings.maxReceivedBytes()));
@@ -202,6 +206,11 @@ final class NettyTransport implements Network.Links {
   @Override
   public void forget(String address) {
     control.execute(() -> dialer.remove(address));
+  }
+
+  @Override
+  public List<String> refusals() {
+    return dialer.refusals();
   }
 
   @Override
@@ -308,7 +317,7 @@ final class NettyTransport implements Network.Links {
       } else if (reason != null) {
         channel.loop().execute(() -> shake.refuse(reason));
       } else if (handshake.own().member().name().compareTo(peer.name()) < 0) {
-        introduce(hello, link);
+        introduce(hello, link, channel.channel().remoteAddress());
         channel.loop().execute(() -> channel.introduced(clock.now()));
       } else if (joined != null) {
         welcome(joined, hello, shake);
@@ -327,11 +336,12 @@ final class NettyTransport implements Network.Links {
     }
 
     /** A peer that we are to dial has come up, or has lost us. */
-    private void introduce(Hello hello, @Nullable Link link) {
+    private void introduce(Hello hello, @Nullable Link link, SocketAddress from) {
       if (link != null && link.process() != hello.card().process()) {
         table.end(link, "it has restarted");
       }
-      dialer.onIntroduction(hello.card().member());
+      dialer.onIntroduction(
+          hello.card().member(), from instanceof InetSocketAddress inet ? inet.getAddress() : null);
     }
 
     /** Whether it belongs to a link that the same dialer has given up since. */
@@ -365,8 +375,7 @@ final class NettyTransport implements Network.Links {
   /** What the dialer does with sockets. */
   private final class DialledSockets implements Dialer.Sockets {
     @Override
-    public void find(
-        String address, BiConsumer<@Nullable InetSocketAddress, @Nullable String> done) {
+    public void find(String address, BiConsumer<List<InetSocketAddress>, @Nullable String> done) {
       addresses.find(address, control::execute, done);
     }
 

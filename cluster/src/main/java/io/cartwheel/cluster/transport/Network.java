@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.HybridClock;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +28,20 @@ public interface Network {
   /** A node's connections to its peers. */
   interface Links extends Transport, AutoCloseable {
     /**
-     * From now on keeps a connection to whoever answers at {@code host:port}, however often it
-     * breaks; from any thread. This node's own address is not an error.
+     * From now on keeps a connection to whoever answers at {@code host:port}, at any of the host's
+     * IP addresses, however often it breaks; from any thread. This node's own address is not an
+     * error.
      */
     void dial(String address);
 
     /** Dials an address no more; a connection that stands is kept. From any thread. */
     void forget(String address);
+
+    /**
+     * Why nodes that answer at dialled addresses are not connected: one line for each handshake
+     * that was refused the last time, by either side. From any thread.
+     */
+    List<String> refusals();
 
     /**
      * Nanoseconds since anything was received from the peer, on any connection; {@link

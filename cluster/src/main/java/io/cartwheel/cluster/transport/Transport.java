@@ -76,6 +76,15 @@ public interface Transport {
     void onMessage(int shard, NodeName from, Message message);
 
     /**
+     * A host name that this node dials has these IP addresses, which differ from those reported
+     * before; on the control loop. {@link #onAnswered} tells of each under its IP address.
+     *
+     * @param name {@code host:port}
+     * @param addresses {@code ip:port}, with IPv6 addresses in brackets
+     */
+    void onResolved(String name, List<String> addresses);
+
+    /**
      * Whoever listens at an address that this node dialled has told who it is, perhaps this node
      * itself; on the control loop, before {@link #onConnected} unless that peer dialled first.
      */

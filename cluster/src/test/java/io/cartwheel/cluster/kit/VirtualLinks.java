@@ -56,6 +56,7 @@ final class VirtualLinks implements Network.Links {
   private final SortedMap<NodeName, Long> heard = new TreeMap<>();
   private final SortedMap<String, Member> answers = new TreeMap<>();
   private final SortedSet<String> dialled = new TreeSet<>();
+  private final SortedMap<String, String> refusals = new TreeMap<>();
   private boolean closed;
 
   VirtualLinks(
@@ -136,7 +137,10 @@ final class VirtualLinks implements Network.Links {
     }
     boolean believed = clock.observe(target.clock.now());
     boolean clocksAgree = target.clock.observe(clock.now()) && believed;
-    if (clocksAgree && refusal == null && refuse.apply(target.self) == null) {
+    String reason = refusal != null ? refusal : refuse.apply(target.self);
+    if (reason != null) {
+      refusals.put(address, reason);
+    } else if (clocksAgree) {
       Link link = new Link();
       join(target, link);
       target.join(this, link);
@@ -151,6 +155,7 @@ final class VirtualLinks implements Network.Links {
 
   private void join(VirtualLinks peer, Link link) {
     links.put(peer.self.name(), link);
+    refusals.remove(peer.self.peerAddress());
     peers.put(peer.self.name(), peer);
     heard.put(peer.self.name(), network.time.monotonicNanos());
     control.execute(
@@ -185,6 +190,11 @@ final class VirtualLinks implements Network.Links {
                 }
               });
         });
+  }
+
+  @Override
+  public List<String> refusals() {
+    return List.copyOf(refusals.values());
   }
 
   @Override

@@ -160,6 +160,11 @@ final class SimulatedMember {
       }
 
       @Override
+      public void onResolved(String name, List<String> addresses) {
+        membership.onResolved(name, addresses);
+      }
+
+      @Override
       public void onAnswered(String address, Member who) {
         membership.onAnswered(address, who);
       }

@@ -18,8 +18,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +43,9 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
   /** A node to be started, with what most tests leave as it is. */
   static final class Builder {
     private final String name;
-    private final int port;
+    private String host = "127.0.0.1";
+    private int port;
+    private Addresses.Resolver resolver = InetAddress::getAllByName;
     private int loops = 1;
     private String secret;
     private String cluster = "test";
@@ -63,6 +67,18 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
       this.port = freePort();
       this.dataId = name.hashCode() * 31L + 7;
       this.announced = "127.0.0.1:" + port;
+    }
+
+    Builder at(String ip, int portThere) {
+      host = ip;
+      port = portThere;
+      announced = address();
+      return this;
+    }
+
+    Builder resolver(Addresses.Resolver names) {
+      resolver = names;
+      return this;
     }
 
     Builder loops(int count) {
@@ -138,7 +154,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
     }
 
     String address() {
-      return "127.0.0.1:" + port;
+      return host + ":" + port;
     }
 
     int port() {
@@ -158,6 +174,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
   public final HybridClock hybrid;
   final MetricRegistry metrics = new MetricRegistry();
   final List<String> events = new CopyOnWriteArrayList<>();
+  final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
   final List<Arrived> arrived = new CopyOnWriteArrayList<>();
   final List<Throwable> broken = new CopyOnWriteArrayList<>();
   volatile boolean recording = true;
@@ -182,7 +199,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
         };
     TransportSettings settings =
         new TransportSettings(
-            List.of("127.0.0.1"),
+            List.of(config.host),
             config.port,
             config.maxMessageBytes,
             config.maxQueueBytes,
@@ -205,6 +222,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
                             config.clusterSettings,
                             config.secret),
                         settings,
+                        config.resolver,
                         clock,
                         new SplittableRandom(System.nanoTime()),
                         metrics))
@@ -217,6 +235,11 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
     if (recording) {
       arrived.add(new Arrived(shard, from, message, loops.home(shard).inLoop()));
     }
+  }
+
+  @Override
+  public void onResolved(String hostName, List<String> addresses) {
+    resolved.put(hostName, addresses);
   }
 
   @Override

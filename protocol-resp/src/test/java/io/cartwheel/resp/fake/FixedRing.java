@@ -20,6 +20,7 @@ import java.util.TreeSet;
  * those after it. The first node is this one, until a test says otherwise.
  */
 public final class FixedRing implements RingView {
+  private volatile String missingQuorum;
   private static final int OWNERS = 3;
 
   private final List<NodeName> names = new ArrayList<>();
@@ -93,6 +94,16 @@ public final class FixedRing implements RingView {
       owners.add(names.get((partition + i) % names.size()));
     }
     return owners;
+  }
+
+  @Override
+  public String unavailableReason() {
+    return missingQuorum != null ? missingQuorum : notReadyReason();
+  }
+
+  /** From now on the node has a table, but cannot serve. */
+  public void loseQuorum(String reason) {
+    missingQuorum = reason;
   }
 
   @Override

@@ -98,10 +98,6 @@ final class ClusterMap {
     return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
   }
 
-  boolean hasTable() {
-    return !partitions.isEmpty();
-  }
-
   /** All members, in order of their names. */
   List<Node> nodes() {
     return List.copyOf(nodes.values());

@@ -44,8 +44,12 @@ final class RingReplies {
 
   Reply info(Call call) {
     MetricRegistry metrics = call.services().metrics();
+    RingView ring = call.services().ring();
     return new Reply.Verbatim(
-        told(call.services().ring()).info
+        "cluster_state:"
+            + (ring.unavailableReason() == null ? "ok" : "fail")
+            + "\r\n"
+            + told(ring).info
             + "cluster_stats_messages_sent:"
             + metrics.counter("transport.messages.sent").getCount()
             + "\r\ncluster_stats_messages_received:"
@@ -159,7 +163,7 @@ final class RingReplies {
     return new Reply.Verbatim(text.toString());
   }
 
-  /** All lines but those that count, which change all the time. */
+  /** All lines but the state and those that count, which change all the time. */
   private static String info(ClusterMap map) {
     int assigned = 0;
     int unserved = 0;
@@ -171,7 +175,6 @@ final class RingReplies {
     long heads = map.nodes().stream().filter(node -> !map.headedBy(node).isEmpty()).count();
     return String.join(
         "\r\n",
-        "cluster_state:" + (map.hasTable() ? "ok" : "fail"),
         "cluster_slots_assigned:" + assigned,
         "cluster_slots_ok:" + (assigned - unserved),
         "cluster_slots_pfail:0",

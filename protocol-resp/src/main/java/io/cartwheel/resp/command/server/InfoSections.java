@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Services;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -155,7 +156,7 @@ final class InfoSections {
     fields.put(
         "members_reachable", ring.members().stream().filter(RingView.Peer::reachable).count());
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
-    fields.put("state", ownership == null ? ring.notReadyReason() : "ok");
+    fields.put("state", Objects.requireNonNullElse(ring.unavailableReason(), "ok"));
     fields.putAll(Statistics.ofNode(services.metrics()));
     return fields;
   }

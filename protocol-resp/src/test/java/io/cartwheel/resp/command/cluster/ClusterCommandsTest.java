@@ -83,6 +83,15 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void info_withoutAQuorum_saysFail_andInfoRingSaysWhy() {
+    assertTrue(console.line("CLUSTER INFO").contains("cluster_state:ok\r\n"));
+    console.ring.loseQuorum("no quorum: b is away");
+    String info = console.line("CLUSTER INFO");
+    assertTrue(info.contains("cluster_state:fail\r\ncluster_slots_assigned:16384\r\n"), info);
+    assertTrue(console.line("INFO ring").contains("\r\nstate:no quorum: b is away\r\n"));
+  }
+
+  @Test
   void info_tellsTheState() {
     String info = console.line("CLUSTER INFO");
     assertTrue(info.contains("cluster_state:ok\r\ncluster_slots_assigned:16384\r\n"), info);
