@@ -48,7 +48,7 @@ final class DialledAddresses {
         if (addresses.remove(address)) {
           links.forget(address);
         }
-      } else if (seat.isMember() && !seat.name().equals(self)) {
+      } else if (seat.isMember() && seat.member().hasAddresses() && !seat.name().equals(self)) {
         dial(address, links);
       }
     }

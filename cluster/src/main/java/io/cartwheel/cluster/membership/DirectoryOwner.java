@@ -8,8 +8,8 @@ import io.cartwheel.cluster.version.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of a data directory. It never changes, because the rows and the place on the ring
- * belong to the node's name.
+ * The owner of a data directory. The node's name never changes, because the rows and the place on
+ * the ring belong to it. The cluster's name changes only when a checkpoint is restored.
  */
 public record DirectoryOwner(String clusterName, NodeName name) {
   private static final String MEMORY_NAME = "owner";
@@ -27,12 +27,23 @@ public record DirectoryOwner(String clusterName, NodeName name) {
    * @throws StartRefusedException if it belongs to another name or cluster
    */
   public void claim(Memory memory) {
-    byte[] remembered = memory.get(MEMORY_NAME);
-    if (remembered == null) {
-      memory.put(MEMORY_NAME, encode());
-      return;
+    DirectoryOwner owner = stored(memory);
+    if (owner == null) {
+      write(memory);
+    } else {
+      requireSameAs(owner);
     }
-    DirectoryOwner owner = decode(remembered);
+  }
+
+  void write(Memory memory) {
+    memory.put(MEMORY_NAME, encode());
+  }
+
+  /**
+   * @param owner as the directory has it
+   * @throws StartRefusedException if that is another node or cluster
+   */
+  void requireSameAs(DirectoryOwner owner) {
     if (!owner.name.equals(name)) {
       throw new StartRefusedException(
           "node.name is '"

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -15,10 +16,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster gets its first partition table without a leader. Every node waits until it has met
- * all configured seeds and each of them has said that it has no table either; then it computes the
- * first one, a function of the members alone, so all compute the same. A node without a table takes
- * one from any peer that has one; tables are merged entry by entry, so the order does not matter.
+ * How a cluster gets its id and its first partition table. Every node waits until it has met all
+ * configured seeds and each of them has said that it has no table either; then the first of them by
+ * name founds the ring. A node without a table takes one, and the id with it, from any peer that
+ * has one; tables are merged entry by entry, so the order does not matter. A node that runs on a
+ * checkpoint has a table already, and gets a new id through a {@link RestoreElection}.
  *
  * <p>Only decides: its owner sends the messages, and stores the ring before it is used. Not safe
  * for use by several threads at once.
@@ -48,7 +50,11 @@ final class Formation {
   private final SortedMap<NodeName, Member> connected = new TreeMap<>();
   private @Nullable SortedMap<NodeName, Seat> ring;
   private long origin;
+  private long restoredFrom;
   private @Nullable PartitionTable table;
+
+  /** Null unless this node is a copy that belongs to no cluster yet. */
+  private @Nullable RestoreElection election;
 
   /** The seeds as they were configured when this node got its table. */
   private List<String> ringSeeds;
@@ -68,8 +74,19 @@ final class Formation {
     this.copies = copies;
   }
 
-  /** Continues with the ring of an earlier run. */
-  void recall(Recollection recollection) {
+  /** Begins as a copy of a checkpoint with this ring. */
+  void restore(Recollection copied) {
+    restoredFrom = copied.origin();
+    election = new RestoreElection(self.name(), seeds, copied);
+  }
+
+  /**
+   * Continues with the ring of an earlier run.
+   *
+   * @param restoredFrom as {@link ClusterIdentity#restoredFrom}
+   */
+  void recall(Recollection recollection, long restoredFrom) {
+    this.restoredFrom = restoredFrom;
     origin = recollection.origin();
     ring = seatsByName(recollection.seats());
     ring.computeIfPresent(self.name(), (name, seat) -> seat.meet(self));
@@ -129,11 +146,44 @@ final class Formation {
 
   void onDisconnected(NodeName peer) {
     connected.remove(peer);
+    if (election != null) {
+      election.onDisconnected(peer);
+    }
+  }
+
+  /** All that this node knows of the ring; from a copy, its vote. */
+  Control statement() {
+    return election != null ? election.vote() : new Control.TellTable(origin, seats(), table);
+  }
+
+  /** A copy has told its vote, or a member has answered this copy's. */
+  Told onTold(NodeName from, Control.TellRestore told) {
+    if (election == null || told.identity().restoredFrom() != restoredFrom) {
+      return Told.NOTHING;
+    }
+    if (told.identity().isCopy()) {
+      election.onTold(from, told);
+      return Told.NOTHING;
+    }
+    endElection(election, told.identity().id());
+    return Told.RING_CHANGED;
+  }
+
+  private void endElection(RestoreElection ended, long clusterId) {
+    election = null;
+    recall(ended.ringOf(clusterId), restoredFrom);
+    List.copyOf(connected.values()).forEach(this::onConnected);
   }
 
   /** A peer has told what it knows of the ring. */
   Told onTold(NodeName from, Control.TellTable told) {
     PartitionTable theirTable = told.table();
+    if (election != null) {
+      if (theirTable == null) {
+        election.onEmpty(from);
+      }
+      return Told.NOTHING;
+    }
     if (theirTable == null) {
       saidNoTable.add(from);
       return Told.NOTHING;
@@ -243,6 +293,10 @@ final class Formation {
     return origin;
   }
 
+  ClusterIdentity identity() {
+    return new ClusterIdentity(origin, restoredFrom);
+  }
+
   /** Merges an entry that came with a peer's refusal. */
   Told onEntry(int partition, PartitionTable.Entry entry) {
     return table == null || partition >= table.partitions()
@@ -275,14 +329,21 @@ final class Formation {
     return isNew;
   }
 
-  /** Computes the first table if the time has come; returns whether it did. */
+  /** Founds the cluster if the time has come; returns whether it did. */
   boolean form() {
     if (table != null || obstacle() != null) {
       return false;
     }
-    List<Seat> founders = seats();
-    ring = seatsByName(founders);
-    origin = PartitionTable.origin(ring.keySet());
+    // Data ids are random, and a cluster id is never 0.
+    long randomId = self.dataId() | 1;
+    if (election != null) {
+      endElection(election, randomId);
+      return true;
+    }
+    ring = seatsByName(seats());
+    // A node without seeds founds its ring again whenever it loses its disk. With the same id as
+    // before, the members that have joined since can still take it back.
+    origin = ring.size() == 1 ? PartitionTable.origin(ring.keySet()) : randomId;
     table = Planner.firstTable(members(), copies, partitions);
     return true;
   }
@@ -315,7 +376,7 @@ final class Formation {
 
   /**
    * The peers to ask for a table: connected ones that have said nothing about theirs yet. Who waits
-   * to be let in is told.
+   * to be let in is told. A copy asks all until it belongs to a cluster.
    */
   List<NodeName> silentPeers() {
     return table != null || waiting != null
@@ -324,6 +385,9 @@ final class Formation {
   }
 
   private @Nullable String obstacle() {
+    if (election != null) {
+      return election.obstacle();
+    }
     if (waiting != null) {
       return waiting;
     }
@@ -346,9 +410,13 @@ final class Formation {
             .filter(name -> !name.equals(self.name()) && !saidNoTable.contains(name))
             .map(NodeName::value)
             .toList();
-    return unheard.isEmpty()
-        ? null
-        : "waiting for nodes " + String.join(", ", unheard) + " to say what they know of the ring";
+    if (!unheard.isEmpty()) {
+      return "waiting for nodes "
+          + String.join(", ", unheard)
+          + " to say what they know of the ring";
+    }
+    NodeName founder = met.firstKey();
+    return founder.equals(self.name()) ? null : "waiting for node " + founder + " to form the ring";
   }
 
   private static SortedMap<NodeName, Seat> seatsByName(Collection<Seat> seats) {

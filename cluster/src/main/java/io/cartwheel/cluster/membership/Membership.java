@@ -20,7 +20,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -75,6 +74,8 @@ public final class Membership {
   private final MemberClocks clocks;
   private final Heartbeats heartbeats;
   private final Members members;
+  private final Restore restore;
+  private final PeerGate gate;
   private final Formation formation;
   private final Reachability reachability;
   private final RingGossip gossip;
@@ -100,10 +101,17 @@ public final class Membership {
 
   /**
    * @param memory of a directory whose ring has as many partitions as the settings say
+   * @param restore has claimed the directory
    * @throws StartRefusedException if a later version has written the memory
    */
   public Membership(
-      Settings settings, Member self, Memory memory, EventLoop loop, Machine machine) {
+      Settings settings,
+      Member self,
+      Memory memory,
+      Restore restore,
+      EventLoop loop,
+      Machine machine) {
+    this.restore = restore;
     this.settings = settings;
     this.loop = loop;
     this.clock = machine.clock;
@@ -115,8 +123,12 @@ public final class Membership {
             settings.clockToleranceMillis(),
             settings.heartbeatTimeoutMillis());
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow, clocks);
-    this.formation =
-        new Formation(self, settings.seeds(), settings.partitions(), settings.copies());
+    Recollection recollection = RingNotes.read(memory);
+    List<String> seeds =
+        recollection != null && restore.isCopy()
+            ? RestoreElection.seedsOf(self, settings.seeds(), recollection)
+            : settings.seeds();
+    this.formation = new Formation(self, seeds, settings.partitions(), settings.copies());
     this.reachability =
         new Reachability(
             settings.heartbeatIntervalMillis() * 1_000_000L,
@@ -131,17 +143,20 @@ public final class Membership {
             clock,
             machine.io,
             settings.partitions());
-    this.addresses = new DialledAddresses(self.name(), settings.seeds());
-    Recollection recollection = RingNotes.read(memory);
+    this.addresses = new DialledAddresses(self.name(), seeds);
     if (recollection == null) {
       this.members = new Members(self, List.of());
+    } else if (restore.isCopy()) {
+      formation.restore(recollection);
+      this.members = new Members(self, List.of());
     } else {
-      formation.recall(recollection);
+      formation.recall(recollection, restore.restoredFrom());
       this.members = new Members(self, recollection.members());
       closeRing();
       addresses.addAll(recollection.addressesBeside(settings.seeds(), self.name()));
       log.onRecalled(recollection, settings.seeds(), members.self());
     }
+    this.gate = new PeerGate(members, formation, restore);
     this.views = new Views(self.name(), formation, reachability, clock);
     this.view = views.after(null);
   }
@@ -175,9 +190,9 @@ public final class Membership {
     return links == null ? List.of() : links.refusals();
   }
 
-  /** Why this peer may not connect, in one line, or null; from any thread. */
-  public @Nullable String refuse(Member peer) {
-    return members.refuse(peer);
+  /** Decides which peers may connect. */
+  public Network.Gate gate() {
+    return gate;
   }
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onResolved}. */
@@ -197,7 +212,10 @@ public final class Membership {
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onConnected}. */
   public void onConnected(Member peer) {
     Member before = members.onConnected(peer);
-    if (before != null && before.dataId() != peer.dataId()) {
+    if (before != null) {
+      restore.onMemberConnected();
+    }
+    if (before != null && before.hasAddresses() && before.dataId() != peer.dataId()) {
       log.onDiskLost(before, peer);
       heartbeats.reports().forget(peer.name());
     }
@@ -314,7 +332,7 @@ public final class Membership {
 
   private void formIfPossible() {
     if (gossip.change(formation::form)) {
-      log.onFormed(settings.partitions(), formation.members());
+      log.onFormed(formation.identity(), settings.partitions(), formation.members());
     } else if (formation.table() == null) {
       publish();
     }
@@ -325,6 +343,7 @@ public final class Membership {
   }
 
   private void publishRing() {
+    gate.onRing(links);
     closeRing();
     SortedSet<NodeName> before = view.reachable().inOrder();
     publish();
@@ -380,6 +399,11 @@ public final class Membership {
     public void send(NodeName peer, Control message) {
       Membership.this.send(peer, message);
     }
+
+    @Override
+    public void disconnect(NodeName peer, String reason) {
+      links.disconnect(peer, reason);
+    }
   }
 
   private void tick() {
@@ -398,7 +422,7 @@ public final class Membership {
       links.disconnect(peer, "silent");
     }
     for (NodeName peer : formation.silentPeers()) {
-      send(peer, new AskTable());
+      send(peer, formation.identity().isCopy() ? formation.statement() : new AskTable());
     }
     gossip.change(() -> formation.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +28,20 @@ final class MembershipLog {
     }
   }
 
-  /** This node has computed the first table. */
-  void onFormed(int partitions, List<Member> members) {
+  /** This node has founded a cluster. */
+  void onFormed(ClusterIdentity identity, int partitions, List<Member> members) {
     log.info(
-        "all seeds have met: first table of {} partitions over {}", partitions, names(members));
+        "all seeds have met: cluster id {}, {} table of {} partitions over {}",
+        ClusterIdentity.text(identity.id()),
+        identity.restoredFrom() == 0 ? "first" : "restored",
+        partitions,
+        names(members));
   }
 
   /** A peer has connected with another data directory than before. */
   void onDiskLost(Member before, Member peer) {
     log.warn(
-        "node {} has come back with another data directory ({}, before {}): its disk was lost",
+        "node {} has come back with another data directory ({}, before {}): its disk was lost or restored",
         peer.name(),
         Long.toHexString(peer.dataId()),
         Long.toHexString(before.dataId()));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seeds as they were configured when the node got its table
  * @param answeredBy who was met at which seed
- * @param origin as {@link PartitionTable#origin}
+ * @param origin the cluster's id
  * @param seats in order of their names, this node's among them
  * @param table never null
  */
@@ -49,7 +49,7 @@ record Recollection(
       boolean hasSeed =
           dialled.contains(member.peerAddress())
               || dialled.stream().anyMatch(seed -> member.name().equals(answeredBy.get(seed)));
-      if (!member.name().equals(self) && !hasSeed) {
+      if (!member.name().equals(self) && !hasSeed && member.hasAddresses()) {
         addresses.add(member.peerAddress());
       }
     }

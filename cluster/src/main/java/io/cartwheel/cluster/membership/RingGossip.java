@@ -7,8 +7,10 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskEntry;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.CompareRing;
+import io.cartwheel.cluster.message.Control.TellRestore;
 import io.cartwheel.cluster.message.Control.TellRing;
 import io.cartwheel.cluster.message.Control.TellTable;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
@@ -67,6 +68,8 @@ final class RingGossip {
     SortedSet<NodeName> connected();
 
     void send(NodeName peer, Control message);
+
+    void disconnect(NodeName peer, String reason);
   }
 
   private final NodeName self;
@@ -85,7 +88,6 @@ final class RingGossip {
   /** How many times in a row a peer's heartbeat has told of another ring than this node knows. */
   private final SortedMap<NodeName, Integer> differing = new TreeMap<>();
 
-  private final SortedSet<NodeName> strangers = new TreeSet<>();
   private int ticks;
   private int brokenTicks;
 
@@ -163,7 +165,7 @@ final class RingGossip {
     RingKnowledge now = formation.knowledge();
     if (now != null) {
       onLearned();
-      tell(before == null ? table() : now.since(before));
+      tell(before == null ? formation.statement() : now.since(before));
     }
     return true;
   }
@@ -176,15 +178,10 @@ final class RingGossip {
     }
   }
 
-  /** All that this node knows. */
-  private TellTable table() {
-    return new TellTable(formation.origin(), formation.seats(), formation.table());
-  }
-
   /** What a peer is told or asked when it has connected, or knows something else for longer. */
   Control greeting() {
     return formation.table() == null
-        ? table()
+        ? formation.statement()
         : new CompareRing(formation.origin(), host.view().digest().blocks());
   }
 
@@ -192,8 +189,15 @@ final class RingGossip {
   void onMessage(NodeName from, Control message) {
     if (message instanceof TellTable told) {
       act(from, formation.onTold(from, told));
+      if (told.table() != null && formation.identity().isCopy()) {
+        // The sender may just have founded the cluster that this copy waits for.
+        host.send(from, formation.statement());
+      }
     } else if (message instanceof AskTable) {
-      host.send(from, table());
+      host.send(from, formation.statement());
+    } else if (message instanceof TellRestore told) {
+      act(from, formation.onTold(from, told));
+      answerCopy(from, told);
     } else if (message instanceof TellRing told) {
       onTold(from, told);
     } else if (message instanceof CompareRing asked) {
@@ -203,6 +207,16 @@ final class RingGossip {
       if (table != null && asked.partition() < table.partitions()) {
         host.send(from, entry(asked.partition(), table.entry(asked.partition())));
       }
+    }
+  }
+
+  /**
+   * A member tells a copy which cluster to join; a node with an empty directory, that it is empty.
+   */
+  private void answerCopy(NodeName from, TellRestore told) {
+    ClusterIdentity own = formation.identity();
+    if (told.identity().isCopy() && !own.isCopy()) {
+      host.send(from, own.id() == 0 ? formation.statement() : new TellRestore(own, null));
     }
   }
 
@@ -245,21 +259,14 @@ final class RingGossip {
       case NOTHING -> {}
       case RING_CHANGED -> onLearned();
       case WAITING -> host.publish();
-      case OTHER_RING -> {
-        if (strangers.add(from)) {
-          log.error(
-              "node {} belongs to a ring of other members; nothing is taken from it: compare"
-                  + " cluster.seeds of both nodes",
-              from);
-        }
-        host.publish();
-      }
+      // Both had no cluster when they connected; the next handshake refuses, and logs why.
+      case OTHER_RING -> host.disconnect(from, "it belongs to another cluster");
     }
   }
 
   /** A peer's heartbeat says what it knows. */
   void onDigest(NodeName peer, long digest) {
-    if (digest == 0 || digest == host.view().digest().all() || strangers.contains(peer)) {
+    if (digest == 0 || digest == host.view().digest().all()) {
       differing.remove(peer);
     } else {
       differing.merge(peer, 1, Integer::sum);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * What a node knows of the ring at one moment; finds what of it others do not know. Immutable.
  *
- * @param origin as {@link PartitionTable#origin}
+ * @param origin the cluster's id
  * @param seats of all nodes, in order of their names
  */
 record RingKnowledge(long origin, List<Seat> seats, PartitionTable table) {

@@ -1,6 +1,6 @@
 /**
- * Who is there and who is alive: which peers are admitted, how a cluster gets its first partition
- * table without a leader, which peers can be reached now, and whose clock is wrong.
+ * Who is there and who is alive: which peers are admitted, how a cluster gets its id and first
+ * partition table, which peers can be reached now, and whose clock is wrong.
  *
  * <p>Four classes decide, without ports or time of their own: {@code Members} (names, addresses,
  * data directories), {@code Formation} (seeds, first table, tables of peers), {@code Reachability}
@@ -8,6 +8,9 @@
  * to them. {@code RingGossip} stores what they decide, and the nodes tell each other through it.
  * {@code Views} sums up what is known, and the shards see that as their ring, through {@code
  * MemberRing}. {@code MembershipLog} tells the operator.
+ *
+ * <p>{@code PeerGate} keeps out nodes of other clusters. A checkpoint does not inherit its cluster:
+ * {@code Restore} decides whether it rejoins the original or forms a new one with other copies.
  *
  * <p>May import {@code shard}, {@code transport}'s port and the floors below. Start with {@link
  * io.cartwheel.cluster.membership.Membership}.

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -29,7 +30,7 @@ public sealed interface Control extends Message {
   /**
    * Part of what the sender knows of the ring.
    *
-   * @param origin as {@link PartitionTable#origin}
+   * @param origin the cluster's {@linkplain ClusterIdentity#id id}
    * @param seats of some nodes
    * @param entries of some partitions
    */
@@ -39,7 +40,7 @@ public sealed interface Control extends Message {
   /**
    * Asks for what the receiver knows otherwise of the ring.
    *
-   * @param origin as {@link PartitionTable#origin}
+   * @param origin the cluster's {@linkplain ClusterIdentity#id id}
    * @param blocks hashes of what the sender knows, see {@code RingDigest}
    */
   record CompareRing(long origin, List<Long> blocks) implements Control {}
@@ -47,12 +48,21 @@ public sealed interface Control extends Message {
   /**
    * What the sender knows of the ring.
    *
-   * @param origin as {@link PartitionTable#origin}; 0 without a table
+   * @param origin the cluster's {@linkplain ClusterIdentity#id id}; 0 without a table
    * @param seats of all nodes that it knows
    * @param table null if it has none
    */
   record TellTable(long origin, List<Seat> seats, @Nullable PartitionTable table)
       implements Control {}
+
+  /**
+   * Repeated by a node that runs on a checkpoint until it belongs to a cluster; members answer with
+   * their own identity.
+   *
+   * @param founder the copy that the sender wants to found the new cluster; null if it has not met
+   *     all its seeds, or is a member
+   */
+  record TellRestore(ClusterIdentity identity, @Nullable NodeName founder) implements Control {}
 
   /**
    * The sender is alive. Its clock travels with every frame. Sets of partitions are bitmaps: the

@@ -20,6 +20,7 @@ import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Seat;
@@ -162,6 +163,20 @@ final class NodeFormats {
               Control.TellAddresses.class,
               (out, m) -> RingCodec.writeSeats(out, m.seats()),
               in -> new Control.TellAddresses(RingCodec.readSeats(in))),
+          new Format<>(
+              64,
+              Control.TellRestore.class,
+              (out, m) -> {
+                out.writeLong(m.identity().id()).writeLong(m.identity().restoredFrom());
+                out.writeBoolean(m.founder() != null);
+                if (m.founder() != null) {
+                  RingCodec.writeName(out, m.founder());
+                }
+              },
+              in ->
+                  new Control.TellRestore(
+                      new ClusterIdentity(in.readLong(), in.readLong()),
+                      in.readBoolean() ? RingCodec.readName(in) : null)),
           new Format<>(
               60,
               Checkpoint.class,

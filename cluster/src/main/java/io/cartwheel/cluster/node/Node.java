@@ -17,6 +17,7 @@ import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.notice.NodeNotices;
 import io.cartwheel.cluster.reap.ExpiryShard;
@@ -123,8 +124,11 @@ public final class Node {
             ports.space(), ports.engine()::waitingBytes, ports.io(), ports.control(), metrics);
     NodeStore store =
         NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
-    this.self = self(store);
-    this.membership = membership(store);
+    Restore restore =
+        new Restore(
+            settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
+    this.self = self(store, restore);
+    this.membership = membership(store, restore);
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
@@ -222,12 +226,13 @@ public final class Node {
     return ahead == null ? 0 : ahead;
   }
 
-  private Member self(NodeStore store) {
+  private Member self(NodeStore store, Restore restore) {
     NodeSettings.Self told = settings.self();
-    new DirectoryOwner(settings.clusterName(), told.name()).claim(store);
+    restore.claim(
+        new DirectoryOwner(settings.clusterName(), told.name()), ports.random()::nextLong);
     return new Member(
         told.name(),
-        store.dataId(),
+        restore.dataId(store.dataId()),
         told.peerAnnounce(),
         told.respAnnounce(),
         told.clusterAnnounce(),
@@ -235,7 +240,7 @@ public final class Node {
         told.weight());
   }
 
-  private Membership membership(NodeStore store) {
+  private Membership membership(NodeStore store, Restore restore) {
     int copies = settings.keyspaces().greatestN();
     int partitions = settings.partitions();
     return new Membership(
@@ -248,6 +253,7 @@ public final class Node {
             settings.limits().clockToleranceMillis()),
         self,
         store,
+        restore,
         ports.control(),
         new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io()));
   }
@@ -297,7 +303,7 @@ public final class Node {
     replica.start();
     load.start();
     PeerEvents events = new PeerEvents(membership, shards);
-    Network.Links opened = ports.network().open(self, clock, events, membership::refuse);
+    Network.Links opened = ports.network().open(self, clock, events, membership.gate());
     links = opened;
     ports
         .control()

@@ -46,6 +46,11 @@ final class NodeRing implements RingView {
   }
 
   @Override
+  public long clusterId() {
+    return membership.gate().identity().id();
+  }
+
+  @Override
   public NodeName self() {
     return ring.self();
   }

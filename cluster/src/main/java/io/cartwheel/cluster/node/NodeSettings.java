@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param timeouts in milliseconds
  * @param limits of versions and sizes
  * @param repair how rows reach the nodes that missed them
+ * @param restore whether the data directory is a checkpoint, and what is to become of it
  */
 public record NodeSettings(
     String clusterName,
@@ -26,7 +28,8 @@ public record NodeSettings(
     Peering peering,
     Timeouts timeouts,
     Limits limits,
-    Repair repair) {
+    Repair repair,
+    Restore.Settings restore) {
 
   /** Used if nothing else is set. */
   public static final int DEFAULT_PARTITIONS = 256;
@@ -39,6 +42,33 @@ public record NodeSettings(
       throw new IllegalArgumentException(
           "partitions " + partitions + ": a power of two from 1 to " + Position.SLOTS);
     }
+  }
+
+  /** For a data directory that is no checkpoint. */
+  public NodeSettings(
+      String clusterName,
+      int partitions,
+      Keyspaces keyspaces,
+      Self self,
+      Peering peering,
+      Timeouts timeouts,
+      Limits limits,
+      Repair repair) {
+    this(
+        clusterName,
+        partitions,
+        keyspaces,
+        self,
+        peering,
+        timeouts,
+        limits,
+        repair,
+        Restore.Settings.NONE);
+  }
+
+  public NodeSettings withRestore(Restore.Settings other) {
+    return new NodeSettings(
+        clusterName, partitions, keyspaces, self, peering, timeouts, limits, repair, other);
   }
 
   /**

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public interface RingView {
   String clusterName();
 
+  /** As {@link io.cartwheel.cluster.ring.ClusterIdentity#id}. */
+  long clusterId();
+
   NodeName self();
 
   /**

@@ -21,6 +21,19 @@ public record Member(
     String clusterAddress,
     String rack,
     int weight) {
+  /** Redis Cluster's word for an address that is not known. */
+  private static final String NO_ADDRESS = ":0";
+
+  /** A member of a restored ring that has not been met: its stored addresses are the original's. */
+  public Member withoutAddresses() {
+    return new Member(name, 0, NO_ADDRESS, NO_ADDRESS, NO_ADDRESS, rack, weight);
+  }
+
+  /** False for what {@link #withoutAddresses} returns. */
+  public boolean hasAddresses() {
+    return !peerAddress.equals(NO_ADDRESS);
+  }
+
   Member withWeight(int other) {
     return weight == other
         ? this

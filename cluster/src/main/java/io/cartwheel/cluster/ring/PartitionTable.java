@@ -153,9 +153,7 @@ public final class PartitionTable {
     return epochs.length;
   }
 
-  /**
-   * Tells rings apart that have formed without each other, by the names of those who were there.
-   */
+  /** The cluster id of a ring that has no random one, made from the names of its founders. */
   public static long origin(Collection<NodeName> founders) {
     StringBuilder names = new StringBuilder();
     founders.stream().sorted().forEach(name -> names.append(name).append('\n'));

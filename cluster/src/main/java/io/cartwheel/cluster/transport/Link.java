@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
@@ -42,6 +43,7 @@ final class Link implements Lane.Owner {
   }
 
   private final Member member;
+  private final ClusterIdentity identity;
   private final long process;
   private final int revision;
   private final long number;
@@ -60,6 +62,7 @@ final class Link implements Lane.Owner {
    */
   Link(Card card, long number, int lanes, Listener listener, Clock clock) {
     this.member = card.member();
+    this.identity = card.identity();
     this.process = card.process();
     this.revision = card.revision();
     this.number = number;
@@ -71,6 +74,11 @@ final class Link implements Lane.Owner {
 
   Member member() {
     return member;
+  }
+
+  /** The peer's at the time of the handshake. */
+  ClusterIdentity identity() {
+    return identity;
   }
 
   NodeName name() {

@@ -10,7 +10,6 @@ import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +32,7 @@ final class LinkTable implements Link.Listener {
   private final NettyLoops loops;
   private final NettyEventLoop control;
   private final Transport.Listener listener;
-  private final Function<Member, @Nullable String> admission;
+  private final Network.Gate gate;
   private final TransportMetrics metrics;
   private final Clock clock;
   private final int formingTimeoutMillis;
@@ -44,20 +43,19 @@ final class LinkTable implements Link.Listener {
   private Watcher watcher;
 
   /**
-   * @param admission why a member may not connect, or null
    * @param formingTimeoutMillis within which all lanes of a link must be up
    */
   LinkTable(
       NettyLoops loops,
       Transport.Listener listener,
-      Function<Member, @Nullable String> admission,
+      Network.Gate gate,
       TransportMetrics metrics,
       Clock clock,
       int formingTimeoutMillis) {
     this.loops = loops;
     this.control = loops.control();
     this.listener = listener;
-    this.admission = admission;
+    this.gate = gate;
     this.metrics = metrics;
     this.clock = clock;
     this.formingTimeoutMillis = formingTimeoutMillis;
@@ -94,7 +92,17 @@ final class LinkTable implements Link.Listener {
         return other.name() + " and " + peer.name() + " run on copies of one data directory";
       }
     }
-    return admission.apply(peer);
+    return gate.refuse(peer, card.identity());
+  }
+
+  /** As {@link Network.Links#checkPeers}. */
+  void checkPeers() {
+    for (Link link : links.values()) {
+      String reason = gate.refuse(link.member(), link.identity());
+      if (reason != null) {
+        end(link, reason);
+      }
+    }
   }
 
   /** Begins a new link to a peer, in place of any that exists. */

@@ -8,8 +8,6 @@ import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.HybridClock;
 import java.net.InetAddress;
 import java.util.SplittableRandom;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The production network: TCP on the event loops of the process. */
 public final class NettyNetwork implements Network {
@@ -43,12 +41,8 @@ public final class NettyNetwork implements Network {
    * @throws IllegalStateException if it cannot listen; the message names address and reason
    */
   @Override
-  public Links open(
-      Member self,
-      HybridClock clock,
-      Transport.Listener listener,
-      Function<Member, @Nullable String> refuse) {
-    NettyTransport transport = new NettyTransport(environment, self, clock, listener, refuse);
+  public Links open(Member self, HybridClock clock, Transport.Listener listener, Gate gate) {
+    NettyTransport transport = new NettyTransport(environment, self, clock, listener, gate);
     transport.listen();
     return transport;
   }

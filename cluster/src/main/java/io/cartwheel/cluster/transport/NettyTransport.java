@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +102,7 @@ final class NettyTransport implements Network.Links {
       Member self,
       HybridClock hybridClock,
       Transport.Listener listener,
-      Function<Member, @Nullable String> refuse) {
+      Network.Gate gate) {
     SplittableRandom random = environment.random().split();
     Clock machine = environment.clock();
     this.loops = environment.loops();
@@ -116,9 +115,10 @@ final class NettyTransport implements Network.Links {
             new ByteBudget(settings.maxSentBytes()), new ReceivedRoom(settings.maxReceivedBytes()));
     this.metrics = new TransportMetrics(environment.metrics());
     this.warnings = new RepeatedWarnings(machine, settings.warnIntervalMillis(), LOG::warn);
-    this.handshake = new Handshake(environment.facts(), self, random.nextLong(), machine);
+    this.handshake =
+        new Handshake(environment.facts(), self, gate::identity, random.nextLong(), machine);
     this.table =
-        new LinkTable(loops, listener, refuse, metrics, machine, settings.handshakeTimeoutMillis());
+        new LinkTable(loops, listener, gate, metrics, machine, settings.handshakeTimeoutMillis());
     this.dialer =
         new Dialer(
             loops, handshake, table, listener, new DialledSockets(), warnings, settings, random);
@@ -228,6 +228,11 @@ final class NettyTransport implements Network.Links {
             table.end(link, reason);
           }
         });
+  }
+
+  @Override
+  public void checkPeers() {
+    control.execute(table::checkPeers);
   }
 
   /** Bytes of messages that wait to leave, to be completed or to be taken. */

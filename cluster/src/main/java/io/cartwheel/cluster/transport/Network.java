@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** How a node reaches its peers: through sockets in production, through queues in a simulation. */
@@ -16,14 +16,20 @@ public interface Network {
    * @param self what the handshake tells about this node
    * @param clock its time goes out with every message, and it takes note of the peers' times
    * @param listener told of what arrives, as its contract says
-   * @param refuse why a peer that has told who it is may not connect, in one line, or null; called
-   *     on the control loop
    */
-  Links open(
-      Member self,
-      HybridClock clock,
-      Transport.Listener listener,
-      Function<Member, @Nullable String> refuse);
+  Links open(Member self, HybridClock clock, Transport.Listener listener, Gate gate);
+
+  /** Decides which peers a node talks to. */
+  interface Gate {
+    /** What this node's handshakes tell; from any thread. */
+    ClusterIdentity identity();
+
+    /**
+     * Why a peer that has told who it is may not connect, in one line, or null; called on the
+     * control loop.
+     */
+    @Nullable String refuse(Member peer, ClusterIdentity theirs);
+  }
 
   /** A node's connections to its peers. */
   interface Links extends Transport, AutoCloseable {
@@ -55,6 +61,9 @@ public interface Network {
      * @param reason for the log, in a few words
      */
     void disconnect(NodeName peer, String reason);
+
+    /** Asks the gate again about each linked peer, and drops those it refuses. From any thread. */
+    void checkPeers();
 
     /** Drops all connections; nothing is reported afterwards. From any thread but a loop's. */
     @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
@@ -17,7 +18,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * A simulated process's end of the {@link VirtualNetwork}: shakes hands, connects and loses
@@ -31,6 +31,9 @@ final class VirtualLinks implements Network.Links {
 
     /** By the sender's address. */
     final Map<String, ByteBudget> rooms = new TreeMap<>();
+
+    /** What each end has told in the handshake. */
+    final Map<NodeName, ClusterIdentity> identities = new TreeMap<>();
   }
 
   /** What a message weighs on its way, and what is to be done when it has left. */
@@ -44,7 +47,7 @@ final class VirtualLinks implements Network.Links {
   private final Member self;
   private final HybridClock clock;
   private final Transport.Listener listener;
-  private final Function<Member, String> refuse;
+  private final Network.Gate gate;
   private final EventLoop control;
   private final List<EventLoop> loops;
 
@@ -64,14 +67,14 @@ final class VirtualLinks implements Network.Links {
       Member self,
       HybridClock clock,
       Transport.Listener listener,
-      Function<Member, String> refuse,
+      Network.Gate gate,
       EventLoop control,
       List<EventLoop> loops) {
     this.network = network;
     this.self = self;
     this.clock = clock;
     this.listener = listener;
-    this.refuse = refuse;
+    this.gate = gate;
     this.control = control;
     this.loops = loops;
     for (int shard = Share.CONTROL; shard < loops.size(); shard++) {
@@ -122,7 +125,7 @@ final class VirtualLinks implements Network.Links {
     }
     target.control.execute(
         () -> {
-          String refusal = target.refuse.apply(self);
+          String refusal = target.gate.refuse(self, gate.identity());
           control.execute(() -> onHandShaken(address, target, refusal));
         });
   }
@@ -137,7 +140,7 @@ final class VirtualLinks implements Network.Links {
     }
     boolean believed = clock.observe(target.clock.now());
     boolean clocksAgree = target.clock.observe(clock.now()) && believed;
-    String reason = refusal != null ? refusal : refuse.apply(target.self);
+    String reason = refusal != null ? refusal : gate.refuse(target.self, target.gate.identity());
     if (reason != null) {
       refusals.put(address, reason);
     } else if (clocksAgree) {
@@ -155,6 +158,7 @@ final class VirtualLinks implements Network.Links {
 
   private void join(VirtualLinks peer, Link link) {
     links.put(peer.self.name(), link);
+    link.identities.put(self.name(), gate.identity());
     refusals.remove(peer.self.peerAddress());
     peers.put(peer.self.name(), peer);
     heard.put(peer.self.name(), network.time.monotonicNanos());
@@ -208,6 +212,16 @@ final class VirtualLinks implements Network.Links {
     VirtualLinks other = peers.get(peer);
     if (other != null) {
       unlink(other);
+    }
+  }
+
+  @Override
+  public void checkPeers() {
+    for (VirtualLinks peer : List.copyOf(peers.values())) {
+      if (gate.refuse(peer.self, links.get(peer.self.name()).identities.get(peer.self.name()))
+          != null) {
+        unlink(peer);
+      }
     }
   }
 

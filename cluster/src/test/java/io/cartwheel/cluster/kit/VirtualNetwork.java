@@ -99,8 +99,8 @@ public final class VirtualNetwork {
    * @param loops one for each shard
    */
   public Network forProcess(EventLoop control, List<? extends EventLoop> loops) {
-    return (self, clock, listener, refuse) ->
-        new VirtualLinks(this, self, clock, listener, refuse, control, List.copyOf(loops));
+    return (self, clock, listener, gate) ->
+        new VirtualLinks(this, self, clock, listener, gate, control, List.copyOf(loops));
   }
 
   /** From now on messages take time and room by their bytes; null for none. */

@@ -134,7 +134,7 @@ class GossipTest {
     Node(Member self, Recollection known, RingDigest digest) {
       this.self = self;
       this.formation = new Formation(self, List.of(), PARTITIONS, COPIES);
-      formation.recall(known);
+      formation.recall(known, 0);
       this.view = view(digest);
       this.gossip =
           new RingGossip(
@@ -179,6 +179,11 @@ class GossipTest {
     @Override
     public SortedSet<NodeName> connected() {
       return names;
+    }
+
+    @Override
+    public void disconnect(NodeName peer, String reason) {
+      throw new AssertionError(peer + ": " + reason);
     }
 
     @Override

@@ -15,20 +15,31 @@ import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** One node reduced to its membership, in virtual time, with a memory that survives its process. */
 final class SimulatedMember {
   static final int PARTITIONS = 16;
   static final int COPIES = 3;
+  static final long GRACE_MILLIS = 60_000;
 
   /** A disk. */
   static final class MapMemory implements Memory {
     final Map<String, byte[]> values = new TreeMap<>();
     long dataId;
+    OptionalLong checkpointMillis = OptionalLong.empty();
 
     MapMemory(long dataId) {
       this.dataId = dataId;
+    }
+
+    /** The same files in another place. */
+    MapMemory copy() {
+      MapMemory copy = new MapMemory(dataId);
+      copy.values.putAll(values);
+      copy.checkpointMillis = checkpointMillis;
+      return copy;
     }
 
     @Override
@@ -47,6 +58,8 @@ final class SimulatedMember {
   final String name;
   String address;
   List<String> seeds;
+  String clusterName = "test";
+  boolean rejoin;
   MapMemory memory;
   Membership membership;
   final List<String> events = new ArrayList<>();
@@ -65,13 +78,20 @@ final class SimulatedMember {
   void start() {
     loop = time.newLoop();
     NodeName nodeName = new NodeName(name);
-    new DirectoryOwner("test", nodeName).claim(memory);
-    Member self = new Member(nodeName, memory.dataId, address, address + "0", address + "1", "", 1);
+    Restore restore =
+        new Restore(
+            new Restore.Settings(memory.checkpointMillis, rejoin), GRACE_MILLIS, memory, time);
+    restore.claim(new DirectoryOwner(clusterName, nodeName), () -> time.newRandom().nextLong());
+    memory.checkpointMillis = OptionalLong.empty();
+    Member self =
+        new Member(
+            nodeName, restore.dataId(memory.dataId), address, address + "0", address + "1", "", 1);
     Membership started =
         new Membership(
             new Membership.Settings(seeds, PARTITIONS, COPIES, 200, 1_000, 5_000),
             self,
             memory,
+            restore,
             loop,
             new Membership.Machine(
                 time, new HybridClock(time).expiry(), () -> false, Runnable::run));
@@ -79,7 +99,7 @@ final class SimulatedMember {
     Network.Links links =
         network
             .forProcess(loop, List.of(loop))
-            .open(self, new HybridClock(time), wiring(started), started::refuse);
+            .open(self, new HybridClock(time), wiring(started), started.gate());
     loop.execute(() -> started.start(links, listener(), NOTHING_HELD));
   }
 
@@ -91,6 +111,16 @@ final class SimulatedMember {
 
   void loseDisk() {
     memory = new MapMemory(time.newRandom().nextLong());
+  }
+
+  MapMemory checkpoint() {
+    MapMemory copy = memory.copy();
+    copy.checkpointMillis = OptionalLong.of(time.wallMillis());
+    return copy;
+  }
+
+  long clusterId() {
+    return membership.gate().identity().id();
   }
 
   boolean isRunning() {

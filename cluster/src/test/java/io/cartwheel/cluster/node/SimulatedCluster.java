@@ -10,6 +10,7 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.replica.RowProbe;
@@ -123,6 +124,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     int loopCount = shards;
 
+    Restore.Settings restore = Restore.Settings.NONE;
+
     private long processes;
 
     /** On its disk, from the next start on. */
@@ -196,7 +199,8 @@ final class SimulatedCluster implements AutoCloseable {
                   new NodeSettings.Peering(List.of(), 0, seeds, ""),
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,
-                  repair),
+                  repair,
+                  restore),
               new NodePorts(
                   clock(),
                   List.<EventLoop>copyOf(loops),

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.frame.Frames;
@@ -171,6 +172,7 @@ class BadWeatherTest {
           new Handshake(
               new ClusterFacts("test", 16, List.of(), "s"),
               member,
+              () -> ClusterIdentity.NONE,
               System.nanoTime(),
               new SystemClock());
       byte[] hello = handshake.hello(1, 0, 1);

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.cartwheel.cluster.message.MessageCodec;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
@@ -81,6 +82,25 @@ class HandshakeRefusalTest {
         () ->
             warnings.stream()
                 .anyMatch(w -> w.contains("refuses this node: ") && w.contains(reason)));
+  }
+
+  @Test
+  void nodeThatJoinsAnotherCluster_dropsItsPeer_andIsRefusedFromThenOn() {
+    SocketNode a = nodes.start("a");
+    SocketNode b = nodes.start("b");
+    a.identity = new ClusterIdentity(1, 0);
+    SocketNode.dial(a, b);
+    SocketNode.awaitLinked(a, b);
+    b.identity = new ClusterIdentity(3, 0);
+    b.links.checkPeers();
+    SocketNode.await(
+        "a is refused",
+        () ->
+            a.links
+                .refusals()
+                .toString()
+                .contains("the cluster id is 0000000000000001 at a, 0000000000000003 at b"));
+    assertEquals(List.of("connected b", "disconnected b"), a.changes());
   }
 
   @Test
@@ -221,7 +241,12 @@ class HandshakeRefusalTest {
   void messageBeforeTheProof_isHungUpOn() throws Exception {
     SocketNode a = nodes.start("a");
     Handshake stranger =
-        new Handshake(new ClusterFacts("test", 16, List.of(), null), a.self, 99, new SystemClock());
+        new Handshake(
+            new ClusterFacts("test", 16, List.of(), null),
+            a.self,
+            () -> ClusterIdentity.NONE,
+            99,
+            new SystemClock());
     // The node's own card but another process: it must not get past the first frame either.
     byte[] hello = stranger.hello(1, 0, 1);
     byte[] first = frame(Frames.HELLO, hello);
@@ -264,7 +289,11 @@ class HandshakeRefusalTest {
     SocketNode peer = nodes.start("b");
     Handshake genuine =
         new Handshake(
-            new ClusterFacts("test", 16, List.of(), null), peer.self, 7, new SystemClock());
+            new ClusterFacts("test", 16, List.of(), null),
+            peer.self,
+            () -> ClusterIdentity.NONE,
+            7,
+            new SystemClock());
     for (int i = 0; i < 300; i++) {
       byte[] body = genuine.hello(1, 0, 1);
       int flips = 1 + random.nextInt(4);

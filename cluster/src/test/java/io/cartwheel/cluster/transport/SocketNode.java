@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -30,7 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A node on real sockets that does nothing but listen: what arrives is recorded. */
-final class SocketNode implements Transport.Listener, AutoCloseable {
+final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseable {
   record Arrived(int shard, NodeName from, Message message, boolean onItsLoop) {}
 
   /** Some heartbeat. */
@@ -177,6 +178,7 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
   final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
   final List<Arrived> arrived = new CopyOnWriteArrayList<>();
   final List<Throwable> broken = new CopyOnWriteArrayList<>();
+  volatile ClusterIdentity identity = ClusterIdentity.NONE;
   volatile boolean recording = true;
   volatile Runnable onAnyMessage = () -> {};
 
@@ -226,7 +228,18 @@ final class SocketNode implements Transport.Listener, AutoCloseable {
                         clock,
                         new SplittableRandom(System.nanoTime()),
                         metrics))
-                .open(self, hybrid, this, member -> config.refuse.apply(member));
+                .open(self, hybrid, this, this);
+  }
+
+  @Override
+  public ClusterIdentity identity() {
+    return identity;
+  }
+
+  @Override
+  public String refuse(Member peer, ClusterIdentity theirs) {
+    String conflict = identity.conflict(name, theirs, peer.name());
+    return conflict != null ? conflict : config.refuse.apply(peer);
   }
 
   @Override

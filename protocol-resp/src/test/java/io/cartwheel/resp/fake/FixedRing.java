@@ -97,6 +97,11 @@ public final class FixedRing implements RingView {
   }
 
   @Override
+  public long clusterId() {
+    return 1;
+  }
+
+  @Override
   public String unavailableReason() {
     return missingQuorum != null ? missingQuorum : notReadyReason();
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport.handshake;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.RingCodec;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.transport.frame.Frames;
@@ -17,6 +18,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,7 @@ public final class Handshake {
   public record Card(
       boolean hasSecret,
       String clusterName,
+      ClusterIdentity identity,
       int partitions,
       int hashVersion,
       List<Setting> settings,
@@ -80,22 +83,27 @@ public final class Handshake {
 
   record Welcome(Card card, byte[] nonce) {}
 
-  private final Card own;
+  private final ClusterFacts facts;
+  private final Member self;
+  private final Supplier<ClusterIdentity> identity;
+  private final long process;
   private final byte @Nullable [] secret;
   private final Clock clock;
   private final SecureRandom random = new SecureRandom();
 
-  public Handshake(ClusterFacts facts, Member self, long process, Clock clock) {
-    this.own =
-        new Card(
-            facts.secret() != null,
-            facts.clusterName(),
-            facts.partitions(),
-            Position.HASH_VERSION,
-            facts.settings(),
-            self,
-            process,
-            MessageCodec.REVISION);
+  /**
+   * @param identity changes when the node becomes part of a cluster; called from any thread
+   */
+  public Handshake(
+      ClusterFacts facts,
+      Member self,
+      Supplier<ClusterIdentity> identity,
+      long process,
+      Clock clock) {
+    this.facts = facts;
+    this.self = self;
+    this.identity = identity;
+    this.process = process;
     this.secret = facts.secret() == null ? null : facts.secret().getBytes(StandardCharsets.UTF_8);
     this.clock = clock;
     int bytes = hello(0, 0, 1).length;
@@ -105,18 +113,27 @@ public final class Handshake {
   }
 
   public Card own() {
-    return own;
+    return new Card(
+        facts.secret() != null,
+        facts.clusterName(),
+        identity.get(),
+        facts.partitions(),
+        Position.HASH_VERSION,
+        facts.settings(),
+        self,
+        process,
+        MessageCodec.REVISION);
   }
 
   /** Whether it was this very process that answered. */
   public boolean isSelf(Card card) {
-    return card.process() == own.process() && card.member().equals(own.member());
+    return card.process() == process && card.member().equals(self);
   }
 
   public byte[] hello(long link, int lane, int lanes) {
     ByteWriter out = new ByteWriter();
     out.writeInt(MAGIC).writeVarint(MessageCodec.VERSION);
-    write(out, own);
+    write(out, own());
     out.writeVarint(link).writeVarint(lane).writeVarint(lanes).writeRaw(nonce());
     return out.toByteArray();
   }
@@ -136,7 +153,7 @@ public final class Handshake {
               + " at the dialer, "
               + MessageCodec.VERSION
               + " at "
-              + own.member().name();
+              + self.name();
     } catch (MalformedException e) {
       return "it is not a Cartwheel node";
     }
@@ -164,7 +181,7 @@ public final class Handshake {
   /** The answer to a hello, without the mac over it. */
   byte[] welcome() {
     ByteWriter out = new ByteWriter();
-    write(out, own);
+    write(out, own());
     return out.writeRaw(nonce()).toByteArray();
   }
 
@@ -214,7 +231,8 @@ public final class Handshake {
    * @param hybridTime the peer's
    */
   @Nullable String refusal(Card theirs, long hybridTime) {
-    String here = own.member().name().value();
+    Card own = own();
+    String here = self.name().value();
     String there = theirs.member().name().value();
     if (isSelf(theirs)) {
       return null;
@@ -238,15 +256,15 @@ public final class Handshake {
     if (setting != null) {
       return setting;
     }
-    if (own.member().name().equals(theirs.member().name())) {
+    if (self.name().equals(theirs.member().name())) {
       return "node name "
           + here
           + " is alive at "
-          + own.member().peerAddress()
+          + self.peerAddress()
           + " and at "
           + theirs.member().peerAddress();
     }
-    if (own.member().dataId() == theirs.member().dataId()) {
+    if (self.dataId() == theirs.member().dataId()) {
       return here + " and " + there + " run on copies of one data directory";
     }
     if (HybridClock.millisOf(hybridTime) - clock.wallMillis() > HybridClock.MAX_AHEAD_MILLIS) {
@@ -262,11 +280,11 @@ public final class Handshake {
         + " is more than "
         + HybridClock.MAX_AHEAD_MILLIS / 1000
         + " s ahead of that of "
-        + own.member().name();
+        + self.name();
   }
 
   private @Nullable String settingThatDiffers(Card theirs, String there) {
-    List<Setting> mine = own.settings();
+    List<Setting> mine = facts.settings();
     List<Setting> others = theirs.settings();
     for (int i = 0; i < Math.max(mine.size(), others.size()); i++) {
       // Both lists are in order of names, so the smaller of two names is missing in the other
@@ -294,7 +312,7 @@ public final class Handshake {
   }
 
   private String differs(String what, Object here, Object there, String peer) {
-    return what + " is " + here + " at " + own.member().name() + ", " + there + " at " + peer;
+    return what + " is " + here + " at " + self.name() + ", " + there + " at " + peer;
   }
 
   private byte[] nonce() {
@@ -306,6 +324,8 @@ public final class Handshake {
   private static void write(ByteWriter out, Card card) {
     out.writeBoolean(card.hasSecret())
         .writeString(card.clusterName())
+        .writeLong(card.identity().id())
+        .writeLong(card.identity().restoredFrom())
         .writeVarint(card.partitions())
         .writeVarint(card.hashVersion())
         .writeVarint(card.settings().size());
@@ -319,6 +339,7 @@ public final class Handshake {
   private static Card readCard(ByteReader in) {
     boolean hasSecret = in.readBoolean();
     String clusterName = text(in.readString());
+    ClusterIdentity identity = new ClusterIdentity(in.readLong(), in.readLong());
     int partitions = in.readVarint(Position.SLOTS);
     int hashVersion = in.readVarint(Integer.MAX_VALUE);
     int count = in.readCount(2);
@@ -334,6 +355,7 @@ public final class Handshake {
     return new Card(
         hasSecret,
         clusterName,
+        identity,
         partitions,
         hashVersion,
         List.copyOf(settings),

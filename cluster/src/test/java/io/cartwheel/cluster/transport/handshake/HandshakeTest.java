@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
@@ -31,7 +32,8 @@ class HandshakeTest {
     Member member =
         new Member(
             new NodeName(name), name.hashCode(), name + ":1", name + ":2", name + ":3", "r", 3);
-    return new Handshake(facts, member, name.hashCode() * 7L, new SystemClock());
+    return new Handshake(
+        facts, member, () -> ClusterIdentity.NONE, name.hashCode() * 7L, new SystemClock());
   }
 
   @Test

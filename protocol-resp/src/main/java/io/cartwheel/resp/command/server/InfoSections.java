@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.server;
 
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.Services;
@@ -151,6 +152,7 @@ final class InfoSections {
     Ownership ownership = ring.ownership();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("cluster_name", ring.clusterName());
+    fields.put("cluster_id", ClusterIdentity.text(ring.clusterId()));
     fields.put("node_name", ring.self());
     fields.put("members", ring.members().size());
     fields.put(

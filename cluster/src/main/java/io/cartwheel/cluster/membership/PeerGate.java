@@ -1,0 +1,63 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.Seat;
+import io.cartwheel.cluster.transport.Network;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps out nodes of other clusters, copies that do not belong here, and names that are taken. */
+final class PeerGate implements Network.Gate {
+  private final Members members;
+  private final Formation formation;
+  private final Restore restore;
+  private volatile ClusterIdentity identity;
+
+  PeerGate(Members members, Formation formation, Restore restore) {
+    this.members = members;
+    this.formation = formation;
+    this.restore = restore;
+    this.identity = formation.identity();
+  }
+
+  /**
+   * A node that has become part of a cluster drops the peers that it admitted while it had none.
+   */
+  void onRing(Network.Links links) {
+    if (!identity.equals(formation.identity())) {
+      identity = formation.identity();
+      links.checkPeers();
+    }
+  }
+
+  @Override
+  public ClusterIdentity identity() {
+    return identity;
+  }
+
+  @Override
+  public @Nullable String refuse(Member peer, ClusterIdentity theirs) {
+    String reason = identity.conflict(members.self().name(), theirs, peer.name());
+    if (reason == null && theirs.isCopy() && !identity.isCopy() && isRestoredAlready(peer)) {
+      reason =
+          peer.name()
+              + " runs on a checkpoint, but the cluster that was restored from it has had another "
+              + peer.name()
+              + " since; start it on an empty directory";
+    }
+    reason = reason != null ? reason : restore.rejoinRefusal();
+    return reason != null ? reason : members.refuse(peer);
+  }
+
+  /** A copy may come late, but only once: a second one would bring back what was deleted since. */
+  private boolean isRestoredAlready(Member copy) {
+    return formation.table() != null
+        && formation.seats().stream()
+            .map(Seat::member)
+            .anyMatch(
+                known ->
+                    known.name().equals(copy.name())
+                        && known.hasAddresses()
+                        && known.dataId() != copy.dataId());
+  }
+}

@@ -1,0 +1,144 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.environment.Memory;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What becomes of a node that is started on a checkpoint. By default it is a <em>copy</em>: it
+ * belongs to no cluster until it has formed a new one with other copies, see {@link
+ * RestoreElection}. If the operator asks for it, it rejoins the original cluster instead. Until one
+ * of the two has happened, each start may choose anew. On the control loop.
+ */
+public final class Restore {
+  private static final Logger log = LoggerFactory.getLogger(Restore.class);
+
+  /**
+   * @param checkpointMillis when the checkpoint was begun, if the directory is marked as one
+   * @param rejoin whether a checkpoint is to rejoin its original cluster
+   */
+  public record Settings(OptionalLong checkpointMillis, boolean rejoin) {
+    /** For a directory that is no checkpoint. */
+    public static final Settings NONE = new Settings(OptionalLong.empty(), false);
+  }
+
+  private final Settings settings;
+  private final long graceMillis;
+  private final Memory memory;
+  private final Clock clock;
+  private @Nullable Lineage lineage;
+  private boolean isUndecided;
+
+  /**
+   * @param graceMillis how long the original cluster keeps a tombstone at least
+   */
+  public Restore(Settings settings, long graceMillis, Memory memory, Clock clock) {
+    this.settings = settings;
+    this.graceMillis = graceMillis;
+    this.memory = memory;
+    this.clock = clock;
+  }
+
+  /**
+   * Makes sure that the directory belongs to this node, and records it if it is a checkpoint. The
+   * mark of a checkpoint may be removed afterwards. First, and once.
+   *
+   * @param random draws a checkpoint's new data id
+   * @throws StartRefusedException if it belongs to another node or cluster, or is too old to
+   *     rejoin; nothing is written then
+   */
+  public void claim(DirectoryOwner owner, LongSupplier random) {
+    DirectoryOwner stored = DirectoryOwner.stored(memory);
+    Recollection ring = RingNotes.read(memory);
+    lineage = Lineage.read(memory);
+    if (stored != null && ring != null && isNewCheckpoint(ring)) {
+      long checkpointMillis = settings.checkpointMillis.getAsLong();
+      lineage =
+          new Lineage(
+              stored.clusterName(), ring.origin(), checkpointMillis, random.getAsLong(), false);
+    }
+    if (stored == null || ring == null || lineage == null || !lineage.isUndecided(ring)) {
+      owner.claim(memory);
+      if (settings.rejoin) {
+        log.warn(
+            "cluster.rejoin has no effect on this data directory; remove it, or a checkpoint that"
+                + " is started with these settings will join this cluster");
+      }
+      return;
+    }
+    isUndecided = true;
+    owner.requireSameAs(
+        new DirectoryOwner(
+            settings.rejoin ? lineage.clusterName() : owner.clusterName(), stored.name()));
+    String tooOld = rejoinRefusal();
+    if (tooOld != null) {
+      throw new StartRefusedException(tooOld);
+    }
+    // In this order: only the lineage keeps the original's name.
+    lineage.write(memory);
+    owner.write(memory);
+    log.info(
+        "the data directory is a checkpoint of cluster '{}', {} s old: {}",
+        lineage.clusterName(),
+        (clock.wallMillis() - lineage.checkpointMillis()) / 1000,
+        settings.rejoin ? "rejoining that cluster" : "forming a new cluster");
+    if (ring.members().size() == 1) {
+      // There is no other member to wait for.
+      onMemberConnected();
+    }
+  }
+
+  /** A mark that has been recorded may still be there after a crash. */
+  private boolean isNewCheckpoint(Recollection ring) {
+    return settings.checkpointMillis.isPresent()
+        && (lineage == null
+            || (lineage.checkpointMillis() != settings.checkpointMillis.getAsLong()
+                && !lineage.isUndecided(ring)));
+  }
+
+  /** The id under which peers know this directory, given the one that it stores. */
+  public long dataId(long stored) {
+    return lineage == null ? stored : lineage.dataId();
+  }
+
+  /** Whether this node was started as a copy. */
+  boolean isCopy() {
+    return isUndecided && !settings.rejoin;
+  }
+
+  /** As {@link io.cartwheel.cluster.ring.ClusterIdentity#restoredFrom}. */
+  long restoredFrom() {
+    return lineage == null || lineage.hasRejoined() || isRejoining() ? 0 : lineage.clusterId();
+  }
+
+  /**
+   * Why this node may not rejoin now, in one line, or null. The cluster goes on dropping tombstones
+   * for as long as the original node runs, so the age counts at the first connection, too.
+   */
+  @Nullable String rejoinRefusal() {
+    if (lineage == null
+        || !isRejoining()
+        || clock.wallMillis() - lineage.checkpointMillis() <= graceMillis) {
+      return null;
+    }
+    return "the checkpoint is older than tombstone.grace, so it could bring deleted keys back and may"
+        + " not rejoin; start this node on an empty directory, and the others will fill it";
+  }
+
+  /** A node that was rejoining is an ordinary member from now on. */
+  void onMemberConnected() {
+    if (lineage != null && isRejoining()) {
+      lineage = lineage.rejoined();
+      lineage.write(memory);
+      isUndecided = false;
+    }
+  }
+
+  private boolean isRejoining() {
+    return isUndecided && settings.rejoin;
+  }
+}
