@@ -9,6 +9,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    NameCache.keepShort();
     int code;
     try {
       code = run(Arrays.asList(args));

@@ -17,7 +17,7 @@ final class OpeningEngine {
   private final CompletableFuture<StorageEngine> engine;
 
   /** Begins to open it. */
-  OpeningEngine(Settings settings, Path data, int filesEach) {
+  OpeningEngine(Settings settings, Path data, int filesEach, boolean isCheckpoint) {
     String plugins = settings.text("node.plugins-dir");
     Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
     this.engine =
@@ -31,7 +31,7 @@ final class OpeningEngine {
                         Node.TABLES,
                         settings.keyspaces(),
                         filesEach,
-                        old -> Preflight.checkOwner(settings, old)),
+                        old -> Preflight.checkOwner(settings, old, isCheckpoint)),
             task -> new Thread(task, "open-engine").start());
   }
 

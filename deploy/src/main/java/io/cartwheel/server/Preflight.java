@@ -60,15 +60,16 @@ final class Preflight {
   }
 
   /** Makes the node's own checks of its partitions and names, which a used directory has stored. */
-  static void checkOwner(Settings given, StorageEngine unconverted) {
+  static void checkOwner(Settings given, StorageEngine unconverted, boolean isCheckpoint) {
     NodeStore store =
         NodeStore.open(
             unconverted, given.number("cluster.partitions"), new SecureRandom()::nextLong);
     DirectoryOwner stored = DirectoryOwner.stored(store);
     if (stored != null) {
       Settings settings = StoredNames.withOwner(given, stored);
-      new DirectoryOwner(settings.text("cluster.name"), new NodeName(settings.nodeName()))
-          .claim(store);
+      // A checkpoint may take a new cluster name.
+      String cluster = isCheckpoint ? stored.clusterName() : settings.text("cluster.name");
+      new DirectoryOwner(cluster, new NodeName(settings.nodeName())).claim(store);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.request.Update;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -55,7 +57,10 @@ final class Server implements AutoCloseable {
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
-    OpeningEngine engine = new OpeningEngine(settings, data, FileBudget.perEngine(files.limit()));
+    OptionalLong checkpointMillis = CheckpointMark.find(data);
+    OpeningEngine engine =
+        new OpeningEngine(
+            settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     HdrMetricRegistry metrics = new HdrMetricRegistry();
     Update.Decoder updates = Commands.updates();
@@ -64,7 +69,10 @@ final class Server implements AutoCloseable {
       settings = StoredNames.withOwner(settings, engine.owner());
       node =
           NettyNode.open(
-              settings.toNodeSettings(settings.waitingBytes(heapBytes)),
+              settings
+                  .toNodeSettings(settings.waitingBytes(heapBytes))
+                  .withRestore(
+                      new Restore.Settings(checkpointMillis, settings.yes("cluster.rejoin"))),
               tables -> engine.get(),
               updates,
               new NettyNode.Host(
@@ -88,6 +96,7 @@ final class Server implements AutoCloseable {
         data,
         settings.loops());
     try {
+      CheckpointMark.remove(data);
       node.start();
       ServerFacts facts =
           new ServerFacts(

@@ -2,10 +2,12 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.node.Checkpoints;
 import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This process, as clients may stop it and save its data. The latest copy of the data is in {@code
  * checkpoints}, in a directory that is named for when it was begun, in milliseconds since 1970. A
- * node can be started on it.
+ * node can be started on it, and finds it {@linkplain CheckpointMark marked} as a copy.
  */
 final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
@@ -126,7 +128,12 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
     Path target = directory.resolve(Long.toString(begunMillis));
     String failure = null;
     try {
-      copy.accept(target);
+      // Under its final name a copy is never without its mark.
+      Path unmarked = directory.resolve(begunMillis + ".partial");
+      copy.accept(unmarked);
+      CheckpointMark.write(unmarked, begunMillis);
+      Files.move(unmarked, target, StandardCopyOption.ATOMIC_MOVE);
+      DataDirectory.syncDirectory(directory);
       for (Path earlier : copies()) {
         if (!earlier.equals(target)) {
           deleteTree(earlier);

@@ -115,6 +115,15 @@ final class SettingTable {
               false,
               "peer addresses of the founding nodes, or of any members for a node that"
                   + " joins; empty for a single node"),
+          new Setting(
+              "cluster.rejoin",
+              CHOICE,
+              "no",
+              0,
+              0,
+              List.of("yes", "no"),
+              false,
+              "a node started on a checkpoint rejoins the original cluster instead of forming a new one"),
           clusterWide(
               number(
                   "cluster.partitions",

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,7 @@ class ServerProcessTest {
     assertEquals(2, process.saves().count());
     long begun = Long.parseLong(copies().get(0).getFileName().toString());
     assertTrue(process.saves().lastMillis() >= begun);
+    assertEquals(OptionalLong.of(begun), CheckpointMark.find(copies().get(0)));
     ServerProcess next = process(ServerProcessTest::copy);
     assertEquals(begun, next.saves().lastMillis());
   }

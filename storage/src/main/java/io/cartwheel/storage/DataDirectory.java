@@ -128,6 +128,13 @@ public final class DataDirectory implements AutoCloseable {
     return Files.exists(path.resolve(FORMAT));
   }
 
+  /**
+   * Whether this is a {@linkplain #createCopy copy} that no process has opened; changes nothing.
+   */
+  public static boolean isUnopenedCopy(Path path) {
+    return exists(path) && Files.notExists(path.resolve(LOCK));
+  }
+
   /** Opens a store in this directory, which is released where that fails. */
   public <T extends BackingStore> T hold(Supplier<T> opening) {
     boolean opened = false;
