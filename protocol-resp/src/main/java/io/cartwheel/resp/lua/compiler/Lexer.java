@@ -126,8 +126,9 @@ final class Lexer {
     return error(reason, token.text);
   }
 
+  /** Lua shows a token up to its first zero byte. */
   private SyntaxError error(String reason, CharSequence near) {
-    return new SyntaxError(line, reason + " near '" + near + "'");
+    return new SyntaxError(line, reason + " near '" + near.toString().split("\0", 2)[0] + "'");
   }
 
   private Token scan() {
