@@ -68,7 +68,7 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
     out.add('}');
   }
 
-  /** 0 if it is an object. */
+  /** Not positive if it is an object. */
   private int lengthAsArray(LuaTable table, List<LuaValue> entries) {
     int length = 0;
     for (int i = 0; i < entries.size(); i += 2) {
@@ -76,7 +76,10 @@ record JsonWriter(Sandbox sandbox, JsonSettings settings, MeteredBytes out) {
       if (key < 1 || key != Math.rint(key)) {
         return 0;
       }
-      length = Math.max(length, (int) key);
+      if (key > length) {
+        // In Redis a key beyond 32 bits, such as a time in milliseconds, makes the length negative.
+        length = key <= Integer.MAX_VALUE ? (int) key : Integer.MIN_VALUE;
+      }
     }
     boolean isSparse =
         settings.sparseRatio > 0
