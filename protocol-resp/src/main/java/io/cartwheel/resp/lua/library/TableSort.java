@@ -39,10 +39,11 @@ record TableSort(Sandbox sandbox, LuaTable table, LuaValue order) {
     if (low >= high) {
       return;
     }
-    swapIfLess(high, low);
+    swapIfLess(high, get(high), low, get(low));
     int middle = (low + high) >>> 1;
-    if (high - low >= 2 && !swapIfLess(middle, low)) {
-      swapIfLess(high, middle);
+    LuaValue item = get(middle);
+    if (high - low >= 2 && !swapIfLess(middle, item, low, get(low))) {
+      swapIfLess(high, get(high), middle, item);
     }
     if (high - low >= 3) {
       int pivot = partition(low, middle, high);
@@ -78,9 +79,8 @@ record TableSort(Sandbox sandbox, LuaTable table, LuaValue order) {
     }
   }
 
-  private boolean swapIfLess(int first, int second) {
-    LuaValue a = get(first);
-    LuaValue b = get(second);
+  /** Takes the items as they were read, since the order function may change the table. */
+  private boolean swapIfLess(int first, LuaValue a, int second, LuaValue b) {
     boolean isLess = isLess(a, b);
     if (isLess) {
       put(first, b);
