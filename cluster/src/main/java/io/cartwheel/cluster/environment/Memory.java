@@ -9,4 +9,10 @@ public interface Memory {
 
   /** Stores the value; returns once it is on the disk. */
   void put(String name, byte[] value);
+
+  /** Like {@link #put}, but returns false if it cannot be stored now, as on a full disk. */
+  default boolean tryPut(String name, byte[] value) {
+    put(name, value);
+    return true;
+  }
 }

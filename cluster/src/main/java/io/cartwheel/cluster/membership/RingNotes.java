@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingNotes {
   private static final String MEMORY_NAME = "ring";
+  private static final long RETRY_MILLIS = 500;
 
   private final Memory memory;
   private final EventLoop loop;
@@ -75,7 +76,11 @@ final class RingNotes {
 
   private void write(byte[] bytes, List<Runnable> served) {
     try {
-      memory.put(MEMORY_NAME, bytes);
+      if (!memory.tryPut(MEMORY_NAME, bytes)) {
+        loop.execute(
+            () -> loop.schedule(RETRY_MILLIS, () -> io.execute(() -> write(bytes, served))));
+        return;
+      }
       loop.execute(
           () -> {
             writing = false;

@@ -18,16 +18,19 @@ class RecollectionTest {
   private static final PartitionTable TABLE =
       new PartitionTable(List.of(new PartitionTable.Entry(1, A, List.of(A), List.of(A))));
 
+  static Recollection sample() {
+    Member member = new Member(A, 7, "h:17001", "h:7001", "h:8001", "rack", 2);
+    return new Recollection(
+        List.of("h:17001"),
+        new TreeMap<>(java.util.Map.of("h:17001", A)),
+        7,
+        List.of(Seat.of(member, Seat.Status.LEAVING)),
+        TABLE);
+  }
+
   @Test
   void whatIsWrittenDown_isReadAgain() {
-    Member member = new Member(A, 7, "h:17001", "h:7001", "h:8001", "rack", 2);
-    Recollection written =
-        new Recollection(
-            List.of("h:17001"),
-            new TreeMap<>(java.util.Map.of("h:17001", A)),
-            7,
-            List.of(Seat.of(member, Seat.Status.LEAVING)),
-            TABLE);
+    Recollection written = sample();
     assertEquals(written, Recollection.decode(written.encode()));
   }
 

@@ -7,6 +7,7 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
+import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +108,16 @@ public final class NodeStore implements Memory {
     try (WriteBatch batch = engine.newBatch()) {
       put(batch, name, value);
       engine.write(batch, Durability.SYNCED);
+    }
+  }
+
+  @Override
+  public boolean tryPut(String name, byte[] value) {
+    try {
+      put(name, value);
+      return true;
+    } catch (UnavailableException e) {
+      return false;
     }
   }
 
