@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node whose disk is full, because it does not stop before, while the others have room. */
+/** A node whose disk is full, because it keeps no reserve, while the others have room. */
 @Timeout(120)
 @Tag("long")
 @Tag("faults")
@@ -31,7 +31,7 @@ class FullDiskTest {
           .toString();
 
   @Test
-  void nodeStops_othersGoOn_andItHasEverythingOnceThereIsRoom() throws IOException {
+  void nodeStaysUp_othersGoOn_andItHasEverythingOnceThereIsRoom() throws IOException {
     try (FaultyCluster faulty = FaultyCluster.prepare(3, "cartwheel.node.min-free-disk=0");
         SmallDisk disk = SmallDisk.mount(faulty.node(2), SMALL);
         AcknowledgedWrites writes = new AcknowledgedWrites()) {
@@ -45,17 +45,15 @@ class FullDiskTest {
       writes.awaitMore(500);
       writes.resetGaps();
       List<String> keys = writeUntilFull(faulty.node(0));
-      System.out.println("the node with the full disk has ended with " + full.awaitEnd());
-      // The system's words, or those of SQLite.
-      assertTrue(full.log().matches("(?s).*(No space left on device|disk is full).*"), full.log());
+      Await.until("a stall", 30_000, () -> full.log().contains("engine takes no writes"));
       writes.awaitMore(1000);
       for (int i = 0; i < 2; i++) {
         long gap = writes.longestGapMillis(faulty.node(i));
         System.out.println("full disk: longest gap in service " + gap + " ms");
         assertTrue(gap < 5_000, "longest gap in service " + gap + " ms");
       }
+      assertTrue(full.process().isAlive(), full.log());
       disk.resize(LARGE);
-      full.start().awaitServing();
       writes.awaitMore(500);
       writes.stop();
       faulty.awaitConverged(writes);

@@ -53,7 +53,8 @@ final class SettingTable {
               1L << 50,
               List.of(),
               false,
-              "free disk space below which the node stores no values; 0 turns the check off"),
+              "free disk space below which the node stores no values, raised to what a compaction"
+                  + " needs; 0 turns the check off"),
           number(
               "node.loops",
               0,

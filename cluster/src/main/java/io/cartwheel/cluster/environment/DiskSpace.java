@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.environment;
 
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The space left on the disk where the node keeps its data. */
@@ -13,6 +14,20 @@ public interface DiskSpace {
    * @return null if the system cannot tell now
    */
   @Nullable Reading read();
+
+  /** The same disk with a reserve of at least {@code bytes}, unless its reserve is 0: none. */
+  default DiskSpace leaving(LongSupplier bytes) {
+    if (this == AMPLE) {
+      return this;
+    }
+    return () -> {
+      long leastBytes = bytes.getAsLong();
+      Reading reading = read();
+      return reading == null || reading.leastFreeBytes == 0
+          ? reading
+          : new Reading(reading.freeBytes, Math.max(reading.leastFreeBytes, leastBytes));
+    };
+  }
 
   /**
    * The space at one moment.

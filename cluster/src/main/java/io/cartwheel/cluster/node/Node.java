@@ -28,6 +28,7 @@ import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.FreeSpace;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.Reclaimer;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
 import io.cartwheel.cluster.request.Coordinator;
@@ -121,7 +122,13 @@ public final class Node {
     this.clock = new HybridClock(ports.clock());
     this.space =
         new FreeSpace(
-            ports.space(), ports.engine()::waitingBytes, ports.io(), ports.control(), metrics);
+            ports.space().leaving(ports.engine()::compactionRoomBytes),
+            ports.engine()::waitingBytes,
+            ports.io(),
+            ports.control(),
+            metrics);
+    Reclaimer reclaimer =
+        new Reclaimer(ports.engine(), space, ports.io(), ports.control(), ports.clock(), metrics);
     NodeStore store =
         NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
     Restore restore =
@@ -150,6 +157,7 @@ public final class Node {
                 onBroken.accept(failure);
               }
             });
+    disk.listen(space::onWritten);
     List<Shard> all = shards(common);
     this.freshness = freshness(all, store);
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
@@ -181,7 +189,8 @@ public final class Node {
                 ports.clock(),
                 settings.keyspaces().greatestN()),
             handoff,
-            antiEntropy);
+            antiEntropy,
+            reclaimer::compact);
     this.checkpoints = new Checkpoints(all.get(0), settings.timeouts().request());
     List<List<Part>> parts = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {

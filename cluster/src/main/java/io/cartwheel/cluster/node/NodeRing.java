@@ -24,6 +24,7 @@ final class NodeRing implements RingView {
   private final RingAdmin admin;
   private final HintsView hints;
   private final RepairView repair;
+  private final Runnable compact;
 
   NodeRing(
       String clusterName,
@@ -31,13 +32,15 @@ final class NodeRing implements RingView {
       Membership membership,
       RingAdmin admin,
       HintsView hints,
-      RepairView repair) {
+      RepairView repair,
+      Runnable compact) {
     this.clusterName = clusterName;
     this.ring = ring;
     this.membership = membership;
     this.admin = admin;
     this.hints = hints;
     this.repair = repair;
+    this.compact = compact;
   }
 
   @Override
@@ -105,6 +108,11 @@ final class NodeRing implements RingView {
   @Override
   public RepairView repair() {
     return repair;
+  }
+
+  @Override
+  public void compact() {
+    compact.run();
   }
 
   @Override

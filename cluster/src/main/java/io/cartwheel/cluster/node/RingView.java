@@ -71,6 +71,9 @@ public interface RingView {
   /** How far this node's rows match those of its peers. */
   RepairView repair();
 
+  /** Begins a compaction of this node's storage, and returns at once. */
+  void compact();
+
   /**
    * @param reachable whether this node can reach it now; true for itself
    * @param diskLow whether it accepts no more values because its disk is low on space

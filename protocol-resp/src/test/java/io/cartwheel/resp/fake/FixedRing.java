@@ -30,6 +30,7 @@ public final class FixedRing implements RingView {
   private NodeName self;
   private String notReady;
   private volatile Ownership ownership;
+  public int compactions;
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
   public final FixedAdmin admin =
@@ -156,6 +157,11 @@ public final class FixedRing implements RingView {
   @Override
   public HintsView hints() {
     return hints;
+  }
+
+  @Override
+  public void compact() {
+    compactions++;
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class Disk {
   private final RefusedBatches refused = new RefusedBatches();
 
   private volatile long lastProgressNanos;
+  private volatile LongConsumer onCommitted = bytes -> {};
 
   /** What {@link StorageEngine#progress} said when a batch was last refused. */
   private final AtomicLong progress = new AtomicLong();
@@ -87,6 +89,11 @@ public final class Disk {
     this.onBroken = onBroken;
     this.lastProgressNanos = clock.monotonicNanos();
     this.shared = new SharedSync(io, this::sync);
+  }
+
+  /** Sets who is told the size of each committed batch, on the loop that commits it. */
+  public void listen(LongConsumer listener) {
+    onCommitted = listener;
   }
 
   boolean isBroken() {
@@ -341,6 +348,7 @@ public final class Disk {
     }
     long begun = clock.monotonicNanos();
     int rows = batch.size();
+    int bytes = batch.end();
     try {
       if (!engine.tryWrite(batch, Durability.BUFFERED)) {
         long now = engine.progress();
@@ -360,6 +368,7 @@ public final class Disk {
     lastProgressNanos = begun;
     metrics.commitMicros.update(microsSince(begun));
     metrics.commitRows.update(rows);
+    onCommitted.accept(bytes);
     long number = commits.incrementAndGet();
     if (toSync) {
       lastToSync.accumulateAndGet(number, Math::max);

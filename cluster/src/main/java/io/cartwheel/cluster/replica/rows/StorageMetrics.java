@@ -51,7 +51,14 @@ public final class StorageMetrics {
           counter(
               "storage.overloads", "peers' requests refused because too many were already waiting"),
           gauge(FreeSpace.FREE, "space left on the disk; -1 until it is known").in(BYTES),
-          gauge(FreeSpace.LOW, "1 while there is less space left than node.min-free-disk, else 0"),
+          gauge(
+              FreeSpace.LOW,
+              "1 while less space is left than node.min-free-disk or a compaction needs,"
+                  + " else 0"),
+          gauge(Reclaimer.RECLAIMABLE, "about how much a compaction would free, at the last check")
+              .in(BYTES),
+          gauge(Reclaimer.COMPACTING, "1 while a compaction runs or has been asked for, else 0"),
+          counter(Reclaimer.COMPACTIONS, "compactions completed, automatic or by RING COMPACT"),
           counter(
               "storage.disk.refused",
               "peers' rows refused because the disk was low on space; other nodes keep"

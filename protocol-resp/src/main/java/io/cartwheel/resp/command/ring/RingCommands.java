@@ -35,7 +35,7 @@ public final class RingCommands {
                 "NODES | PARTITIONS | WHERE key | JOIN node | LEAVE node | REMOVE node"
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
-                    + " | EXPLAIN key [field] | SYNC | REPAIR [node] | HELP")
+                    + " | EXPLAIN key [field] | SYNC | REPAIR [node] | COMPACT | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -107,6 +107,11 @@ public final class RingCommands {
                         .build(
                             "Starts comparing this node's rows with another node's, or with all.",
                             SyncCommands::repair),
+                    change("compact", 2)
+                        .complexity("O(1); the compaction goes on after")
+                        .build(
+                            "Starts giving this node's unused disk space back.",
+                            local(RingCommands::compact)),
                     ring("help", 2)
                         .build(
                             "Lists the subcommands.",
@@ -150,7 +155,10 @@ public final class RingCommands {
                                     + " node may have missed a write.",
                                 "REPAIR [<node>]",
                                 "Compare this node's rows with another's, or all others', now;"
-                                    + " SYNC shows how far it is."))))
+                                    + " SYNC shows how far it is.",
+                                "COMPACT",
+                                "Give the disk space of this node's deleted data back, in the background;"
+                                    + " storage_compacting in INFO ring is 1 until that is done."))))
             .build("Shows and changes who is in the ring; controls hints and repair.", null));
   }
 
@@ -160,6 +168,11 @@ public final class RingCommands {
 
   private static CommandSpec.Builder change(String name, int arity) {
     return ring(name, arity).flags("admin", "stale");
+  }
+
+  private static Reply compact(Call call) {
+    call.services().ring().compact();
+    return Reply.OK;
   }
 
   private static Reply nodes(Call call) {

@@ -209,6 +209,13 @@ class RingCommandsTest {
   }
 
   @Test
+  void compact_beginsACompaction_andTakesNoArguments() {
+    assertEquals("+OK\r\n", console.line("RING COMPACT"));
+    assertTrue(console.line("RING COMPACT b").startsWith("-ERR wrong number of arguments"));
+    assertEquals(1, console.ring.compactions);
+  }
+
+  @Test
   void help_tellsOfEverySubcommand() {
     String help = console.line("RING HELP");
     for (String word : List.of("NODES", "PARTITIONS", "WHERE", "HINTS", "SYNC", "REPAIR")) {
