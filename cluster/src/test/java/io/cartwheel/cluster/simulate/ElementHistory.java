@@ -75,12 +75,13 @@ final class ElementHistory {
     return value;
   }
 
-  /** A visit has run to its end. A process carries out only its last one, but for plain writes. */
+  /** A visit has run to its end. A process carries out only its last one, but for overwrites. */
   void add(Visit visit) {
     for (Visit earlier : visit.request.visits) {
       if (earlier.key.equals(visit.key)
           && earlier.place.equals(visit.place)
-          && !visit.request.kind.overwrites()) {
+          && !visit.request.kind.overwrites()
+          && !visit.request.overwritesElements()) {
         cancel(earlier);
       }
     }

@@ -67,6 +67,24 @@ final class ElementRequest {
     return kind == Kind.READ && number % 3 > 0;
   }
 
+  /** Whether it sets elements by name, as HSET does, and so may be executed more than once. */
+  boolean overwritesElements() {
+    return kind == Kind.ADD && !isInOrder() && number % 3 > 0;
+  }
+
+  /** Whether its elements are those of a list or a stream. */
+  boolean isInOrder() {
+    return elements == ElementKind.ITEM || elements == ElementKind.ENTRY;
+  }
+
+  /** Whether disks have stored the elements of more than one execution. */
+  boolean isStoredTwice() {
+    return visits.stream()
+            .filter(visit -> visit.put.stream().anyMatch(value -> value.stored != null))
+            .count()
+        > 1;
+  }
+
   @Override
   public String toString() {
     return "#" + number + " " + kind + " " + keys + " by n" + begun.node;

@@ -128,17 +128,13 @@ final class ElementUpdate implements TestUpdate {
     return History.bytes("" + key.visit.number);
   }
 
-  private boolean isInOrder() {
-    return request.elements == ElementKind.ITEM || request.elements == ElementKind.ENTRY;
-  }
-
   /** Streams are queues; lists mostly. */
   private boolean isAtTheOtherEnd(SplittableRandom random) {
     return request.elements != ElementKind.ENTRY && random.nextInt(4) == 0;
   }
 
   private List<ElementValue> add(WatchedDraft key, int count, SplittableRandom random) {
-    List<byte[]> names = isInOrder() ? positions(key, count, random) : names(count, random);
+    List<byte[]> names = request.isInOrder() ? positions(key, count, random) : names(count, random);
     key.read(request.elements, names);
     boolean expires =
         request.elements == ElementKind.FIELD && seed % 2 == 0 && random.nextInt(3) == 0;
@@ -161,7 +157,7 @@ final class ElementUpdate implements TestUpdate {
 
   private List<ElementValue> remove(WatchedDraft key, int count, SplittableRandom random) {
     List<byte[]> names = names(count, random);
-    if (isInOrder() || random.nextBoolean()) {
+    if (request.isInOrder() || random.nextBoolean()) {
       Ranking order =
           request.elements == ElementKind.SCORE ? key.byScore() : key.byName(request.elements);
       long from = isAtTheOtherEnd(random) ? order.size() - count : 0;

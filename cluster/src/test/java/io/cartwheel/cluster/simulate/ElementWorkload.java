@@ -135,6 +135,8 @@ final class ElementWorkload {
     if (kind == Kind.READ) {
       int place = request.runsAnywhere() ? QueryRequest.ANY_OWNER : QueryRequest.COORDINATOR;
       at.node.coordinator().query(new QueryRequest<>(keys, update, place), done);
+    } else if (request.overwritesElements()) {
+      at.node.coordinator().write(WriteRequest.elementOverwrite(keys, update, 0), done);
     } else {
       at.node
           .coordinator()

@@ -73,6 +73,8 @@ enum Fault {
   REMOVED,
   /** A write is decided more than once. */
   RETRIED,
+  /** A write that overwrites elements takes effect more than once. */
+  ELEMENTS_RETRIED,
   /** An attempt is executed after its request was answered. */
   EXECUTED_LATE,
   /** A read finds several values. */

@@ -163,6 +163,9 @@ final class Run implements Disks {
     } finally {
       run.machines.forEach(machine -> machine.disk.discard());
     }
+    run.elements.history.requests.stream()
+        .filter(request -> request.overwritesElements() && request.isStoredTwice())
+        .forEach(request -> run.counts.add(Fault.ELEMENTS_RETRIED));
     long acknowledged =
         run.oracle.history().requests.stream().filter(Request::isAcknowledged).count()
             + run.counters.acknowledged()
