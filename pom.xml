@@ -78,6 +78,7 @@
       <dependency><groupId>io.cartwheel</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -174,6 +175,19 @@
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties><groups>long | !long</groups></properties>
+    </profile>
+    <!-- Goes through the phases up to test-compile without building: the modules then find each other's classes. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- What deploy/bin/bench fetches when it is asked to measure other stores; no build turns it on. -->
     <profile>

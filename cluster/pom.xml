@@ -38,7 +38,13 @@
       <plugin>
         <!-- The simulator, for whoever changes a protocol. -->
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Also with maven.test.skip, under which Maven still resolves the test dependencies of protocol-resp. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

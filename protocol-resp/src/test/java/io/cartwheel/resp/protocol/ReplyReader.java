@@ -34,6 +34,25 @@ public final class ReplyReader {
     return reply;
   }
 
+  /** The whole replies with which some bytes begin, and the bytes after them. */
+  public record Prefix(List<Reply> replies, byte[] rest) {}
+
+  /** Reads from a stream. A malformed reply stays in the rest, like an incomplete one. */
+  public static Prefix readPrefix(byte[] bytes) {
+    ReplyReader reader = new ReplyReader(bytes);
+    List<Reply> replies = new ArrayList<>();
+    int end = 0;
+    while (end < bytes.length) {
+      try {
+        replies.add(reader.reply(0));
+      } catch (IllegalArgumentException incomplete) {
+        break;
+      }
+      end = reader.at;
+    }
+    return new Prefix(replies, Arrays.copyOfRange(bytes, end, bytes.length));
+  }
+
   private Reply reply(int depth) {
     if (at == bytes.length) {
       throw bad("no type");

@@ -1,0 +1,152 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.ReplyReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * A client's RESP3 connection to a node. Bytes travel with a fixed delay, into a real session on an
+ * in-memory channel and back.
+ */
+final class Connection {
+  private final Simulation simulation;
+  private final SimulatedTime time;
+  private final SimulatedNode node;
+  private final FakeEventLoop loop;
+  private final long delayNanos;
+  private final ServerEnd channel = new ServerEnd();
+  private final Queue<Pending> pending = new ArrayDeque<>();
+  private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+  private boolean open = true;
+
+  private record Pending(Call call, Runnable then) {}
+
+  Connection(Simulation simulation, SimulatedNode node) {
+    this.simulation = simulation;
+    this.time = simulation.time;
+    this.node = node;
+    this.delayNanos = simulation.random.nextLong(20_000, 300_000);
+    SimulatedNode.ServerProcess process = node.process();
+    int index = simulation.random.nextInt(process.loops().size());
+    this.loop = process.loops().get(index);
+    process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
+    atServer(
+        () -> {
+          if (!process.frontEnd().open(channel, index, false)) {
+            throw new AssertionError(node + " refuses a connection");
+          }
+          channel
+              .closeFuture()
+              .addListener(closed -> time.after(delayNanos, this::onClosedByServer));
+        });
+    send(new Call("HELLO", 3), () -> {});
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  void send(Call call, Runnable then) {
+    send(List.of(call), then);
+  }
+
+  /** Sends the calls as one pipeline, and runs {@code then} when all have an outcome. */
+  void send(List<Call> calls, Runnable then) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (Call call : calls) {
+      call.beganNanos = time.monotonicNanos();
+      call.healthy = simulation.isHealthy();
+      pending.add(new Pending(call, call == Call.last(calls) ? then : () -> {}));
+      bytes.writeBytes(call.encode());
+    }
+    if (open) {
+      atServer(() -> channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteArray())));
+    } else {
+      endAll(Call.Outcome.REFUSED);
+    }
+  }
+
+  /** Resets the connection, as when the client's process dies. */
+  void reset() {
+    atServer(channel::close);
+    onBroken();
+  }
+
+  private void atServer(Runnable task) {
+    time.after(delayNanos, () -> loop.execute(task));
+  }
+
+  private void onBytes(byte[] bytes) {
+    time.note(Arrays.hashCode(bytes));
+    received.writeBytes(bytes);
+    ReplyReader.Prefix prefix = ReplyReader.readPrefix(received.toByteArray());
+    received.reset();
+    received.writeBytes(prefix.rest());
+    for (Reply reply : prefix.replies()) {
+      if (open) {
+        Pending next = pending.remove();
+        next.call.onReply(reply, time.monotonicNanos());
+        end(next);
+      }
+    }
+  }
+
+  private void onClosedByServer() {
+    if (open) {
+      throw new AssertionError(node + " has closed a connection that waits for " + pending);
+    }
+  }
+
+  private void onBroken() {
+    open = false;
+    endAll(Call.Outcome.UNKNOWN);
+  }
+
+  private void endAll(Call.Outcome outcome) {
+    List<Pending> all = List.copyOf(pending);
+    pending.clear();
+    all.forEach(next -> next.call.end(outcome, time.monotonicNanos()));
+    all.forEach(this::end);
+  }
+
+  private void end(Pending ended) {
+    simulation.onEnded(node, ended.call);
+    ended.then.run();
+  }
+
+  private final class ServerEnd extends EmbeddedChannel {
+    private static final SocketAddress ADDRESS =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    @Override
+    protected void handleOutboundMessage(Object message) {
+      ByteBuf buffer = (ByteBuf) message;
+      byte[] bytes = ByteBufUtil.getBytes(buffer);
+      buffer.release();
+      time.after(delayNanos, () -> onBytes(bytes));
+    }
+
+    @Override
+    protected SocketAddress localAddress0() {
+      return ADDRESS;
+    }
+
+    @Override
+    protected SocketAddress remoteAddress0() {
+      return ADDRESS;
+    }
+  }
+}

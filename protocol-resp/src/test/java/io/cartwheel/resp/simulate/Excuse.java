@@ -1,0 +1,59 @@
+package io.cartwheel.resp.simulate;
+
+/** The anomalies that oracles may accept, each with the sentence that admits it. */
+enum Excuse {
+  TWO_COORDINATORS(
+      "using/transactions-and-scripts.md",
+      "A key has two coordinators in the following cases. Two transactions that watched the same"
+          + " version, or two `SETNX` commands, can then both succeed and leave siblings."),
+
+  FALLBACKS(
+      "concepts/guarantees.md",
+      "A read or a write can miss a value that fallbacks have stored until they have handed it to"
+          + " the owners."),
+
+  SIBLINGS(
+      "concepts/guarantees.md",
+      "While nodes fail, are suspended or lose contact, plain writes of one key can become siblings, because they may not all pass through one coordinator."),
+
+  IN_DOUBT(
+      "using/transactions-and-scripts.md",
+      "It can also take effect later, concurrently with commands that did not see it: strings then"
+          + " get siblings, and an item can be moved twice."),
+
+  PARTIAL_RESULT(
+      "using/transactions-and-scripts.md",
+      "A partial result is visible only if no node with the whole transaction answers."),
+
+  POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
+
+  STALE_WAITER(
+      "using/collections.md",
+      "So does, once, a node whose client stopped waiting while the coordinator could not be told."),
+
+  POP_IN_DOUBT(
+      "using/collections.md",
+      "As in Redis, an item is lost if its client disconnects while the reply is on its way. It can"
+          + " also be lost if the pop ends in `-NOQUORUM`.");
+
+  /** Relative to the directory of the manual. */
+  final String page;
+
+  final String sentence;
+
+  Excuse(String page, String sentence) {
+
+    this.page = page;
+    this.sentence = sentence;
+  }
+
+  /** Whether the faults of a run can cause the anomaly. */
+  boolean appliesTo(Setup setup) {
+    return switch (this) {
+      case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
+      case SIBLINGS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER -> setup.losesNodes();
+      case FALLBACKS -> setup.losesNodes() && setup.nodes() > Setup.N;
+      case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);
+    };
+  }
+}

@@ -1,0 +1,150 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** Turns each fault of a run on and off at random times, independently of the others. */
+final class FaultInjector {
+  /** Shorter and longer than each of the timeouts. */
+  private static final List<Integer> DURATIONS_MILLIS =
+      List.of(5, 100, 250, 400, 800, 1_500, 2_500);
+
+  /**
+   * Also enough for a restarted node to connect, so that {@link Fault#KILL} misses one node only.
+   */
+  private static final long MIN_GAP_MILLIS = 300;
+
+  private static final long MAX_GAP_MILLIS = 1_000;
+  private static final long MAX_DELAY_NANOS = 500_000_000;
+
+  private final Simulation simulation;
+  private final SplittableRandom random;
+  private final VirtualNetwork network;
+  private final List<SimulatedNode> nodes;
+
+  /** For each fault that is on, what ends it. */
+  private final Map<Fault, Runnable> active = new EnumMap<>(Fault.class);
+
+  /** How many of a hundred messages each message fault hits while it is on. */
+  private final int percent;
+
+  private boolean stopped;
+
+  FaultInjector(Simulation simulation, VirtualNetwork network) {
+    this.simulation = simulation;
+    this.random = simulation.time.newRandom();
+    this.network = network;
+    this.nodes = simulation.nodes;
+    this.percent = random.nextInt(1, 20);
+  }
+
+  void start() {
+    network.setWeather(this::passage);
+    simulation.setup.faults().forEach(this::beginLater);
+  }
+
+  /** Ends all faults for good. */
+  void stop() {
+    stopped = true;
+    List.copyOf(active.keySet()).forEach(this::end);
+  }
+
+  private void beginLater(Fault fault) {
+    SimulatedTime time = simulation.time;
+    time.afterMillis(
+        random.nextLong(MIN_GAP_MILLIS, MAX_GAP_MILLIS),
+        () -> time.after(simulation.clients.nanosToBurst(), () -> begin(fault)));
+  }
+
+  private void begin(Fault fault) {
+    if (!stopped) {
+      simulation.log(() -> fault + " begins");
+      active.put(fault, inject(fault));
+      simulation.time.afterMillis(
+          DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size())), () -> end(fault));
+    }
+  }
+
+  private void end(Fault fault) {
+    Runnable undo = active.remove(fault);
+    if (undo != null) {
+      simulation.log(() -> fault + " ends");
+      undo.run();
+      beginLater(fault);
+    }
+  }
+
+  /** Returns what ends the fault. */
+  private Runnable inject(Fault fault) {
+    SimulatedNode victim = nodes.get(random.nextInt(nodes.size()));
+    List<SimulatedNode> group =
+        nodes.stream().filter(node -> node == victim || random.nextInt(3) == 0).toList();
+    return switch (fault) {
+      case LOST, DOUBLED, LATE -> () -> {};
+      case CUT -> cut(group);
+      case ONE_WAY -> mute(victim);
+      case KILL -> kill(List.of(victim));
+      case KILL_MANY -> kill(group);
+      case PAUSE -> pause(victim);
+      case DISCONNECT -> {
+        simulation.clients.resetSome();
+        yield () -> {};
+      }
+    };
+  }
+
+  private Runnable cut(List<SimulatedNode> group) {
+    simulation.log(() -> group + " are cut off");
+    for (SimulatedNode outside : nodes) {
+      if (!group.contains(outside)) {
+        group.forEach(inside -> network.cut(inside.address, outside.address));
+      }
+    }
+    return this::repairLinks;
+  }
+
+  private Runnable mute(SimulatedNode from) {
+    SimulatedNode to =
+        nodes.get((nodes.indexOf(from) + random.nextInt(1, nodes.size())) % nodes.size());
+    simulation.log(() -> from + " cannot send to " + to);
+    network.mute(from.address, to.address);
+    return this::repairLinks;
+  }
+
+  private void repairLinks() {
+    network.heal();
+    network.setWeather(this::passage);
+  }
+
+  private Runnable kill(List<SimulatedNode> victims) {
+    simulation.log(() -> victims + " are killed");
+    victims.forEach(SimulatedNode::kill);
+    return () -> victims.forEach(SimulatedNode::start);
+  }
+
+  private Runnable pause(SimulatedNode victim) {
+    simulation.log(() -> victim + " is paused");
+    return victim.isRunning() ? victim.pause() : () -> {};
+  }
+
+  private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
+    if (hits(Fault.LOST)) {
+      return new VirtualNetwork.Passage(List.of(), false);
+    } else if (hits(Fault.DOUBLED)) {
+      // The copy must not hold up the messages behind it: that would be the next fault.
+      return new VirtualNetwork.Passage(
+          List.of(delayNanos, random.nextLong(MAX_DELAY_NANOS)), true);
+    }
+    return new VirtualNetwork.Passage(
+        List.of(hits(Fault.LATE) ? random.nextLong(MAX_DELAY_NANOS) : delayNanos), false);
+  }
+
+  private boolean hits(Fault fault) {
+    return active.containsKey(fault) && random.nextInt(100) < percent;
+  }
+}

@@ -1,0 +1,146 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.node.NodeSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Producers push unique jobs, and workers block for them. Each job must be delivered once, and no
+ * worker may sleep while a job waits.
+ */
+final class QueueWorkload implements Workload {
+  private static final String DONE = "{work}:done";
+
+  /** Far less than the interval of the polling that makes up for a lost wake-up. */
+  private static final long MAX_WAIT_MILLIS = 500;
+
+  private final Simulation simulation;
+  private final List<String> queues;
+  private final boolean moves;
+
+  /** In seconds. Workers that time out come back for jobs, and so would hide a lost wake-up. */
+  private final String timeout;
+
+  private final List<Job> jobs = new ArrayList<>();
+  private int popsInDoubt;
+
+  /**
+   * @param id its index in {@link #jobs}
+   */
+  private record Job(int id, Call push, List<Call> deliveries) {}
+
+  /** Workers take jobs from two slots with BLPOP. */
+  static QueueWorkload popping(Simulation simulation) {
+    return new QueueWorkload(simulation, List.of("jobs:urgent", "jobs:normal"), false);
+  }
+
+  /** Workers move jobs to another list with BLMOVE, which must not lose any. */
+  static QueueWorkload moving(Simulation simulation) {
+    return new QueueWorkload(simulation, List.of("{work}:todo"), true);
+  }
+
+  private QueueWorkload(Simulation simulation, List<String> queues, boolean moves) {
+    this.simulation = simulation;
+    this.queues = queues;
+    this.moves = moves;
+    this.timeout = simulation.any(List.of("0", "0", "0.15"));
+    simulation.clients.add(2, this::produce);
+    simulation.clients.addWorkers(simulation.random.nextInt(1, 5), this::work);
+  }
+
+  private void produce(Connection connection, Runnable done) {
+    List<Integer> ids =
+        IntStream.range(jobs.size(), jobs.size() + simulation.any(List.of(1, 1, 3)))
+            .boxed()
+            .toList();
+    Call push = new Call("RPUSH", simulation.any(queues), ids);
+    ids.forEach(id -> jobs.add(new Job(id, push, new ArrayList<>())));
+    connection.send(push, done);
+  }
+
+  private void work(Connection connection, Runnable done) {
+    Call pop =
+        moves
+            ? new Call("BLMOVE", queues, DONE, "LEFT", "RIGHT", timeout)
+            : new Call("BLPOP", queues, timeout);
+    connection.send(
+        pop,
+        () -> {
+          List<String> reply = pop.texts();
+          if (pop.isAcknowledged() && !reply.isEmpty()) {
+            jobs.get(Integer.parseInt(reply.get(reply.size() - 1))).deliveries.add(pop);
+          } else if (pop.isUnknown()) {
+            popsInDoubt++;
+          }
+          done.run();
+        });
+  }
+
+  /** How long a job waits if every node has left a stale waiter in the queue. */
+  private long maxHeldUpMillis() {
+    return MAX_WAIT_MILLIS
+        + simulation.setup.nodes() * 4L * NodeSettings.Timeouts.DEFAULTS.replica();
+  }
+
+  @Override
+  public void checkRecovered() {
+    simulation.time.advanceMillis(maxHeldUpMillis());
+    for (String queue : queues) {
+      Call left = simulation.query("LRANGE", queue, 0, -1);
+      if (!left.items().isEmpty()) {
+        throw new AssertionError("workers sleep beside jobs: " + left);
+      }
+    }
+  }
+
+  @Override
+  public void check() {
+    checkRecovered();
+    jobs.forEach(this::checkDeliveries);
+    List<Job> undelivered =
+        jobs.stream().filter(job -> job.push.isAcknowledged() && job.deliveries.isEmpty()).toList();
+    if (undelivered.size() > popsInDoubt
+        || !undelivered.stream()
+            .allMatch(job -> simulation.excuses(job.push, Excuse.POP_IN_DOUBT))) {
+      throw new AssertionError(
+          "with " + popsInDoubt + " pops in doubt, no worker got " + undelivered);
+    }
+    if (moves) {
+      List<String> moved = simulation.query("LRANGE", DONE, 0, -1).texts();
+      jobs.forEach(job -> checkMoved(job, Collections.frequency(moved, Integer.toString(job.id))));
+    }
+  }
+
+  private void checkDeliveries(Job job) {
+    if (job.deliveries.isEmpty()) {
+      return;
+    }
+    if (job.push.isRefused()) {
+      throw new AssertionError("a refused push has taken effect: " + job);
+    }
+    if (job.deliveries.size() > 1
+        && !simulation.excuses(job.push, Excuse.POPPED_TWICE, Excuse.FALLBACKS)) {
+      throw new AssertionError("delivered twice: " + job);
+    }
+    long waitedMillis =
+        TimeUnit.NANOSECONDS.toMillis(job.deliveries.get(0).endedNanos - job.push.endedNanos);
+    if (job.push.healthy
+        && waitedMillis > MAX_WAIT_MILLIS
+        && !(waitedMillis <= maxHeldUpMillis() && simulation.excuses(Excuse.STALE_WAITER))) {
+      throw new AssertionError("no worker was woken for " + job);
+    }
+  }
+
+  private void checkMoved(Job job, int copies) {
+    int least = Math.max(job.deliveries.size(), job.push.isAcknowledged() ? 1 : 0);
+    int most = job.push.isRefused() ? 0 : Math.max(job.deliveries.size(), 1);
+    boolean mayBeRepeated = most > 0 && copies <= most + popsInDoubt;
+    if (copies < least
+        || (copies > most && !(mayBeRepeated && simulation.excuses(job.push, Excuse.IN_DOUBT)))) {
+      throw new AssertionError(DONE + " has " + copies + " copies of " + job);
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.cartwheel.resp.simulate;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.node.NodePorts;
+import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.catalogue.Commands;
+import io.cartwheel.resp.fake.FakeConfig;
+import io.cartwheel.resp.fake.FakeProcess;
+import io.cartwheel.resp.server.Backend;
+import io.cartwheel.resp.server.FrontEnd;
+import io.cartwheel.resp.server.ServerLimits;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A machine with its disk, on which a server process comes and goes. */
+final class SimulatedNode {
+  private static final CommandTable COMMANDS = Commands.table();
+  private static final int PARTITIONS = 16;
+  private static final Keyspaces KEYSPACES =
+      new Keyspaces(
+          List.of(
+              new Keyspace(
+                  "", Setup.N, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC)));
+
+  /** The defaults, but for anti-entropy every few seconds, so that a run converges soon. */
+  private static final NodeSettings.Repair REPAIR =
+      new NodeSettings.Repair(256L << 20, 10_800_000, 4_000, 60_000);
+
+  final String name;
+  final String address;
+  private final Setup setup;
+  private final SimulatedTime time;
+  private final VirtualNetwork network;
+  private final StorageEngine disk;
+  private @Nullable ServerProcess process;
+
+  /** One run of the server, from its start until it is killed. */
+  record ServerProcess(
+      Node node,
+      FrontEnd frontEnd,
+      List<FakeEventLoop> loops,
+      FakeEventLoop control,
+      List<Runnable> onKilled) {
+    void forEachLoop(Consumer<FakeEventLoop> action) {
+      loops.forEach(action);
+      action.accept(control);
+    }
+  }
+
+  SimulatedNode(
+      int index, Setup setup, SimulatedTime time, VirtualNetwork network, Path directory) {
+    this.name = "n" + index;
+    this.address = address(index);
+    this.setup = setup;
+    this.time = time;
+    this.network = network;
+    this.disk = StorageEngines.open("memory", directory.resolve(name), Node.TABLES, Map.of());
+  }
+
+  private static String address(int index) {
+    return "10.0.0." + (index + 1) + ":16379";
+  }
+
+  boolean isRunning() {
+    return process != null;
+  }
+
+  /** Whether it runs and has its ring. */
+  boolean isServing() {
+    return process != null && process.node.ring().ownership() != null;
+  }
+
+  boolean reachesAll() {
+    return isServing()
+        && process().node.ring().members().stream().filter(RingView.Peer::reachable).count()
+            == setup.nodes();
+  }
+
+  ServerProcess process() {
+    return Objects.requireNonNull(process, name);
+  }
+
+  /** Starts a process, unless one is running. */
+  void start() {
+    if (process != null) {
+      return;
+    }
+    List<FakeEventLoop> loops = Stream.generate(time::newLoop).limit(setup.loops()).toList();
+    FakeEventLoop control = time.newLoop();
+    Executor threads = time.newExecutor(1, 3);
+    // Disk work that a killed process has asked for is not done.
+    Executor io =
+        task ->
+            threads.execute(
+                () -> {
+                  if (process != null && process.control == control) {
+                    task.run();
+                  }
+                });
+    MetricRegistry metrics = new MetricRegistry();
+    NodePorts ports =
+        new NodePorts(
+            time,
+            List.<EventLoop>copyOf(loops),
+            control,
+            network.forProcess(control, loops),
+            disk,
+            DiskSpace.AMPLE,
+            io,
+            io,
+            time.newRandom());
+    Node node =
+        new Node(
+            settings(),
+            ports,
+            Commands.updates(),
+            metrics,
+            cause -> {
+              throw new AssertionError(name + " has stopped itself", cause);
+            });
+    node.start();
+    ServerFacts facts =
+        new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory", "", loops.size(), "none", 1);
+    Backend backend =
+        new Backend(
+            node.coordinator(),
+            node.notices(),
+            node.ring(),
+            new FakeConfig(),
+            facts,
+            new FakeProcess(),
+            metrics,
+            time);
+    ServerLimits limits = ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request());
+    process =
+        new ServerProcess(
+            node,
+            new FrontEnd(backend, COMMANDS, loops, limits),
+            loops,
+            control,
+            new ArrayList<>());
+  }
+
+  private NodeSettings settings() {
+    List<String> seeds =
+        IntStream.range(0, setup.nodes()).mapToObj(SimulatedNode::address).toList();
+    return new NodeSettings(
+        "simulated",
+        PARTITIONS,
+        KEYSPACES,
+        new NodeSettings.Self(new NodeName(name), "", 1, address, address + "0", address + "1"),
+        new NodeSettings.Peering(List.of(), 0, seeds, ""),
+        NodeSettings.Timeouts.DEFAULTS,
+        NodeSettings.Limits.DEFAULTS,
+        REPAIR);
+  }
+
+  /** As {@code kill -9}: committed rows stay, and peers and clients see their connections end. */
+  void kill() {
+    if (process != null) {
+      process.forEachLoop(FakeEventLoop::stop);
+      process.onKilled.forEach(Runnable::run);
+      network.kill(address);
+      process = null;
+    }
+  }
+
+  /** As {@code kill -STOP}; returns what resumes the process. */
+  Runnable pause() {
+    ServerProcess paused = process();
+    paused.forEachLoop(FakeEventLoop::pause);
+    return () -> paused.forEachLoop(FakeEventLoop::resume);
+  }
+
+  void close() {
+    kill();
+    disk.close();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,228 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.node.NodeProbe;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seed from beginning to end: the workloads run under the seed's faults, the cluster recovers,
+ * they run again without faults, and their oracles judge.
+ */
+final class Simulation {
+  /** By name, in a fixed order. */
+  static final Map<String, Function<Simulation, Workload>> WORKLOADS =
+      new TreeMap<>(
+          Map.of(
+              "append",
+              AppendWorkload::new,
+              "transfer",
+              TransferWorkload::new,
+              "increment",
+              IncrementWorkload::new,
+              "blpop",
+              QueueWorkload::popping,
+              "blmove",
+              QueueWorkload::moving,
+              "pipeline",
+              PipelineWorkload::new,
+              "overwrite",
+              OverwriteWorkload::new));
+
+  /** The errors that faults may cause. Workloads judge {@code -CONFLICT} themselves. */
+  private static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
+
+  private static final long FAULTY_MILLIS = 5_000;
+  private static final long HEALTHY_MILLIS = 600;
+
+  /** Longer than a node takes to poll for a wake-up that was lost. */
+  private static final long RECOVERY_MILLIS = 11_000;
+
+  private static final long LIMIT_MILLIS = 60_000;
+  private static final long POLL_MILLIS = 20;
+
+  final Setup setup;
+  final SimulatedTime time;
+  final SplittableRandom random;
+  final List<SimulatedNode> nodes = new ArrayList<>();
+  final Clients clients;
+  private final FaultInjector faults;
+  private final boolean verbose;
+  private final Map<String, Long> counts = new TreeMap<>();
+  private boolean healthy = true;
+
+  /**
+   * @param trace a hash of all events and replies
+   * @param counts of outcomes and excuses, by name
+   */
+  record Report(long trace, Map<String, Long> counts) {}
+
+  private Simulation(Setup setup, Path directory, boolean verbose) {
+    this.setup = setup;
+    this.verbose = verbose;
+    this.time = new SimulatedTime(setup.seed());
+    this.random = time.newRandom();
+    VirtualNetwork network = new VirtualNetwork(time, this::throughCodec);
+    for (int i = 0; i < setup.nodes(); i++) {
+      nodes.add(new SimulatedNode(i, setup, time, network, directory));
+    }
+    this.clients = new Clients(this);
+    this.faults = new FaultInjector(this, network);
+  }
+
+  /**
+   * @param workloads names from {@link #WORKLOADS}
+   * @param directory an empty one, for the nodes
+   * @param verbose whether to print every fault and command
+   * @throws AssertionError if a guarantee is violated
+   */
+  static Report run(Setup setup, List<String> workloads, Path directory, boolean verbose) {
+    Simulation simulation = new Simulation(setup, directory, verbose);
+    try {
+      simulation.runPhases(workloads);
+      return new Report(simulation.time.trace(), simulation.counts);
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
+  private void runPhases(List<String> names) {
+    nodes.forEach(SimulatedNode::start);
+    awaitConvergence();
+    List<Workload> workloads = names.stream().map(name -> WORKLOADS.get(name).apply(this)).toList();
+
+    healthy = setup.faults().isEmpty();
+    faults.start();
+    runLoad(FAULTY_MILLIS);
+    faults.stop();
+    awaitConvergence();
+    time.advanceMillis(healthy ? 0 : RECOVERY_MILLIS);
+    healthy = true;
+    workloads.forEach(Workload::checkRecovered);
+
+    runLoad(HEALTHY_MILLIS);
+    awaitConvergence();
+    workloads.forEach(Workload::check);
+    await(
+        "end of all requests in the nodes",
+        () -> servers().allMatch(node -> NodeProbe.leftovers(node) == null));
+  }
+
+  private void runLoad(long millis) {
+    clients.setLoad(true);
+    time.advanceMillis(millis);
+    clients.setLoad(false);
+  }
+
+  private void awaitConvergence() {
+    await("reply to every command", clients::areIdle);
+    await("contact between all nodes", () -> nodes.stream().allMatch(SimulatedNode::reachesAll));
+    await("equal replicas", () -> NodeProbe.treeDifference(servers().toList()) == null);
+  }
+
+  private Stream<Node> servers() {
+    return nodes.stream().map(node -> node.process().node());
+  }
+
+  /** Lets time pass until the condition holds. */
+  void await(String what, BooleanSupplier condition) {
+    for (long waited = 0; !condition.getAsBoolean(); waited += POLL_MILLIS) {
+      if (waited >= LIMIT_MILLIS) {
+        throw new AssertionError("no " + what + " within " + LIMIT_MILLIS + " ms");
+      }
+      time.advanceMillis(POLL_MILLIS);
+    }
+  }
+
+  /** Only the length enters the trace: a script travels with a truly random seed for Lua. */
+  private Message throughCodec(Message message) {
+    byte[] bytes = Wire.bytes(message);
+    time.note(bytes.length);
+    return Wire.message(bytes);
+  }
+
+  /** Connects to any serving node; null if there is none. */
+  @Nullable Connection connect() {
+    List<SimulatedNode> serving = nodes.stream().filter(SimulatedNode::isServing).toList();
+    return serving.isEmpty() ? null : new Connection(this, any(serving));
+  }
+
+  /** Runs a command to its end, for an oracle that reads the recovered cluster. */
+  Call query(Object... words) {
+    Call call = new Call(words);
+    Connection connection = Objects.requireNonNull(connect());
+    connection.send(call, connection::reset);
+    await("reply to " + call, () -> !connection.isOpen());
+    return call;
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** So many different choices, in random order. */
+  <T> List<T> some(int count, List<T> choices) {
+    return random.ints(0, choices.size()).distinct().limit(count).mapToObj(choices::get).toList();
+  }
+
+  /** Whether no fault is at work, and none will be. */
+  boolean isHealthy() {
+    return healthy;
+  }
+
+  /** Whether one of the excuses applies to an anomaly that a call has shown. */
+  boolean excuses(Call call, Excuse... candidates) {
+    return !call.healthy && excuses(candidates);
+  }
+
+  /** Whether one of the excuses applies to an anomaly that faults may have left behind. */
+  boolean excuses(Excuse... candidates) {
+    for (Excuse excuse : candidates) {
+      if (excuse.appliesTo(setup)) {
+        count(excuse.name());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The oracle for all commands: only faults cause errors, and only the documented ones. */
+  void onEnded(SimulatedNode node, Call call) {
+    log(() -> node + " " + call);
+    count(call.outcome.name());
+    boolean mayFail = !call.healthy && setup.losesNodes();
+    for (String text : call.texts()) {
+      boolean isAllowed =
+          text.startsWith("-CONFLICT")
+              || (mayFail && FAULT_ERRORS.stream().anyMatch(text::startsWith));
+      if (text.matches("-[A-Z].*") && !isAllowed) {
+        throw new AssertionError("unexpected error at " + node + ": " + call);
+      }
+    }
+  }
+
+  private void count(String name) {
+    counts.merge(name, 1L, Long::sum);
+  }
+
+  void log(Supplier<String> line) {
+    if (verbose) {
+      System.out.printf(Locale.ROOT, "%10.6f %s%n", time.monotonicNanos() / 1e9, line.get());
+    }
+  }
+}

@@ -1,7 +1,0 @@
-<configuration>
-  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n%ex{short}</pattern></encoder>
-  </appender>
-  <logger name="io.cartwheel" level="INFO"/>
-  <root level="WARN"><appender-ref ref="out"/></root>
-</configuration>
