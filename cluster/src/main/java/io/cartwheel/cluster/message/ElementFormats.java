@@ -68,16 +68,16 @@ final class ElementFormats {
               123,
               ElementsCompared.class,
               (out, m) -> {
-                Fields.list(
-                    out.writeLong(m.id()),
-                    m.parts(),
-                    (to, part) -> to.writeBytes(part.from()).writeLong(part.digest()));
+                out.writeLong(m.id())
+                    .writeList(
+                        m.parts(),
+                        (to, part) -> to.writeBytes(part.from()).writeLong(part.digest()));
                 out.writeBoolean(m.areSingle()).writeBytes(m.until());
               },
               in ->
                   new ElementsCompared(
                       in.readLong(),
-                      Fields.list(in, from -> new ElementPart(name(from), from.readLong())),
+                      in.readList(from -> new ElementPart(name(from), from.readLong())),
                       in.readBoolean(),
                       name(in))));
 

@@ -27,23 +27,23 @@ final class NoticeFormats {
               Notify.class,
               (out, m) -> {
                 out.writeLong(m.id()).writeLong(m.stream()).writeLong(m.number());
-                Fields.list(out, m.notices(), NoticeFormats::write);
+                out.writeList(m.notices(), NoticeFormats::write);
               },
               in ->
                   new Notify(
                       in.readLong(),
                       in.readLong(),
                       in.readLong(),
-                      Fields.list(in, NoticeFormats::read))),
+                      in.readList(NoticeFormats::read))),
           new Format<>(
               101,
               Notified.class,
               (out, m) ->
-                  Fields.list(
-                      out.writeLong(m.id()), m.receivers(), (to, count) -> to.writeVarint(count)),
+                  out.writeLong(m.id())
+                      .writeList(m.receivers(), (to, count) -> to.writeVarint(count)),
               in ->
                   new Notified(
-                      in.readLong(), Fields.list(in, from -> from.readVarint(Integer.MAX_VALUE)))),
+                      in.readLong(), in.readList(from -> from.readVarint(Integer.MAX_VALUE)))),
           new Format<>(
               102,
               Track.class,
@@ -83,9 +83,9 @@ final class NoticeFormats {
       }
     } else if (notice instanceof Notice.Interest interest) {
       out.writeByte(INTEREST).writeLong(interest.events());
-      Fields.list(out, interest.prefixes(), ByteWriter::writeBytes);
+      out.writeList(interest.prefixes(), ByteWriter::writeBytes);
     } else if (notice instanceof Notice.Called called) {
-      Fields.list(out.writeByte(CALLED), called.tickets(), ByteWriter::writeLong);
+      out.writeByte(CALLED).writeList(called.tickets(), ByteWriter::writeLong);
     } else {
       out.writeByte(GAP);
     }
@@ -101,8 +101,8 @@ final class NoticeFormats {
               Fields.entry(in),
               in.readLong(),
               in.readBoolean() ? new RequestId(in.readLong(), in.readVarint()) : null);
-      case INTEREST -> new Notice.Interest(in.readLong(), Fields.list(in, ByteReader::readBytes));
-      case CALLED -> new Notice.Called(Fields.list(in, ByteReader::readLong));
+      case INTEREST -> new Notice.Interest(in.readLong(), in.readList(ByteReader::readBytes));
+      case CALLED -> new Notice.Called(in.readList(ByteReader::readLong));
       case GAP -> new Notice.Gap();
       default -> throw new MalformedException("a notice of kind " + kind);
     };

@@ -198,7 +198,7 @@ final class RowFormats {
   private RowFormats() {}
 
   private static void batch(ByteWriter out, Message.Batch batch) {
-    Fields.list(out, batch.messages(), MessageCodec::write);
+    out.writeList(batch.messages(), MessageCodec::write);
   }
 
   private static Message.Batch readBatch(ByteReader in) {
@@ -219,7 +219,7 @@ final class RowFormats {
     out.writeLong(merge.readTime()).writeBoolean(merge.passesOver());
     nullableName(out, merge.hintFor());
     out.writeBoolean(merge.toDisk());
-    Fields.list(out, merge.replies(), RowFormats::forwarded);
+    out.writeList(merge.replies(), RowFormats::forwarded);
   }
 
   private static Merge readMerge(ByteReader in) {
@@ -232,7 +232,7 @@ final class RowFormats {
         in.readBoolean(),
         nullableName(in),
         in.readBoolean(),
-        Fields.list(in, RowFormats::readForwarded));
+        in.readList(RowFormats::readForwarded));
   }
 
   private static Merged readMerged(ByteReader in) {

@@ -3,6 +3,9 @@ package io.cartwheel.cluster.version;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads what {@link ByteWriter} wrote. Whatever the bytes are, a method returns a value or throws
@@ -118,6 +121,13 @@ public final class ByteReader {
     return (int) count;
   }
 
+  /** The same for a number that {@link ByteWriter#writeInt} wrote. */
+  public int readSize() {
+    int count = readInt();
+    need(count);
+    return count;
+  }
+
   /** The next {@code length} bytes. */
   public byte[] readRaw(int length) {
     need(length);
@@ -130,6 +140,34 @@ public final class ByteReader {
   /** Bytes after their length. */
   public byte[] readBytes() {
     return readRaw(readCount(1));
+  }
+
+  /** Reads what {@link ByteWriter#writeList} wrote; each item takes a byte at least. */
+  public <T> List<T> readList(Function<ByteReader, T> item) {
+    int count = readCount(1);
+    if (count <= 1) {
+      return count == 0 ? List.of() : List.of(item.apply(this));
+    }
+    List<T> items = new ArrayList<>();
+    for (int left = count; left > 0; left--) {
+      items.add(item.apply(this));
+    }
+    return List.copyOf(items);
+  }
+
+  /** The array that is read, for a caller that refers to bytes where they lie. */
+  public byte[] array() {
+    return bytes;
+  }
+
+  /** The index of the next byte in {@link #array}. */
+  public int position() {
+    return position;
+  }
+
+  public void skip(int length) {
+    need(length);
+    position += length;
   }
 
   /** Passes over bytes after their length. */

@@ -5,6 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A growing array of bytes. Fixed-width numbers are big-endian; a varint is an unsigned LEB128 of
@@ -26,7 +28,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter(int capacityBytes) {
-    this.bytes = new byte[Math.max(capacityBytes, 16)];
+    this.bytes = new byte[capacityBytes];
   }
 
   /** Writes the low eight bits. */
@@ -68,7 +70,7 @@ public final class ByteWriter {
     if (value < 0) {
       throw new IllegalArgumentException("varint " + value);
     }
-    reserve(9);
+    reserve(sizeOfVarint(value));
     byte[] to = bytes;
     int at = size;
     long rest = value;
@@ -101,6 +103,29 @@ public final class ByteWriter {
   /** Writes the text's UTF-8 form like {@link #writeBytes}. */
   public ByteWriter writeString(String value) {
     return writeBytes(value.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Writes the number of items as a varint, then each. */
+  public <T> ByteWriter writeList(List<T> items, BiConsumer<ByteWriter, T> item) {
+    writeVarint(items.size());
+    for (int i = 0; i < items.size(); i++) {
+      item.accept(this, items.get(i));
+    }
+    return this;
+  }
+
+  /** How many bytes {@link #writeBytes} writes for so many. */
+  public static int sizeOfBytes(int length) {
+    return sizeOfVarint(length) + length;
+  }
+
+  private static int sizeOfVarint(long value) {
+    return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+  }
+
+  /** What has been written, without a copy if it fills the capacity; nothing is written after. */
+  public byte[] finish() {
+    return size == bytes.length ? bytes : toByteArray();
   }
 
   /** Bytes written so far. */

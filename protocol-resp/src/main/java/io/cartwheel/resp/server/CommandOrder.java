@@ -48,6 +48,7 @@ final class CommandOrder {
     private int waitsFor;
     private boolean hasBegun;
     private boolean isAwaitedByMessage;
+    private boolean followsWrite;
     private List<Ticket> whenBegun = List.of();
     private List<Ticket> whenFinished = List.of();
     private int unbegunAt;
@@ -67,6 +68,11 @@ final class CommandOrder {
     /** Whether it keeps its place by itself behind an earlier such command that has begun. */
     boolean isBatched() {
       return false;
+    }
+
+    /** Whether an earlier write on one of its keys had not ended when it arrived. */
+    final boolean followsWrite() {
+      return followsWrite;
     }
 
     final Order order() {
@@ -269,6 +275,7 @@ final class CommandOrder {
     if (writer != null && writer.isOver) {
       writer = null;
     }
+    ticket.followsWrite |= writer != null;
     if (writer != null && !(ticket.write && ticket.isBatched() && writer.ticket.isBatched())) {
       waitForEnd(writer.ticket, ticket);
     } else if (writer != null && !writer.ticket.hasBegun) {

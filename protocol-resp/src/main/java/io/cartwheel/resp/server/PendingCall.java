@@ -172,7 +172,11 @@ final class PendingCall extends CommandOrder.Ticket
 
   @Override
   boolean isBatched() {
-    return spec != null && KeyPipelines.takes(spec) && !mayBlock() && keys().size() == 1;
+    return spec != null
+        && KeyPipelines.takes(spec, followsWrite())
+        && !mayBlock()
+        && order() == Order.KEYS
+        && keys().size() == 1;
   }
 
   /** Whether it is an item of another's reply. */

@@ -58,8 +58,8 @@ final class TrackedCalls {
     if (plan instanceof Plan.Steps steps) {
       return new Plan.Steps(
           (Plan.Single) signed(steps.first(), tracker),
-          reply -> {
-            Plan next = steps.sequel().after(reply);
+          result -> {
+            Plan next = steps.sequel().after(result);
             return next == null ? null : signed(next, tracker);
           },
           steps.atOnce());

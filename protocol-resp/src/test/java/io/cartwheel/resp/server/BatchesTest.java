@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Failure;
@@ -7,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A pipeline on one collection travels in few requests, and is as if it did not. */
 @Timeout(60)
@@ -21,6 +24,46 @@ class BatchesTest {
           ":1\r\n-WRONGTYPE Operation against a key holding the wrong kind of value\r\n:2\r\n$1\r\na\r\n$1\r\nb\r\n"
               .repeat(40));
       assertTrue(server.coordinator.requests() < 50, server.coordinator.requests() + " requests");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    LPUSH k a      | LTRIM k 1 0                    | :1 | +OK
+    ZADD k 1 a     | ZREMRANGEBYSCORE k -inf 1      | :1 | :1
+    SET k v        | SET k w                        | +OK | +OK
+    APPEND k v     | GETDEL k                       | :1 | $1,v
+    HSET k f v     | PEXPIREAT k 1                  | :1 | :1
+    """)
+  void pipelineOnOneKey_isBatchedWhateverTheCommand(
+      String first, String second, String firstReply, String secondReply) throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      client.send((first + "\r\n" + second + "\r\n").repeat(100));
+      client.expect((firstReply + "," + secondReply + ",").replace(",", "\r\n").repeat(100));
+      assertTrue(server.coordinator.requests() < 50, server.coordinator.requests() + " requests");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HSET k f v, true",
+    "SADD k a, true",
+    "ZADD k CH 1 a, true",
+    "ZADD k NX 1 a, false",
+    "HSETNX k f v, false",
+    "HINCRBY k f 1, false",
+    "LPUSH k a, false"
+  })
+  void onlyOverwritesOfElements_mayBeRetried(String command, boolean mayBeRetried)
+      throws Exception {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      client.send(command + "\r\n").expect(":1\r\n");
+      assertEquals(mayBeRetried, server.coordinator.lastWrite.kind().isRepeatable());
     }
   }
 

@@ -1,14 +1,13 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.Coded;
-import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import java.util.List;
  * @param expiryMillis of the result
  */
 public record CombineBitsUpdate(Operator operator, List<Integer> sources, long expiryMillis)
-    implements CommandUpdate {
+    implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(31, CombineBitsUpdate::read);
 
   /** How bits are combined. */
@@ -74,7 +73,7 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
   private static Decision decision(List<Reading> current, Change first, Reply reply) {
     List<Change> changes = new ArrayList<>(Collections.nCopies(current.size(), Change.NONE));
     changes.set(0, first);
-    return new Decision(changes, ReplyBytes.encode(reply));
+    return new Decision(changes, reply);
   }
 
   private byte[] combine(List<byte[]> values) {
@@ -121,18 +120,18 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(13 + 4 * sources.size());
-    out.u8(operator.code()).i64(expiryMillis).i32(sources.size());
-    sources.forEach(out::i32);
-    return out.toBytes();
+    ByteWriter out = OPCODE.begin(13 + 4 * sources.size());
+    out.writeByte(operator.code()).writeLong(expiryMillis).writeInt(sources.size());
+    sources.forEach(out::writeInt);
+    return out.finish();
   }
 
-  private static CombineBitsUpdate read(FieldReader in) {
-    Operator operator = Coded.of(Operator.values(), in.u8());
-    long expiryMillis = in.i64();
+  private static CombineBitsUpdate read(ByteReader in) {
+    Operator operator = Coded.of(Operator.values(), in.readByte());
+    long expiryMillis = in.readLong();
     List<Integer> sources = new ArrayList<>();
-    for (int left = in.i32(); left > 0; left--) {
-      sources.add(in.i32());
+    for (int left = in.readInt(); left > 0; left--) {
+      sources.add(in.readInt());
     }
     if (sources.isEmpty()) {
       throw new IllegalArgumentException("no sources");

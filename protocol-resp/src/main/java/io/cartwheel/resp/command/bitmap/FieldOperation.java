@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.Coded;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.protocol.Reply;
 
 /**
@@ -129,24 +129,28 @@ public record FieldOperation(
     return number > max() ? 1 : number < min() ? -1 : 0;
   }
 
-  void write(FieldWriter out) {
-    out.u8(action.code()).i64(offset).u8(bits).u8(signed ? 1 : 0).i64(operand);
-    out.u8(overflow.code());
+  void write(ByteWriter out) {
+    out.writeByte(action.code())
+        .writeLong(offset)
+        .writeByte(bits)
+        .writeBoolean(signed)
+        .writeLong(operand);
+    out.writeByte(overflow.code());
   }
 
   /**
    * @throws IllegalArgumentException if the bytes are not an operation
    */
-  static FieldOperation read(FieldReader in) {
-    Action action = Coded.of(Action.values(), in.u8());
-    long offset = in.i64();
-    int bits = in.u8();
-    boolean signed = in.u8() != 0;
-    long operand = in.i64();
+  static FieldOperation read(ByteReader in) {
+    Action action = Coded.of(Action.values(), in.readByte());
+    long offset = in.readLong();
+    int bits = in.readByte();
+    boolean signed = in.readBoolean();
+    long operand = in.readLong();
     if (offset < 0 || bits < 1 || bits > (signed ? 64 : 63)) {
       throw new IllegalArgumentException("no integer of " + bits + " bits at " + offset);
     }
-    Overflow overflow = Coded.of(Overflow.values(), in.u8());
+    Overflow overflow = Coded.of(Overflow.values(), in.readByte());
     return new FieldOperation(action, offset, bits, signed, operand, overflow);
   }
 }

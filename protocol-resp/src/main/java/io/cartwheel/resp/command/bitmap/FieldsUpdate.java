@@ -1,9 +1,9 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -61,17 +61,17 @@ public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long n
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(13 + FieldOperation.ENCODED_BYTES * operations.size());
-    out.u8(bare ? 1 : 0).i64(newExpiryMillis).i32(operations.size());
+    ByteWriter out = OPCODE.begin(13 + FieldOperation.ENCODED_BYTES * operations.size());
+    out.writeBoolean(bare).writeLong(newExpiryMillis).writeInt(operations.size());
     operations.forEach(operation -> operation.write(out));
-    return out.toBytes();
+    return out.finish();
   }
 
-  private static FieldsUpdate read(FieldReader in) {
-    boolean bare = in.u8() != 0;
-    long newExpiryMillis = in.i64();
+  private static FieldsUpdate read(ByteReader in) {
+    boolean bare = in.readBoolean();
+    long newExpiryMillis = in.readLong();
     List<FieldOperation> operations = new ArrayList<>();
-    for (int left = in.i32(); left > 0; left--) {
+    for (int left = in.readInt(); left > 0; left--) {
       operations.add(FieldOperation.read(in));
     }
     if (operations.isEmpty()) {

@@ -25,6 +25,20 @@ public interface Action {
     return null;
   }
 
+  /** Whether it only sets elements, whatever they hold, so that repeating it does no harm. */
+  default boolean isOverwrite() {
+    return false;
+  }
+
+  /** One that {@link #isOverwrite}. */
+  @FunctionalInterface
+  interface Overwrite extends Action {
+    @Override
+    default boolean isOverwrite() {
+      return true;
+    }
+  }
+
   /** One that only reads, has no words but its keys, and takes them of any slots. */
   interface OfAnySlots extends Action {
     /**

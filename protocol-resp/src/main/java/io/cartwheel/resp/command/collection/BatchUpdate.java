@@ -3,71 +3,80 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
-import io.cartwheel.cluster.version.ByteReader;
-import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on one key, in one step: either all read or all write. It ends early after one that
- * needs more steps, or when it has done much; the others are then sent again.
+ * Commands on one key, in one request. It ends early after one that needs more steps, or when it
+ * has done much; the others are then sent again.
  */
-record BatchUpdate(List<CommandUpdate> commands, boolean isQuery)
-    implements CommandUpdate.OfElements {
-  static final Opcode OPCODE = new Opcode(90, BatchUpdate::read);
+record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
+  static final Opcode OPCODE =
+      new Opcode(
+          90,
+          (in, updates) -> new BatchUpdate(in.readList(one -> updates.decode(one.readBytes()))));
 
   private static final int ENOUGH_ELEMENTS = 1_024;
-  private static final int ENOUGH_REPLY_BYTES = 32 << 10;
+  private static final int ENOUGH_RESULT_BYTES = 32 << 10;
 
-  /** The replies of those that have been carried out, one at least. */
-  static List<byte[]> replies(byte[] answer) {
-    List<byte[]> replies = new ArrayList<>();
-    for (ByteReader in = new ByteReader(answer); in.remaining() > 0; ) {
-      replies.add(in.readBytes());
-    }
-    return replies;
-  }
-
+  /** Yields the results of those that have been executed, one at least. */
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    ByteWriter replies = new ByteWriter();
-    Draft key = keys.get(0);
-    for (int i = 0; i < commands.size(); i++) {
-      byte[] reply;
+  public UpdateResult execute(WorkingSet keys) {
+    Draft draft = usesElements() ? keys.drafts().get(0) : null;
+    List<UpdateResult> results = new ArrayList<>(commands.size());
+    long bytes = 0;
+    for (CommandUpdate command : commands) {
+      UpdateResult result;
       try {
-        reply = commands.get(i).run(keys, events);
-      } catch (NotAtHand missing) {
-        fetchFor(commands.subList(i + 1, commands.size()), key);
-        throw missing;
+        result = command.execute(keys);
+      } catch (NotAtHand miss) {
+        prefetch(commands.subList(results.size() + 1, commands.size()), keys.drafts().get(0));
+        throw miss;
       }
-      replies.writeBytes(reply);
-      if (replies.size() > ENOUGH_REPLY_BYTES
-          || key.occasion().work() > ENOUGH_ELEMENTS
-          || (!isQuery && Unfinished.of(ReplyBytes.decode(reply)) != null)) {
+      results.add(result);
+      bytes += results().sizeOf(result);
+      UpdateResult own = result instanceof UpdateResult.WithKeys keyed ? keyed.result() : result;
+      if (!(own instanceof UpdateResult.Done)
+          || bytes > ENOUGH_RESULT_BYTES
+          || (draft != null && draft.occasion().work() > ENOUGH_ELEMENTS)) {
         break;
       }
     }
-    return replies.toByteArray();
+    return new UpdateResult.Sequence(results);
   }
 
   /** So that the disk is asked for all of them at once; unless they want the same, as pops do. */
-  private static void fetchFor(List<CommandUpdate> later, Draft key) {
+  private static void prefetch(List<CommandUpdate> later, Draft key) {
     for (int i = 0; i < later.size() && key.occasion().work() <= ENOUGH_ELEMENTS; i++) {
       int missing = key.missing();
       try {
-        later.get(i).run(List.of(key.afresh()), null);
+        later
+            .get(i)
+            .execute(WorkingSet.ofDrafts(List.of(key.afresh()), key.occasion().nowMillis(), false));
       } catch (NotAtHand expected) {
         if (key.missing() == missing) {
           return;
         }
       }
     }
+  }
+
+  /** One command that cannot be repeated keeps the whole request from being retried. */
+  @Override
+  public Access access() {
+    Access first = commands.get(0).access();
+    return commands.stream().allMatch(update -> update.access() == first)
+        ? first
+        : Access.READ_MODIFY_WRITE;
+  }
+
+  @Override
+  public boolean usesElements() {
+    return commands.stream().anyMatch(CommandUpdate::usesElements);
   }
 
   @Override
@@ -77,26 +86,14 @@ record BatchUpdate(List<CommandUpdate> commands, boolean isQuery)
 
   @Override
   public int valueBytes() {
-    int bytes = 0;
-    for (CommandUpdate command : commands) {
-      bytes += command.valueBytes();
-    }
-    return bytes;
+    return commands.stream().mapToInt(CommandUpdate::valueBytes).sum();
   }
 
   @Override
   public byte[] encode() {
-    FieldWriter out =
-        OPCODE.begin(valueBytes() + Long.BYTES * commands.size()).i32(commands.size());
-    commands.forEach(command -> out.bytes(command.encode()));
-    return out.u8(isQuery ? 1 : 0).toBytes();
-  }
-
-  private static BatchUpdate read(FieldReader in) {
-    List<CommandUpdate> commands = new ArrayList<>();
-    for (int left = in.count(); left > 0; left--) {
-      commands.add(in.update());
-    }
-    return new BatchUpdate(commands, in.u8() != 0);
+    return OPCODE
+        .begin(valueBytes() + Long.BYTES * commands.size())
+        .writeList(commands, (out, command) -> out.writeBytes(command.encode()))
+        .finish();
   }
 }

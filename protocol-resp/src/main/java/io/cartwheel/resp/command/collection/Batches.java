@@ -7,6 +7,8 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.CommandUpdate.Access;
+import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends the short commands that a loop's connections have for one collection at the end of a turn
- * as one request: to ask the replicas, and to write the head, costs more than such a command. No
- * connection waits for another's earlier ones. On that loop.
+ * Sends the short commands that a loop's connections have for one key at the end of a turn as one
+ * request: the read-check, and a collection's head, cost more than such a command. No connection
+ * waits for another's earlier ones, or loses its retries because of another's. On that loop.
  */
 public final class Batches {
   private static final int MAX_COMMANDS = 128;
@@ -33,8 +35,8 @@ public final class Batches {
 
     PlanExecutor executor();
 
-    /** Those of the first ones that may go together with others; all read, or all write. */
-    List<CollectionUpdate> alike(int most, long maxBytes);
+    /** Those of the first ones that may go together with others; see {@link #canMix}. */
+    List<CommandUpdate> alike(int most, long maxBytes);
 
     /** The first one goes by itself. */
     void sendFirst();
@@ -43,12 +45,12 @@ public final class Batches {
     void sendAlone(int count);
 
     /** The results of the first ones; one at least. */
-    void onAnswered(List<Result<byte[]>> results);
+    void onAnswered(List<Result<UpdateResult>> results);
   }
 
-  private record Part(Source source, List<CollectionUpdate> updates) {}
+  private record Part(Source source, List<CommandUpdate> updates) {}
 
-  private record Kind(Key key, boolean isQuery) {}
+  private record Kind(Key key, Access access) {}
 
   private final EventLoop loop;
   private List<Source> ready = new ArrayList<>();
@@ -73,18 +75,28 @@ public final class Batches {
     }
   }
 
+  /** Whether two commands may share a request. Queries and plain SETs stay among themselves. */
+  static boolean canMix(Access one, Access other) {
+    return one == other || (isComputed(one) && isComputed(other));
+  }
+
+  private static boolean isComputed(Access access) {
+    return access == Access.ELEMENT_OVERWRITE || access == Access.READ_MODIFY_WRITE;
+  }
+
   private void sendAll() {
     List<Source> all = ready;
     ready = new ArrayList<>();
     Map<Kind, Batch> open = new LinkedHashMap<>();
     for (Source source : all) {
-      List<CollectionUpdate> updates = source.alike(MAX_COMMANDS, MAX_BYTES);
+      List<CommandUpdate> updates = source.alike(MAX_COMMANDS, MAX_BYTES);
       if (updates.isEmpty()) {
         source.sendFirst();
         continue;
       }
       Batch batch =
-          open.computeIfAbsent(new Kind(source.key(), updates.get(0).isQuery()), Batch::new);
+          open.computeIfAbsent(
+              new Kind(source.key(), new BatchUpdate(updates).access()), Batch::new);
       batch.add(new Part(source, updates));
       if (batch.updates.size() >= FULL || batch.bytes >= MAX_BYTES) {
         open.remove(batch.kind);
@@ -106,7 +118,7 @@ public final class Batches {
 
     void add(Part part) {
       parts.add(part);
-      for (CollectionUpdate update : part.updates) {
+      for (CommandUpdate update : part.updates) {
         updates.add(update);
         bytes += update.valueBytes();
       }
@@ -120,13 +132,13 @@ public final class Batches {
         first
             .executor()
             .send(
-                new Plan.Write(kind.key, new BatchUpdate(updates, kind.isQuery)),
+                new Plan.Write(kind.key, new BatchUpdate(updates)),
                 result -> onLoop(() -> onAnswered(result)));
       }
     }
 
-    private void onAnswered(Result<byte[]> all) {
-      List<Result<byte[]>> results = resultsOf(all);
+    private void onAnswered(Result<UpdateResult> all) {
+      List<Result<UpdateResult>> results = resultsOf(all);
       int from = 0;
       for (Part part : parts) {
         int to = Math.min(results.size(), from + part.updates.size());
@@ -141,20 +153,19 @@ public final class Batches {
     }
 
     /** None if together they were too much, or one may have spoilt it for all. */
-    private List<Result<byte[]>> resultsOf(Result<byte[]> all) {
+    private List<Result<UpdateResult>> resultsOf(Result<UpdateResult> all) {
       Failure failure = all.failure();
+      if (failure == null && all.value() instanceof UpdateResult.Sequence sequence) {
+        return sequence.results().stream()
+            .map(one -> new Result<>(one, null, all.owners()))
+            .toList();
+      }
       if (failure instanceof Failure.TooLarge
           || failure instanceof Failure.Defect
           || failure instanceof Failure.NoSpace) {
         return List.of();
-      } else if (failure != null) {
-        return Collections.nCopies(updates.size(), all);
       }
-      List<Result<byte[]>> results = new ArrayList<>(updates.size());
-      for (byte[] reply : BatchUpdate.replies(all.value())) {
-        results.add(new Result<>(reply, null, all.owners()));
-      }
-      return results;
+      return Collections.nCopies(updates.size(), all);
     }
   }
 }

@@ -2,12 +2,13 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.BitSet;
 import java.util.List;
@@ -27,10 +28,10 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
     return new Opcode(CODE, in -> read(in, parsers));
   }
 
-  static CollectionUpdate read(FieldReader in, Function<String, Action.@Nullable Parser> parsers) {
+  static CollectionUpdate read(ByteReader in, Function<String, Action.@Nullable Parser> parsers) {
     Invocation invocation = Invocation.read(in);
     return new CollectionUpdate(
-        invocation, actionOf(invocation, parsers.apply(invocation.name())), in.u8() != 0);
+        invocation, actionOf(invocation, parsers.apply(invocation.name())), in.readBoolean());
   }
 
   private static Action actionOf(Invocation invocation, Action.@Nullable Parser parser) {
@@ -48,20 +49,16 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
   }
 
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    byte[] encoded = ReplyBytes.encode(reply(new Step(invocation, keys, events)));
-    return isQuery ? ReplyBytes.withMissed(missing(keys), encoded) : encoded;
+  public UpdateResult execute(WorkingSet keys) {
+    UpdateResult result = new Step(invocation, keys.drafts(), keys.events()).run(action);
+    return isQuery ? new UpdateResult.WithKeys(result, missing(keys.drafts())) : result;
   }
 
-  Reply reply(Step step) {
-    Reply reply;
-    try {
-      reply = action.run(step);
-    } catch (ReplyException refused) {
-      reply = refused.reply();
-    }
-    step.end();
-    return reply;
+  @Override
+  public Access access() {
+    return isQuery
+        ? Access.QUERY
+        : action.isOverwrite() ? Access.ELEMENT_OVERWRITE : Access.READ_MODIFY_WRITE;
   }
 
   private static BitSet missing(List<Draft> keys) {
@@ -95,11 +92,11 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
 
   @Override
   public byte[] encode() {
-    return write(WRITTEN.begin(invocation.sizeBytes())).toBytes();
+    return write(WRITTEN.begin(invocation.sizeBytes())).finish();
   }
 
-  FieldWriter write(FieldWriter out) {
-    return invocation.write(out).u8(isQuery ? 1 : 0);
+  ByteWriter write(ByteWriter out) {
+    return invocation.write(out).writeBoolean(isQuery);
   }
 
   @Override

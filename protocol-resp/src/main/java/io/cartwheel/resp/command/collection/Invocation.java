@@ -3,9 +3,9 @@ package io.cartwheel.resp.command.collection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -61,31 +61,31 @@ record Invocation(
     return new Invocation(name, words, places, protocolVersion, limits, isInTransaction);
   }
 
-  FieldWriter write(FieldWriter out) {
-    out.bytes(name.getBytes(ISO_8859_1)).i32(argv.length);
+  ByteWriter write(ByteWriter out) {
+    out.writeBytes(name.getBytes(ISO_8859_1)).writeInt(argv.length);
     for (byte[] word : argv) {
-      out.bytes(word);
+      out.writeBytes(word);
     }
-    out.i32(places.length);
+    out.writeInt(places.length);
     for (int place : places) {
-      out.i32(place);
+      out.writeInt(place);
     }
     boolean hasOwnLimits = !limits.equals(EncodingLimits.DEFAULT);
-    out.u8(hasOwnLimits ? 1 : 0);
+    out.writeBoolean(hasOwnLimits);
     if (hasOwnLimits) {
-      limits.values().forEach(out::i64);
+      limits.values().forEach(out::writeLong);
     }
-    return out.u8(protocolVersion).u8(isInTransaction ? 1 : 0);
+    return out.writeByte(protocolVersion).writeBoolean(isInTransaction);
   }
 
-  static Invocation read(FieldReader in) {
-    String name = new String(in.bytes(), ISO_8859_1);
-    byte[][] argv = new byte[in.count()][];
-    Arrays.setAll(argv, i -> in.bytes());
-    int[] places = new int[in.count()];
-    Arrays.setAll(places, i -> in.i32());
+  static Invocation read(ByteReader in) {
+    String name = new String(in.readBytes(), ISO_8859_1);
+    byte[][] argv = new byte[in.readSize()][];
+    Arrays.setAll(argv, i -> in.readBytes());
+    int[] places = new int[in.readSize()];
+    Arrays.setAll(places, i -> in.readInt());
     EncodingLimits limits =
-        in.u8() == 0 ? EncodingLimits.DEFAULT : EncodingLimits.of(setting -> in.i64());
-    return new Invocation(name, argv, places, in.u8(), limits, in.u8() != 0);
+        !in.readBoolean() ? EncodingLimits.DEFAULT : EncodingLimits.of(setting -> in.readLong());
+    return new Invocation(name, argv, places, in.readByte(), limits, in.readBoolean());
   }
 }

@@ -6,17 +6,20 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.plan.Recipient;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a connection's short commands on collections in their order, key by key. They travel
- * in {@link Batches}. On the connection's loop.
+ * Carries out a connection's commands in their order, key by key. They travel in {@link Batches}.
+ * On the connection's loop.
  */
 public final class KeyPipelines {
   private final PlanExecutor executor;
@@ -28,9 +31,16 @@ public final class KeyPipelines {
     this.batches = batches;
   }
 
-  /** Whether such a command may be given to {@link #run}, if it has one key and does not wait. */
-  public static boolean takes(CommandSpec spec) {
-    return spec.handler() instanceof CollectionCommand && spec.has("fast");
+  /**
+   * Whether to give such a command to {@link #run}, if it has one key and does not wait. Short
+   * commands on collections gain by batching across connections; any other write only within its
+   * pipeline.
+   *
+   * @param followsWrite whether an earlier write of its connection on that key has not ended
+   */
+  public static boolean takes(CommandSpec spec, boolean followsWrite) {
+    return (followsWrite && spec.isWrite())
+        || (spec.handler() instanceof CollectionCommand && spec.has("fast"));
   }
 
   /** As {@link PlanExecutor#run}, after the earlier ones on the key. */
@@ -46,12 +56,21 @@ public final class KeyPipelines {
 
   private record Command(Plan plan, Recipient to) {
     /** What it begins with; null if it cannot go with others. */
-    @Nullable CollectionUpdate update() {
-      return plan instanceof Plan.Steps steps
-              && steps.first() == steps.atOnce()
-              && steps.first() instanceof Plan.Write write
-              && write.update() instanceof CollectionUpdate update
-          ? update
+    Plan.@Nullable Write write() {
+      Plan first =
+          plan instanceof Plan.Steps steps && steps.first() == steps.atOnce()
+              ? steps.first()
+              : plan;
+      if (first instanceof Plan.Each each
+          && each.parts().size() == 1
+          && each.join() != Plan.Join.ARRAY) {
+        first = each.parts().get(0);
+      }
+      return first instanceof Plan.Write write
+              && write.past() == null
+              && write.w() == 0
+              && write.update().isBatchable()
+          ? write
           : null;
     }
   }
@@ -79,14 +98,15 @@ public final class KeyPipelines {
     }
 
     @Override
-    public List<CollectionUpdate> alike(int most, long maxBytes) {
-      List<CollectionUpdate> updates = new ArrayList<>(Math.min(most, commands.size()));
+    public List<CommandUpdate> alike(int most, long maxBytes) {
+      List<CommandUpdate> updates = new ArrayList<>(Math.min(most, commands.size()));
       long bytes = 0;
       for (Command command : commands) {
-        CollectionUpdate update = alone > 0 ? null : command.update();
+        Plan.Write write = alone > 0 ? null : command.write();
+        CommandUpdate update = write == null ? null : write.update();
         bytes += update == null ? 0 : update.valueBytes();
         if (update == null
-            || (!updates.isEmpty() && update.isQuery() != updates.get(0).isQuery())
+            || (!updates.isEmpty() && !Batches.canMix(update.access(), updates.get(0).access()))
             || bytes > maxBytes
             || updates.size() == most) {
           break;
@@ -110,11 +130,12 @@ public final class KeyPipelines {
     }
 
     @Override
-    public void onAnswered(List<Result<byte[]>> results) {
+    public void onAnswered(List<Result<UpdateResult>> results) {
       for (int i = 0; i < results.size(); i++) {
         Command command = commands.remove();
-        executor.goOn(
-            (Plan.Steps) command.plan,
+        executor.onWritten(
+            command.plan,
+            Objects.requireNonNull(command.write()),
             results.get(i),
             i == results.size() - 1 ? new Last(command.to) : command.to);
       }

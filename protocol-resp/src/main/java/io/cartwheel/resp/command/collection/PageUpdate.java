@@ -1,16 +1,15 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a query again on a snapshot, for one page of its {@link Listing}. It may be repeated.
@@ -22,9 +21,11 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
   static final Opcode OPCODE =
       new Opcode(
           70,
-          in ->
+          (in, updates) ->
               new PageUpdate(
-                  (CollectionUpdate) in.update(), Snapshot.decode(in.bytes()), in.i64()));
+                  (CollectionUpdate) updates.decode(in.readBytes()),
+                  Snapshot.decode(in.readBytes()),
+                  in.readLong()));
 
   private static final long END = -1;
 
@@ -33,32 +34,28 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
           "the snapshot is gone: the reply was taken too slowly, or the key has moved or changed too much meanwhile");
 
   /** What fetches the pages that a query has announced. */
-  static Plan.Pages plan(List<Key> keys, CollectionUpdate query, Unfinished.Listed listed) {
+  static Plan.Pages plan(List<Key> keys, CollectionUpdate query, UpdateResult.Paged listed) {
+    Snapshot snapshot = Snapshot.decode(listed.snapshot());
     LongFunction<Plan.Single> page =
-        from -> new Plan.Write(keys, new PageUpdate(query, listed.snapshot(), from), null, 0);
+        from -> new Plan.Write(keys, new PageUpdate(query, snapshot, from), null, 0);
     return new Plan.Pages(listed.empty(), listed.count(), page, page.apply(END));
   }
 
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
+  public UpdateResult execute(WorkingSet keys) {
     if (from == END) {
-      snapshot.drop(keys);
-      return ReplyBytes.encode(Reply.OK);
+      snapshot.drop(keys.drafts());
+      return new UpdateResult.Done(Reply.OK);
     }
-    List<Draft> kept = snapshot.open(keys);
-    try {
-      return ReplyBytes.encode(
-          kept == null
-              ? GONE
-              : query.action().run(new Step(query.invocation(), kept, null).forPage(from)));
-    } catch (ReplyException refused) {
-      return ReplyBytes.encode(refused.reply());
-    }
+    List<Draft> kept = snapshot.open(keys.drafts());
+    return kept == null
+        ? new UpdateResult.Done(GONE)
+        : new Step(query.invocation(), kept, null).forPage(from).run(query.action());
   }
 
   @Override
-  public boolean isQuery() {
-    return true;
+  public Access access() {
+    return Access.QUERY;
   }
 
   @Override
@@ -70,9 +67,9 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
   public byte[] encode() {
     return OPCODE
         .begin(query.valueBytes())
-        .bytes(query.encode())
-        .bytes(snapshot.encode())
-        .i64(from)
-        .toBytes();
+        .writeBytes(query.encode())
+        .writeBytes(snapshot.encode())
+        .writeLong(from)
+        .finish();
   }
 }

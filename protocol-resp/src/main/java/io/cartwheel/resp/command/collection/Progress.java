@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -54,15 +55,16 @@ final class Progress implements Plan.Sequel {
   }
 
   @Override
-  public @Nullable Plan after(Reply reply) {
-    Unfinished unfinished = Unfinished.of(reply);
-    if (unfinished instanceof Unfinished.Listed listed) {
-      return PageUpdate.plan(keys, whole, listed);
-    } else if (unfinished instanceof Unfinished.Partial partial) {
+  public @Nullable Plan after(UpdateResult result) {
+    if (result instanceof UpdateResult.Paged paged) {
+      return PageUpdate.plan(keys, whole, paged);
+    } else if (result instanceof UpdateResult.Partial partial) {
       return goOn(partial.soFar(), partial.argv());
-    } else if (reply instanceof Reply.Error error) {
+    }
+    Reply reply = result.reply();
+    if (reply instanceof Reply.Error error) {
       boolean hasOnlySearched = whole.isQuery() || latest == Reply.NULL;
-      return latest == null || hasOnlySearched ? null : Plan.answering(failed(error));
+      return latest == null || hasOnlySearched ? null : Plan.answering(failed(error, result));
     } else if (slices.hasNext()) {
       return goOn(reply, slices.next());
     } else if (latest == null) {
@@ -92,10 +94,12 @@ final class Progress implements Plan.Sequel {
   /**
    * What has been taken out would be lost with an error; but who may have lost some must be told.
    */
-  private Reply failed(Reply.Error error) {
-    return items.isEmpty() || Failures.mayTakeEffect(error)
-        ? Failures.afterSteps(error)
-        : allItems();
+  private Reply failed(Reply.Error error, UpdateResult result) {
+    boolean mayTakeEffect =
+        result instanceof UpdateResult.Failed failed
+            && failed.failure() instanceof Failure.NoQuorum none
+            && none.mayTakeEffect();
+    return items.isEmpty() || mayTakeEffect ? Failures.afterSteps(error) : allItems();
   }
 
   private Reply allItems() {

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class Step {
 
   /** Null unless the step is the try of a waiter. */
   private @Nullable Turn turn;
+
+  /** Set if the command is not over after this step; the action's own reply means nothing then. */
+  private @Nullable UpdateResult unfinished;
 
   Step(Invocation invocation, List<Draft> keys, @Nullable List<Update.Event> events) {
     this.invocation = invocation;
@@ -120,7 +124,11 @@ public final class Step {
     }
     return invocation.isInTransaction() || listing.isOnePage()
         ? listing.whole()
-        : Unfinished.Listed.of(listing, keys).toReply();
+        : endWith(
+            new UpdateResult.Paged(
+                listing.shape().of(List.of()),
+                (listing.to() - listing.from()) * listing.repliesEach(),
+                Snapshot.take(keys).encode()));
   }
 
   /** Makes it the step that answers the page after so many replies. */
@@ -150,7 +158,7 @@ public final class Step {
     if (invocation.isInTransaction()) {
       throw new StepTooLarge();
     }
-    return new Unfinished.Partial(soFar, argv).toReply();
+    return endWith(new UpdateResult.Partial(soFar, argv));
   }
 
   /**
@@ -164,7 +172,7 @@ public final class Step {
     if (turn == null) {
       return invocation.isInTransaction() ? inTransaction : Reply.NULL_ARRAY;
     }
-    return new Unfinished.Blocked(turn.onBlocked(), argv).toReply();
+    return endWith(new UpdateResult.Blocked(turn.onBlocked(), argv));
   }
 
   /** A stream has more entries for the group than this command takes, so others are woken. */
@@ -185,7 +193,24 @@ public final class Step {
     return this;
   }
 
-  void end() {
+  private Reply endWith(UpdateResult result) {
+    unfinished = result;
+    return Reply.NULL;
+  }
+
+  /** Runs the action in this step. */
+  UpdateResult run(Action action) {
+    Reply reply;
+    try {
+      reply = action.run(this);
+    } catch (ReplyException refused) {
+      reply = refused.reply();
+    }
+    end();
+    return unfinished != null ? unfinished : new UpdateResult.Done(reply);
+  }
+
+  private void end() {
     for (int k = 0; k < existed.length; k++) {
       keys.get(k).endCommand();
       boolean exists = keys.get(k).type() != Draft.NONE;

@@ -1,12 +1,12 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,54 +25,45 @@ record TurnUpdate(CollectionUpdate command, List<Lines.Claim> claims, boolean ha
   private static final Opcode WRITTEN = opcode(name -> null);
 
   /**
-   * What the coordinator answers.
-   *
-   * @param open as {@link Turn#end} returns it
-   */
-  record Answer(Reply reply, BitSet open) {
-    byte[] encode() {
-      return ReplyBytes.encode(new Reply.Array(List.of(reply, Reply.bulk(open.toByteArray()))));
-    }
-
-    static Answer decode(byte[] bytes) {
-      List<Reply> parts = ((Reply.Array) ReplyBytes.decode(bytes)).items();
-      return new Answer(parts.get(0), BitSet.valueOf(((Reply.Bulk) parts.get(1)).bytes()));
-    }
-  }
-
-  /**
    * @param parsers as for {@link CollectionUpdate#opcode}
    */
   static Opcode opcode(Function<String, Action.@Nullable Parser> parsers) {
     return new Opcode(
         CODE,
-        in -> new TurnUpdate(CollectionUpdate.read(in, parsers), readClaims(in), in.u8() != 0));
+        in -> new TurnUpdate(CollectionUpdate.read(in, parsers), readClaims(in), in.readBoolean()));
   }
 
-  private static List<Lines.Claim> readClaims(FieldReader in) {
+  private static List<Lines.Claim> readClaims(ByteReader in) {
     List<Lines.Claim> claims = new ArrayList<>();
-    for (int left = in.count(); left > 0; left--) {
+    for (int left = in.readSize(); left > 0; left--) {
       claims.add(
-          new Lines.Claim(LeaveUpdate.readPlace(in), in.i64(), in.u8() != 0, in.i64(), in.i32()));
+          new Lines.Claim(
+              LeaveUpdate.readPlace(in),
+              in.readLong(),
+              in.readBoolean(),
+              in.readLong(),
+              in.readInt()));
     }
     return claims;
   }
 
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    Step step = new Step(command.invocation(), keys, events);
+  public UpdateResult execute(WorkingSet keys) {
+    Step step = new Step(command.invocation(), keys.drafts(), keys.events());
     Demand demand = command.action().demand();
     if (demand == null) {
-      return new Answer(command.reply(step), new BitSet()).encode();
+      return new UpdateResult.WithKeys(step.run(command.action()), new BitSet());
     }
-    Turn turn = new Turn(demand, claims, keys, hasWaited);
-    Reply reply = command.reply(step.inTurn(turn));
-    return new Answer(reply, turn.end(reply instanceof Reply.Error)).encode();
+    Turn turn = new Turn(demand, claims, keys.drafts(), hasWaited);
+    UpdateResult result = step.inTurn(turn).run(command.action());
+    return new UpdateResult.WithKeys(
+        result,
+        turn.end(result instanceof UpdateResult.Done done && done.reply() instanceof Reply.Error));
   }
 
   @Override
-  public boolean isQuery() {
-    return command.isQuery();
+  public Access access() {
+    return command.access();
   }
 
   @Override
@@ -82,12 +73,12 @@ record TurnUpdate(CollectionUpdate command, List<Lines.Claim> claims, boolean ha
 
   @Override
   public byte[] encode() {
-    FieldWriter out = command.write(WRITTEN.begin(valueBytes())).i32(claims.size());
+    ByteWriter out = command.write(WRITTEN.begin(valueBytes())).writeInt(claims.size());
     for (Lines.Claim claim : claims) {
       LeaveUpdate.writePlace(claim.place(), out);
-      out.i64(claim.arrivalMicros()).u8(claim.isCalled() ? 1 : 0);
-      out.i64(claim.nextMicros()).i32(claim.othersWaiting());
+      out.writeLong(claim.arrivalMicros()).writeBoolean(claim.isCalled());
+      out.writeLong(claim.nextMicros()).writeInt(claim.othersWaiting());
     }
-    return out.u8(hasWaited ? 1 : 0).toBytes();
+    return out.writeBoolean(hasWaited).finish();
   }
 }

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.WaitQueues;
 import java.util.ArrayList;
@@ -146,18 +147,23 @@ final class Waiter {
     update.send(
         call.services().coordinator(),
         tried,
+        0,
         result -> call.client().run(() -> onTried(tried, result)));
   }
 
-  private void onTried(List<Key> tried, Result<byte[]> result) {
+  private void onTried(List<Key> tried, Result<UpdateResult> attempt) {
     isTrying = false;
-    call.ledger().note(tried, result);
-    Reply reply = Failures.orReply(result, this::onAnswered);
-    if (Unfinished.of(reply) instanceof Unfinished.Blocked blocked) {
+    call.ledger().note(tried, attempt);
+    UpdateResult result = Failures.orFailed(attempt);
+    if (result instanceof UpdateResult.WithKeys open) {
+      result = open.result();
+      member.onAnswered(result instanceof UpdateResult.Blocked, open.flags());
+    }
+    if (result instanceof UpdateResult.Blocked blocked) {
       command = command.withWords(blocked.argv(), parser);
       wasPassed |= blocked.wasPassed();
-    } else if (reply != Reply.NULL_ARRAY) {
-      answer(reply);
+    } else if (result.reply() != Reply.NULL_ARRAY) {
+      answer(result.reply());
       return;
     }
     proceedUnlessOver();
@@ -169,12 +175,6 @@ final class Waiter {
     } else {
       proceed();
     }
-  }
-
-  private Reply onAnswered(byte[] bytes) {
-    TurnUpdate.Answer answer = TurnUpdate.Answer.decode(bytes);
-    member.onAnswered(Unfinished.of(answer.reply()) instanceof Unfinished.Blocked, answer.open());
-    return answer.reply();
   }
 
   private void renewLater(Blocking.Wait current) {
@@ -210,7 +210,7 @@ final class Waiter {
     }
     for (List<Integer> ofSlot : bySlot.values()) {
       LeaveUpdate update = new LeaveUpdate(ofSlot.stream().map(places::get).toList());
-      update.send(call.services().coordinator(), List.of(keys.get(ofSlot.get(0))), result -> {});
+      update.send(call.services().coordinator(), List.of(keys.get(ofSlot.get(0))), 0, result -> {});
     }
   }
 }

@@ -1,11 +1,13 @@
 package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.rdb.RdbInput;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -67,19 +69,19 @@ final class Restoration {
     byte[] slice = ElementWriter.body(rest.kind(), rest.take(StepSize.ofSlice(key))).toBytes();
     return new Plan.Steps(
         write(slice, bornMillis, !rest.hasMore()),
-        reply -> after(reply, rest, bornMillis != 0),
+        result -> after(result, rest, bornMillis != 0),
         write(new byte[0], 0, true));
   }
 
-  private @Nullable Plan after(Reply reply, ElementReader rest, boolean hasWritten) {
-    if (reply instanceof Reply.Int born) {
+  private @Nullable Plan after(UpdateResult result, ElementReader rest, boolean hasWritten) {
+    if (result instanceof UpdateResult.Continued born) {
       try {
-        return nextSlice(rest, born.value());
+        return nextSlice(rest, new ByteReader(born.state()).readLong());
       } catch (ReplyException e) {
         throw new IllegalStateException("a slice that had been read before", e);
       }
     }
-    return hasWritten && reply instanceof Reply.Error error
+    return hasWritten && result.reply() instanceof Reply.Error error
         ? Plan.answering(Failures.afterSteps(error))
         : null;
   }

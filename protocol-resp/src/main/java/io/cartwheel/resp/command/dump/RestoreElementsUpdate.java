@@ -4,6 +4,8 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.StepSize;
@@ -14,18 +16,16 @@ import io.cartwheel.resp.command.set.Sets;
 import io.cartwheel.resp.command.sortedset.SortedSets;
 import io.cartwheel.resp.command.stream.Streams;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A step of RESTORE of a collection. All but the last answer {@link Draft#bornMillis}.
+ * A step of RESTORE of a collection. All but the last yield {@link Draft#bornMillis}.
  *
  * @param body a type and its value: the whole, or a slice; empty in a transaction that it is too
  *     large for
@@ -39,10 +39,13 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
           in ->
               new RestoreElementsUpdate(
                   new Terms(
-                      in.u8() != 0, in.i64(), in.i32(), EncodingLimits.of(setting -> in.i64())),
-                  in.bytes(),
-                  in.i64(),
-                  in.u8() != 0));
+                      in.readBoolean(),
+                      in.readLong(),
+                      in.readInt(),
+                      EncodingLimits.of(setting -> in.readLong())),
+                  in.readBytes(),
+                  in.readLong(),
+                  in.readBoolean()));
 
   private static final StepSize ALL = new StepSize(Integer.MAX_VALUE, Long.MAX_VALUE);
   private static final Reply GONE =
@@ -52,25 +55,27 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
   record Terms(boolean replaces, long expiryMillis, int maxValueBytes, EncodingLimits limits) {}
 
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
+  public UpdateResult execute(WorkingSet keys) {
+    List<Event> events = keys.events();
+
     try {
-      return ReplyBytes.encode(restore(keys.get(0), events == null ? new ArrayList<>() : events));
+      return restore(keys.drafts().get(0), events == null ? new ArrayList<>() : events);
     } catch (ReplyException refused) {
-      return ReplyBytes.encode(refused.reply());
+      return new UpdateResult.Done(refused.reply());
     }
   }
 
-  private Reply restore(Draft key, List<Event> events) throws ReplyException {
+  private UpdateResult restore(Draft key, List<Event> events) throws ReplyException {
     boolean isInTheWay = bornMillis == 0 && key.type() != Draft.NONE;
     if (isInTheWay && !terms.replaces) {
-      return RestoreUpdate.BUSY_KEY;
+      throw new ReplyException(RestoreUpdate.BUSY_KEY);
     } else if (body.length == 0) {
       throw new StepTooLarge();
     }
     ElementReader reader = new ElementReader(ByteBuffer.wrap(body), terms.maxValueBytes);
     List<Element> elements = reader.take(ALL);
     if (bornMillis != 0 && (key.bornMillis() != bornMillis || key.type() != reader.kind().type())) {
-      return GONE;
+      throw new ReplyException(GONE);
     }
     if (isInTheWay) {
       key.delete();
@@ -88,7 +93,10 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
     if (exists ? isLast : isInTheWay) {
       events.add((exists ? KeyEvent.RESTORE : KeyEvent.DEL).of(0));
     }
-    return isLast || isOver ? Reply.OK : Reply.integer(key.bornMillis());
+    return isLast || isOver
+        ? new UpdateResult.Done(Reply.OK)
+        : new UpdateResult.Continued(
+            new ByteWriter(Long.BYTES).writeLong(key.bornMillis()).finish());
   }
 
   private static boolean hasPassed(long expiryMillis, Draft key) {
@@ -112,9 +120,9 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(26 + Long.BYTES * EncodingLimits.NAMES.size() + body.length);
-    out.u8(terms.replaces ? 1 : 0).i64(terms.expiryMillis).i32(terms.maxValueBytes);
-    terms.limits.values().forEach(out::i64);
-    return out.bytes(body).i64(bornMillis).u8(isLast ? 1 : 0).toBytes();
+    ByteWriter out = OPCODE.begin(26 + Long.BYTES * EncodingLimits.NAMES.size() + body.length);
+    out.writeBoolean(terms.replaces).writeLong(terms.expiryMillis).writeInt(terms.maxValueBytes);
+    terms.limits.values().forEach(out::writeLong);
+    return out.writeBytes(body).writeLong(bornMillis).writeBoolean(isLast).finish();
   }
 }

@@ -1,13 +1,13 @@
 package io.cartwheel.resp.command.dump;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -22,14 +22,14 @@ import java.util.List;
  * @param maxBytes of the value
  */
 public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload, int maxBytes)
-    implements CommandUpdate {
+    implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(14, RestoreUpdate::read);
 
   static final Reply BUSY_KEY = new Reply.Error("BUSYKEY Target key name already exists.");
 
   @Override
-  public boolean isPlain() {
-    return replaces;
+  public Access access() {
+    return replaces ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
   }
 
   @Override
@@ -64,11 +64,15 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(17 + payload.length);
-    return out.u8(replaces ? 1 : 0).i64(expiryMillis).bytes(payload).i32(maxBytes).toBytes();
+    ByteWriter out = OPCODE.begin(17 + payload.length);
+    return out.writeBoolean(replaces)
+        .writeLong(expiryMillis)
+        .writeBytes(payload)
+        .writeInt(maxBytes)
+        .finish();
   }
 
-  private static RestoreUpdate read(FieldReader in) {
-    return new RestoreUpdate(in.u8() != 0, in.i64(), in.bytes(), in.i32());
+  private static RestoreUpdate read(ByteReader in) {
+    return new RestoreUpdate(in.readBoolean(), in.readLong(), in.readBytes(), in.readInt());
   }
 }

@@ -96,12 +96,13 @@ public final class HashCommands {
     if (argv.length % 2 != 0) {
       throw new ReplyException(Arguments.wrongArity(name));
     }
-    return step -> {
-      Hashes.fields(step);
-      long added = Hashes.add(step.key(0), Hashes.pairs(afterKey(argv)), step.limits());
-      step.tell(0, KeyEvent.HSET);
-      return reply.apply(added);
-    };
+    return (Action.Overwrite)
+        step -> {
+          Hashes.fields(step);
+          long added = Hashes.add(step.key(0), Hashes.pairs(afterKey(argv)), step.limits());
+          step.tell(0, KeyEvent.HSET);
+          return reply.apply(added);
+        };
   }
 
   private static Reply setIfAbsent(Step step, Element field) throws ReplyException {

@@ -1,13 +1,12 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import java.util.List;
  *
  * @param newExpiryMillis of the first key if it does not exist yet
  */
-public record MergeUpdate(long newExpiryMillis) implements CommandUpdate {
+public record MergeUpdate(long newExpiryMillis) implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(33, MergeUpdate::read);
 
   @Override
@@ -35,9 +34,9 @@ public record MergeUpdate(long newExpiryMillis) implements CommandUpdate {
       union.addTo(log);
       long expiry = StringValue.keptExpiry(first, newExpiryMillis);
       changes.set(0, StringValue.put(log.toChangedBytes(), expiry, nowMillis));
-      return new Decision(changes, ReplyBytes.encode(Reply.OK));
+      return new Decision(changes, Reply.OK);
     } catch (ReplyException e) {
-      return new Decision(changes, ReplyBytes.encode(e.reply()));
+      return new Decision(changes, e.reply());
     }
   }
 
@@ -48,10 +47,10 @@ public record MergeUpdate(long newExpiryMillis) implements CommandUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(8).i64(newExpiryMillis).toBytes();
+    return OPCODE.begin(8).writeLong(newExpiryMillis).finish();
   }
 
-  private static MergeUpdate read(FieldReader in) {
-    return new MergeUpdate(in.i64());
+  private static MergeUpdate read(ByteReader in) {
+    return new MergeUpdate(in.readLong());
   }
 }

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -48,19 +48,19 @@ public record ObserveUpdate(List<Observation> observations, long newExpiryMillis
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(12 + 5 * observations.size());
-    out.i64(newExpiryMillis).i32(observations.size());
+    ByteWriter out = OPCODE.begin(12 + 5 * observations.size());
+    out.writeLong(newExpiryMillis).writeInt(observations.size());
     for (Observation observation : observations) {
-      out.i32(observation.register()).u8(observation.rank());
+      out.writeInt(observation.register()).writeByte(observation.rank());
     }
-    return out.toBytes();
+    return out.finish();
   }
 
-  private static ObserveUpdate read(FieldReader in) {
-    long newExpiryMillis = in.i64();
+  private static ObserveUpdate read(ByteReader in) {
+    long newExpiryMillis = in.readLong();
     List<Observation> observations = new ArrayList<>();
-    for (int left = in.i32(); left > 0; left--) {
-      observations.add(new Observation(in.i32(), in.u8()));
+    for (int left = in.readInt(); left > 0; left--) {
+      observations.add(new Observation(in.readInt(), in.readByte()));
     }
     return new ObserveUpdate(List.copyOf(observations), newExpiryMillis);
   }

@@ -5,21 +5,24 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +43,10 @@ record CopyElementsUpdate(
           71,
           in ->
               new CopyElementsUpdate(
-                  in.u8() != 0,
-                  in.u8() != 0,
-                  in.u8() != 0,
-                  in.u8() == 0
-                      ? null
-                      : new Cursor(Snapshot.decode(in.bytes()), in.i64(), in.i64())));
+                  in.readBoolean(),
+                  in.readBoolean(),
+                  in.readBoolean(),
+                  in.readBoolean() ? Cursor.read(in) : null));
 
   private static final Reply SOURCE_GONE =
       Reply.err("the source has moved or changed too much while it was copied");
@@ -53,7 +54,7 @@ record CopyElementsUpdate(
       Reply.err("the destination was deleted or replaced while it was filled");
 
   /**
-   * How far it has come. Steps answer it as an array.
+   * How far it has come.
    *
    * @param copied how many elements, in the order of their kinds and names; {@link #END} to tidy up
    * @param bornMillis tells the copy from another collection under its name
@@ -61,16 +62,16 @@ record CopyElementsUpdate(
   record Cursor(Snapshot source, long copied, long bornMillis) {
     private static final long END = -1;
 
-    private Reply toReply() {
-      return new Reply.Array(
-          List.of(Reply.bulk(source.encode()), Reply.integer(copied), Reply.integer(bornMillis)));
+    private ByteWriter write(ByteWriter out) {
+      return out.writeBytes(source.encode()).writeLong(copied).writeLong(bornMillis);
     }
 
-    private static Cursor of(List<Reply> parts) {
-      return new Cursor(
-          Snapshot.decode(((Reply.Bulk) parts.get(0)).bytes()),
-          ((Reply.Int) parts.get(1)).value(),
-          ((Reply.Int) parts.get(2)).value());
+    private static Cursor read(ByteReader in) {
+      return new Cursor(Snapshot.decode(in.readBytes()), in.readLong(), in.readLong());
+    }
+
+    private UpdateResult toResult() {
+      return new UpdateResult.Continued(write(new ByteWriter()).finish());
     }
   }
 
@@ -81,7 +82,7 @@ record CopyElementsUpdate(
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);
     return new Plan.Steps(
         new Plan.Write(keys, first.ofString(), null, 0),
-        reply -> reply.equals(KeyUpdate.WRONG_TYPE) ? first.steps(keys) : null,
+        result -> result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.steps(keys) : null,
         first.write(keys));
   }
 
@@ -98,15 +99,16 @@ record CopyElementsUpdate(
   }
 
   private Plan steps(List<Key> keys) {
-    return new Plan.Steps(write(keys), reply -> after(reply, keys));
+    return new Plan.Steps(write(keys), result -> after(result, keys));
   }
 
-  private @Nullable Plan after(Reply reply, List<Key> keys) {
-    if (reply instanceof Reply.Array next) {
-      return at(Cursor.of(next.items())).steps(keys);
+  private @Nullable Plan after(UpdateResult result, List<Key> keys) {
+    if (result instanceof UpdateResult.Continued next) {
+      return at(Cursor.read(new ByteReader(next.state()))).steps(keys);
     } else if (cursor == null) {
       return null;
     }
+    Reply reply = result.reply();
     Reply last =
         cursor.copied > 0 && reply instanceof Reply.Error error
             ? Failures.afterSteps(error)
@@ -116,24 +118,23 @@ record CopyElementsUpdate(
   }
 
   @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    if (cursor == null && !Sibling.isCollection(keys.get(0).type())) {
-      return ofString().run(keys, events);
+  public UpdateResult execute(WorkingSet keys) {
+    Draft source = keys.drafts().get(0);
+    Draft target = keys.drafts().get(1);
+    if (cursor == null && !Sibling.isCollection(source.type())) {
+      return ofString().execute(keys);
     }
-    List<Event> told = events == null ? new ArrayList<>() : events;
-    return ReplyBytes.encode(
-        cursor == null
-            ? begin(keys.get(0), keys.get(1), told)
-            : goOn(cursor, keys.get(0), keys.get(1), told));
+    List<Event> events = Objects.requireNonNullElseGet(keys.events(), ArrayList::new);
+    return cursor == null ? begin(source, target, events) : goOn(cursor, source, target, events);
   }
 
-  private Reply begin(Draft source, Draft target, List<Event> events) {
+  private UpdateResult begin(Draft source, Draft target, List<Event> events) {
     if (isInTheWay(target)) {
-      return Reply.ZERO;
+      return new UpdateResult.Done(Reply.ZERO);
     }
     List<Key> written = renames ? List.of(source.key(), target.key()) : List.of(target.key());
     if (!isOnlyStep && !fitsOneStep(source, written)) {
-      return new Cursor(Snapshot.take(List.of(source)), 0, 0).toReply();
+      return new Cursor(Snapshot.take(List.of(source)), 0, 0).toResult();
     }
     found(source, target, events);
     for (ElementKind kind : ElementKind.ofType(source.type())) {
@@ -168,30 +169,30 @@ record CopyElementsUpdate(
         .sum();
   }
 
-  private Reply goOn(Cursor from, Draft source, Draft target, List<Event> events) {
+  private UpdateResult goOn(Cursor from, Draft source, Draft target, List<Event> events) {
     if (from.copied == Cursor.END) {
       from.source.drop(List.of(source));
       if (renames && !source.hasExpired()) {
         source.settle();
       }
-      return Reply.OK;
+      return new UpdateResult.Done(Reply.OK);
     }
     List<Draft> kept = from.source.open(List.of(source));
     if (kept == null) {
-      return SOURCE_GONE;
+      return new UpdateResult.Done(SOURCE_GONE);
     }
     Draft snapshot = kept.get(0);
     if (from.copied == 0) {
       if (isInTheWay(target)) {
-        return Reply.ZERO;
+        return new UpdateResult.Done(Reply.ZERO);
       }
       found(snapshot, target, events);
     } else if (target.type() != snapshot.type() || target.bornMillis() != from.bornMillis) {
-      return TARGET_GONE;
+      return new UpdateResult.Done(TARGET_GONE);
     }
     long copied = from.copied + copySlice(snapshot, from.copied, target);
     if (copied < sizeOf(snapshot)) {
-      return new Cursor(from.source, copied, target.bornMillis()).toReply();
+      return new Cursor(from.source, copied, target.bornMillis()).toResult();
     }
     if (renames) {
       source.deleteAsOf(snapshot);
@@ -233,12 +234,12 @@ record CopyElementsUpdate(
     elements.forEach(target::put);
   }
 
-  private Reply done(List<Event> events) {
+  private UpdateResult done(List<Event> events) {
     events.addAll(
         renames
             ? List.of(KeyEvent.RENAME_FROM.of(0), KeyEvent.RENAME_TO.of(1))
             : List.of(KeyEvent.COPY_TO.of(1)));
-    return renames && replaces ? Reply.OK : Reply.ONE;
+    return new UpdateResult.Done(renames && replaces ? Reply.OK : Reply.ONE);
   }
 
   @Override
@@ -248,11 +249,9 @@ record CopyElementsUpdate(
 
   @Override
   public byte[] encode() {
-    FieldWriter out =
-        OPCODE.begin(4).u8(renames ? 1 : 0).u8(replaces ? 1 : 0).u8(isOnlyStep ? 1 : 0);
-    return (cursor == null
-            ? out.u8(0)
-            : out.u8(1).bytes(cursor.source.encode()).i64(cursor.copied).i64(cursor.bornMillis))
-        .toBytes();
+    ByteWriter out =
+        OPCODE.begin(4).writeBoolean(renames).writeBoolean(replaces).writeBoolean(isOnlyStep);
+    out.writeBoolean(cursor != null);
+    return (cursor == null ? out : cursor.write(out)).finish();
   }
 }

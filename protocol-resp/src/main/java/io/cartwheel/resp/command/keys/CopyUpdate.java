@@ -2,10 +2,9 @@ package io.cartwheel.resp.command.keys;
 
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -16,23 +15,23 @@ import java.util.List;
  *
  * @param replaces whether it overwrites whatever the second holds, or leaves that alone
  */
-public record CopyUpdate(boolean replaces) implements CommandUpdate {
-  public static final Opcode OPCODE = new Opcode(12, in -> new CopyUpdate(in.u8() != 0));
+public record CopyUpdate(boolean replaces) implements ValueUpdate {
+  public static final Opcode OPCODE = new Opcode(12, in -> new CopyUpdate(in.readBoolean()));
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {
     Reading source = current.get(0);
     if (!source.exists() || (!replaces && current.get(1).exists())) {
-      return CommandUpdate.unchanged(current, Reply.ZERO);
+      return ValueUpdate.unchanged(current, Reply.ZERO);
     } else if (source.isConflict()) {
-      return CommandUpdate.unchanged(current, KeyUpdate.conflict(source.live().size()));
+      return ValueUpdate.unchanged(current, KeyUpdate.conflict(source.live().size()));
     }
     Sibling value = source.live().get(0);
     if (value.isCollection()) {
-      return CommandUpdate.unchanged(current, KeyUpdate.WRONG_TYPE);
+      return ValueUpdate.unchanged(current, KeyUpdate.WRONG_TYPE);
     }
     Change copy = new Change.Put(value.value(), value.type(), value.expiryMillis());
-    return new Decision(List.of(Change.NONE, copy), ReplyBytes.encode(Reply.ONE));
+    return new Decision(List.of(Change.NONE, copy), Reply.ONE);
   }
 
   @Override
@@ -42,6 +41,6 @@ public record CopyUpdate(boolean replaces) implements CommandUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(1).u8(replaces ? 1 : 0).toBytes();
+    return OPCODE.begin(1).writeBoolean(replaces).finish();
   }
 }

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.keys;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.resp.command.argument.OneSlot;
@@ -10,14 +12,16 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.command.update.UpdateResult.Changed;
+import io.cartwheel.resp.command.update.UpdateResult.Continued;
+import io.cartwheel.resp.command.update.UpdateResult.Done;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * RENAME of keys that have no coordinator in common. It reads the source, overwrites the
@@ -30,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten) {
   static final Opcode READ = new Opcode(73, in -> new Read());
-  static final Opcode PUT = new Opcode(74, in -> new Put(in.bytes(), in.bytes()));
-  static final Opcode REMOVE = new Opcode(75, in -> new Remove(in.bytes()));
+  static final Opcode PUT = new Opcode(74, in -> new Put(in.readBytes(), in.readBytes()));
+  static final Opcode REMOVE = new Opcode(75, in -> new Remove(in.readBytes()));
   static final Opcode LOOK = new Opcode(76, in -> new Look());
 
   /** A key that is written without a pause would be copied for ever. */
@@ -50,33 +54,34 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
         new Plan.Write(List.of(source, target), new RenameUpdate(true), null, 0));
   }
 
-  private Plan onLooked(Reply reply) {
-    return reply instanceof Reply.Bulk context
-        ? new Plan.Steps(new Plan.Write(source, new Read()), read -> onRead(read, context.bytes()))
-        : ending(reply, hasWritten);
+  private Plan onLooked(UpdateResult result) {
+    return result instanceof Continued context
+        ? new Plan.Steps(new Plan.Write(source, new Read()), read -> onRead(read, context.state()))
+        : ending(result, hasWritten);
   }
 
-  private Plan onRead(Reply reply, byte[] targetContext) {
-    if (!(reply instanceof Reply.Array read)) {
-      return ending(reply, hasWritten);
+  private Plan onRead(UpdateResult result, byte[] targetContext) {
+    if (!(result instanceof Continued read)) {
+      return ending(result, hasWritten);
     }
-    byte[] version = ((Reply.Bulk) read.items().get(0)).bytes();
-    byte[] contents = ((Reply.Bulk) read.items().get(1)).bytes();
+    ByteReader in = new ByteReader(read.state());
+    byte[] version = in.readBytes();
     return new Plan.Steps(
-        new Plan.Write(target, new Put(contents, targetContext)), put -> onPut(put, version));
+        new Plan.Write(target, new Put(in.readBytes(), targetContext)), put -> onPut(put, version));
   }
 
-  private Plan onPut(Reply reply, byte[] version) {
-    return reply instanceof Reply.Error
-        ? ending(reply, hasWritten)
-        : new Plan.Steps(
-            new Plan.Write(source, new Remove(version)), removed -> ending(removed, true));
+  private Plan onPut(UpdateResult result, byte[] version) {
+    return result instanceof Done
+        ? new Plan.Steps(
+            new Plan.Write(source, new Remove(version)), removed -> ending(removed, true))
+        : ending(result, hasWritten);
   }
 
-  private Plan ending(Reply reply, boolean isWritten) {
-    if (reply.equals(RESTLESS) && attempt < MOST_ATTEMPTS) {
+  private Plan ending(UpdateResult result, boolean isWritten) {
+    if (result instanceof Changed && attempt < MOST_ATTEMPTS) {
       return new RenameAcrossSlots(source, target, attempt + 1, isWritten).plan();
     }
+    Reply reply = result instanceof Changed ? RESTLESS : result.reply();
     return Plan.answering(
         isWritten && reply instanceof Reply.Error error ? Failures.afterSteps(error) : reply);
   }
@@ -102,66 +107,67 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
     return context.toByteArray();
   }
 
-  /** Answers the context of the destination. */
+  /** Yields the context of the destination. */
   private record Look() implements CommandUpdate.OfElements {
     @Override
-    public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-      return ReplyBytes.encode(Reply.bulk(contextOf(keys.get(0))));
+    public UpdateResult execute(WorkingSet keys) {
+      return new Continued(contextOf(keys.drafts().get(0)));
     }
 
     @Override
-    public boolean isQuery() {
-      return true;
+    public Access access() {
+      return Access.QUERY;
     }
 
     @Override
     public byte[] encode() {
-      return LOOK.begin(0).toBytes();
+      return LOOK.begin(0).finish();
     }
   }
 
-  /** Answers the version and the contents of the source. */
+  /** Yields the version and the contents of the source. */
   private record Read() implements CommandUpdate.OfElements {
     @Override
-    public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-      return ReplyBytes.encode(read(keys.get(0)));
-    }
+    public UpdateResult execute(WorkingSet keys) {
 
-    private Reply read(Draft key) {
+      Draft key = keys.drafts().get(0);
       if (key.type() == Draft.NONE) {
-        return RenameUpdate.NO_SUCH_KEY;
+        return new Done(RenameUpdate.NO_SUCH_KEY);
       } else if (key.reading().isConflict()) {
-        return KeyUpdate.conflict(key.reading().live().size());
+        return new Done(KeyUpdate.conflict(key.reading().live().size()));
       } else if (!CopyElementsUpdate.fitsOneStep(key, List.of(key.key()))) {
-        return TOO_LARGE;
+        return new Done(TOO_LARGE);
       }
       byte[] contents = Contents.of(key);
-      return new Reply.Array(List.of(Reply.bulk(versionOf(key, contents)), Reply.bulk(contents)));
+      return new Continued(
+          new ByteWriter().writeBytes(versionOf(key, contents)).writeBytes(contents).finish());
     }
 
     @Override
-    public boolean isQuery() {
-      return true;
+    public Access access() {
+      return Access.QUERY;
     }
 
     @Override
     public byte[] encode() {
-      return READ.begin(0).toBytes();
+      return READ.begin(0).finish();
     }
   }
 
   /** Overwrites the destination, unless somebody else has: perhaps by the same RENAME. */
   private record Put(byte[] contents, byte[] context) implements CommandUpdate.OfElements {
     @Override
-    public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-      if (!Arrays.equals(context, contextOf(keys.get(0)))) {
-        return ReplyBytes.encode(RESTLESS);
+    public UpdateResult execute(WorkingSet keys) {
+      List<Event> events = keys.events();
+
+      if (!Arrays.equals(context, contextOf(keys.drafts().get(0)))) {
+        return new Changed();
       }
-      Contents.put(contents, keys.get(0));
+      Contents.put(contents, keys.drafts().get(0));
       if (events != null) {
         events.addAll(List.of(KeyEvent.NEW.of(0), KeyEvent.RENAME_TO.of(0)));
       }
-      return ReplyBytes.encode(Reply.OK);
+      return new Done(Reply.OK);
     }
 
     @Override
@@ -172,31 +178,33 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
     @Override
     public byte[] encode() {
       return PUT.begin(2 * Integer.BYTES + contents.length + context.length)
-          .bytes(contents)
-          .bytes(context)
-          .toBytes();
+          .writeBytes(contents)
+          .writeBytes(context)
+          .finish();
     }
   }
 
   /** Removes the source if it is still of this version. */
   private record Remove(byte[] version) implements CommandUpdate.OfElements {
     @Override
-    public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-      Draft key = keys.get(0);
+    public UpdateResult execute(WorkingSet keys) {
+      List<Event> events = keys.events();
+
+      Draft key = keys.drafts().get(0);
       if (key.reading().live().size() != 1
           || !Arrays.equals(version, versionOf(key, Contents.of(key)))) {
-        return ReplyBytes.encode(RESTLESS);
+        return new Changed();
       }
       Contents.remove(key);
       if (events != null) {
         events.add(KeyEvent.RENAME_FROM.of(0));
       }
-      return ReplyBytes.encode(Reply.OK);
+      return new Done(Reply.OK);
     }
 
     @Override
     public byte[] encode() {
-      return REMOVE.begin(Integer.BYTES + version.length).bytes(version).toBytes();
+      return REMOVE.begin(Integer.BYTES + version.length).writeBytes(version).finish();
     }
   }
 }

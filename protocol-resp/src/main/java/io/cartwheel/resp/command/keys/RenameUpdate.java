@@ -1,9 +1,8 @@
 package io.cartwheel.resp.command.keys;
 
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
@@ -13,20 +12,19 @@ import java.util.List;
  *
  * @param replaces true for RENAME, which answers OK; RENAMENX answers 1 or 0
  */
-public record RenameUpdate(boolean replaces) implements CommandUpdate {
-  public static final Opcode OPCODE = new Opcode(13, in -> new RenameUpdate(in.u8() != 0));
+public record RenameUpdate(boolean replaces) implements ValueUpdate {
+  public static final Opcode OPCODE = new Opcode(13, in -> new RenameUpdate(in.readBoolean()));
 
   static final Reply NO_SUCH_KEY = Reply.err("no such key");
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {
     if (!current.get(0).exists()) {
-      return CommandUpdate.unchanged(current, NO_SUCH_KEY);
+      return ValueUpdate.unchanged(current, NO_SUCH_KEY);
     }
     Decision copied = new CopyUpdate(replaces).decide(current, nowMillis);
     return copied.changes().get(1) instanceof Change.Put copy
-        ? new Decision(
-            List.of(Change.DELETE, copy), ReplyBytes.encode(replaces ? Reply.OK : Reply.ONE))
+        ? new Decision(List.of(Change.DELETE, copy), replaces ? Reply.OK : Reply.ONE)
         : copied;
   }
 
@@ -39,6 +37,6 @@ public record RenameUpdate(boolean replaces) implements CommandUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(1).u8(replaces ? 1 : 0).toBytes();
+    return OPCODE.begin(1).writeBoolean(replaces).finish();
   }
 }

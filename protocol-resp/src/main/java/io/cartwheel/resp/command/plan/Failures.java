@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,10 @@ public final class Failures {
     return new Reply.Error(error.text() + "; earlier steps of the command have taken effect");
   }
 
-  /** Whether what was answered so may have been carried out all the same. */
-  public static boolean mayTakeEffect(Reply.Error error) {
-    return error.text().contains(UNSURE);
+  /** The result of an update, or its failure as one. */
+  public static UpdateResult orFailed(Result<UpdateResult> result) {
+    Failure failure = result.failure();
+    return failure == null ? result.value() : new UpdateResult.Failed(failure, reply(failure));
   }
 
   /** What {@code view} makes of the result, or the error if there is none. */

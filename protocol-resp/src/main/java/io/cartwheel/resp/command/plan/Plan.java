@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,8 +159,8 @@ public sealed interface Plan {
   /** What follows a step. Called on any thread. */
   @FunctionalInterface
   interface Sequel {
-    /** Null if this reply is the command's. */
-    @Nullable Plan after(Reply reply);
+    /** Null if this result has the command's reply. */
+    @Nullable Plan after(UpdateResult result);
   }
 
   /**
@@ -179,7 +180,16 @@ public sealed interface Plan {
   }
 
   /** Is answered at once, by this node alone. */
-  record Local(Answer answer) implements Plan {}
+  record Local(Answer answer) implements Plan {
+    /** Carries it out. */
+    public Reply reply() {
+      try {
+        return answer.get();
+      } catch (ReplyException refused) {
+        return refused.reply();
+      }
+    }
+  }
 
   /** Does what there is to do, and answers. */
   @FunctionalInterface
@@ -208,7 +218,7 @@ public sealed interface Plan {
    * Runs a script.
    *
    * @param write what is done instead in a transaction; it may have no key
-   * @param ending follows the reply of that write, once it is stored
+   * @param ending follows the result of that write, once it is stored
    */
-  record Script(Task alone, Write write, Function<Reply, Task> ending) implements Plan {}
+  record Script(Task alone, Write write, Function<UpdateResult, Task> ending) implements Plan {}
 }

@@ -7,11 +7,9 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.BitSet;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Carries out plans. Safe for use by all threads. */
@@ -38,11 +36,11 @@ public final class PlanExecutor {
     if (plan instanceof Plan.Single single) {
       runSingle(single, to);
     } else if (plan instanceof Plan.Steps steps) {
-      runSingle(steps.first(), reply -> onStep(steps, reply, to));
+      runFirst(steps, to);
     } else if (plan instanceof Plan.Pages pages) {
       to.acceptPages(pages);
     } else if (plan instanceof Plan.Local local) {
-      to.accept(answer(local));
+      to.accept(local.reply());
     } else if (plan instanceof Plan.Each each) {
       runEach(each, to);
     } else if (plan instanceof Plan.Combine combine) {
@@ -63,10 +61,28 @@ public final class PlanExecutor {
     runSingle(pages.release(), reply -> {});
   }
 
-  private void onStep(Plan.Steps steps, Reply reply, Recipient to) {
-    Plan next = steps.sequel().after(reply);
+  private void runFirst(Plan.Steps steps, Recipient to) {
+    if (steps.first() instanceof Plan.Write write) {
+      send(write, result -> onWritten(steps, write, result, to));
+    } else {
+      runSingle(steps.first(), reply -> onStep(steps, new UpdateResult.Done(reply), to));
+    }
+  }
+
+  /** Goes on with a plan that is this write, or begins with it. */
+  public void onWritten(Plan plan, Plan.Write write, Result<UpdateResult> written, Recipient to) {
+    UpdateResult result = record(write, written);
+    if (plan instanceof Plan.Steps steps) {
+      onStep(steps, result, to);
+    } else {
+      to.accept(result.reply());
+    }
+  }
+
+  private void onStep(Plan.Steps steps, UpdateResult result, Recipient to) {
+    Plan next = steps.sequel().after(result);
     if (next == null) {
-      to.accept(reply);
+      to.accept(result.reply());
     } else {
       run(next, to);
     }
@@ -85,7 +101,7 @@ public final class PlanExecutor {
     if (plan instanceof Plan.Read read) {
       read(read, to);
     } else if (plan instanceof Plan.Write write) {
-      write(write, to);
+      send(write, result -> to.accept(record(write, result).reply()));
     } else {
       throw new AssertionError(plan);
     }
@@ -104,86 +120,38 @@ public final class PlanExecutor {
     return read.view().of(read.key(), result.value());
   }
 
-  private void write(Plan.Write write, Consumer<Reply> to) {
-    List<Key> keys = write.keys();
-    boolean answersValue = write.update().answersValue();
-    boolean isLookup = isLookup(write);
-    send(write, result -> to.accept(onWritten(keys, isLookup, answersValue, result)));
-  }
-
   /**
-   * Sends a write and does nothing else; for one that stands for the first steps of several plans.
+   * Sends a write and does nothing else; {@link #onWritten} is to follow for each of its commands.
    */
-  public void send(Plan.Write write, Consumer<Result<byte[]>> done) {
-    if (write.update().isQuery()) {
-      write.update().send(coordinator, write.keys(), done);
+  public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
+    if (write.past() == null) {
+      write.update().send(coordinator, write.keys(), write.w(), done);
     } else {
-      coordinator.write(request(write), done);
+      coordinator.write(
+          WriteRequest.context(write.keys(), write.update(), write.past(), write.w()), done);
     }
   }
 
-  /** Goes on with a plan whose first step, a write, has had this result. */
-  public void goOn(Plan.Steps steps, Result<byte[]> result, Recipient to) {
-    Plan.Write write = (Plan.Write) steps.first();
-    onStep(steps, onWritten(write.keys(), isLookup(write), false, result), to);
-  }
-
-  private static boolean isLookup(Plan.Write write) {
-    return write.update().isQuery() && write.update().place() < 0;
-  }
-
-  private Reply onWritten(
-      List<Key> keys, boolean isLookup, boolean answersValue, Result<byte[]> result) {
-    ledger.note(keys, result);
-    if (isLookup) {
-      onQueried(keys, result);
-    }
-    return answersValue ? replyWithValue(result) : replyToWrite(result);
-  }
-
-  private void onQueried(List<Key> keys, Result<byte[]> result) {
-    if (result.failure() == null) {
-      BitSet missed = ReplyBytes.missed(result.value());
-      for (int k = 0; k < keys.size(); k++) {
-        onLookedUp(keys.get(k), !missed.get(k));
+  /** Notes a result for WAIT, and for the counts of hits and misses. */
+  private UpdateResult record(Plan.Write write, Result<UpdateResult> written) {
+    ledger.note(write.keys(), written);
+    UpdateResult result = Failures.orFailed(written);
+    if (result instanceof UpdateResult.WithKeys missing) {
+      for (int k = 0; k < write.keys().size(); k++) {
+        onLookedUp(write.keys().get(k), !missing.flags().get(k));
       }
+      return missing.result();
     }
+    if (write.update().answersValue() && !(result.reply() instanceof Reply.Error)) {
+      metrics.lookedUp(result.reply() instanceof Reply.Bulk);
+    }
+    return result;
   }
 
   private void onLookedUp(Key key, boolean exists) {
     metrics.lookedUp(exists);
     if (!exists) {
       onMiss.accept(key);
-    }
-  }
-
-  private static WriteRequest<byte[]> request(Plan.Write write) {
-
-    if (write.past() != null) {
-      return WriteRequest.context(write.keys(), write.update(), write.past(), write.w());
-    }
-    return write.update().isPlain()
-        ? WriteRequest.plain(write.keys(), write.update(), write.w())
-        : WriteRequest.readModifyWrite(write.keys(), write.update(), write.w());
-  }
-
-  private static Reply replyToWrite(Result<byte[]> result) {
-    return Failures.orReply(result, ReplyBytes::decode);
-  }
-
-  private Reply replyWithValue(Result<byte[]> result) {
-    Reply reply = replyToWrite(result);
-    if (!(reply instanceof Reply.Error)) {
-      metrics.lookedUp(reply instanceof Reply.Bulk);
-    }
-    return reply;
-  }
-
-  private static Reply answer(Plan.Local local) {
-    try {
-      return local.answer().get();
-    } catch (ReplyException e) {
-      return e.reply();
     }
   }
 }

@@ -3,11 +3,11 @@ package io.cartwheel.resp.command.script;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Words;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.push.Channels;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,21 +56,31 @@ record Caller(
         + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name.length()).sum();
   }
 
-  void write(FieldWriter out) {
-    out.i32(subscribers.size());
+  void write(ByteWriter out) {
+    out.writeInt(subscribers.size());
     subscribers.forEach(
         (channel, count) ->
-            out.bytes(channel.name.getBytes(ISO_8859_1)).u8(channel.isSharded ? 1 : 0).i32(count));
-    out.u8(protocolVersion).i64(seed).i64(maxValueSizeBytes).i64(maxStringBytes);
-    limits.values().forEach(out::i64);
+            out.writeBytes(channel.name.getBytes(ISO_8859_1))
+                .writeBoolean(channel.isSharded)
+                .writeInt(count));
+    out.writeByte(protocolVersion)
+        .writeLong(seed)
+        .writeLong(maxValueSizeBytes)
+        .writeLong(maxStringBytes);
+    limits.values().forEach(out::writeLong);
   }
 
-  static Caller read(FieldReader in) {
+  static Caller read(ByteReader in) {
     Map<Channel, Integer> subscribers = new LinkedHashMap<>();
-    for (int left = in.count(); left > 0; left--) {
-      subscribers.put(new Channel(Words.text(in.bytes()), in.u8() != 0), in.i32());
+    for (int left = in.readSize(); left > 0; left--) {
+      subscribers.put(new Channel(Words.text(in.readBytes()), in.readBoolean()), in.readInt());
     }
     return new Caller(
-        in.u8(), in.i64(), in.i64(), in.i64(), EncodingLimits.of(setting -> in.i64()), subscribers);
+        in.readByte(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        EncodingLimits.of(setting -> in.readLong()),
+        subscribers);
   }
 }

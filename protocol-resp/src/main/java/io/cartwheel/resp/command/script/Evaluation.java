@@ -8,8 +8,8 @@ import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.ReplyBytes;
 import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,25 +67,26 @@ final class Evaluation {
       sent.send(
           call.services().coordinator(),
           all,
+          0,
           result -> call.client().run(() -> onWritten(all, result)));
     }
   }
 
-  private void onWritten(List<Key> all, Result<byte[]> result) {
+  private void onWritten(List<Key> all, Result<UpdateResult> result) {
     call.ledger().note(all, result);
-    onOutcome(Failures.orReply(result, ReplyBytes::decode));
+    onOutcome(Failures.orFailed(result));
   }
 
-  private void onOutcome(Reply outcome) {
-    if (outcome instanceof Reply.Set undeclared) {
-      undeclared.items().forEach(name -> keys.add(new Key(((Reply.Bulk) name).bytes())));
+  private void onOutcome(UpdateResult outcome) {
+    if (outcome instanceof UpdateResult.Undeclared undeclared) {
+      undeclared.keys().forEach(name -> keys.add(new Key(name)));
       send();
     } else {
       ending(call, outcome).begin().accept(done);
     }
   }
 
-  private static Plan.Task ending(Call call, Reply outcome) {
+  private static Plan.Task ending(Call call, UpdateResult outcome) {
     return Effects.ending(outcome, call.services().switchboard().notices());
   }
 }

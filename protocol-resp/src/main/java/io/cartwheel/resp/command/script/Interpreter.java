@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Chunk;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
@@ -54,24 +56,24 @@ final class Interpreter {
   /**
    * Throws what a draft does.
    *
-   * @return the array of {@link Effects#with}. Or, and then nothing may be stored: an error, or the
-   *     set of the keys that it needs besides
+   * @return {@code Evaluated}; or, and then nothing may be stored, {@code Aborted} or {@code
+   *     Undeclared}
    */
-  Reply run() {
-    Reply outcome;
+  UpdateResult run() {
+    UpdateResult outcome;
     try {
       outcome = evaluate(compile(engine, call.source()));
     } catch (ReplyException refused) {
-      outcome = refused.reply();
+      outcome = new UpdateResult.Aborted(refused.reply());
     } catch (Halt halt) {
       // What follows from made-up replies means nothing.
-      outcome = scout.isOut() ? Reply.NULL : replyTo(halt);
+      outcome = new UpdateResult.Aborted(scout.isOut() ? Reply.NULL : replyTo(halt));
     }
     if (scout.hasMissedRows()) {
       throw new NotAtHand();
     }
     return scout.isOut()
-        ? new Reply.Set(scout.undeclared().stream().map(key -> Reply.bulk(key.bytes())).toList())
+        ? new UpdateResult.Undeclared(scout.undeclared().stream().map(Key::bytes).toList())
         : outcome;
   }
 
@@ -82,7 +84,7 @@ final class Interpreter {
     return new Reply.Error(String.valueOf(halt.getMessage()));
   }
 
-  private Reply evaluate(Chunk chunk) {
+  private UpdateResult evaluate(Chunk chunk) {
     Effects effects = new Effects();
     RedisLibrary redis =
         new RedisLibrary(new InnerCommands(engine.commands(), call, keys, scout, effects), effects);

@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.Words;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,17 +22,19 @@ record ScriptCall(
         + words.stream().mapToLong(word -> (long) Integer.BYTES + word.length).sum();
   }
 
-  FieldWriter write(FieldWriter out) {
-    out.bytes(source.sha().getBytes(ISO_8859_1)).bytes(source.body()).i32(words.size());
-    words.forEach(out::bytes);
-    caller.write(out.i32(keyCount).u8(isReadOnly ? 1 : 0));
+  ByteWriter write(ByteWriter out) {
+    out.writeBytes(source.sha().getBytes(ISO_8859_1))
+        .writeBytes(source.body())
+        .writeInt(words.size());
+    words.forEach(out::writeBytes);
+    caller.write(out.writeInt(keyCount).writeBoolean(isReadOnly));
     return out;
   }
 
-  static ScriptCall read(FieldReader in) {
-    Source source = new Source(Words.text(in.bytes()), in.bytes());
-    byte[][] words = new byte[in.count()][];
-    Arrays.setAll(words, i -> in.bytes());
-    return new ScriptCall(source, List.of(words), in.i32(), in.u8() != 0, Caller.read(in));
+  static ScriptCall read(ByteReader in) {
+    Source source = new Source(Words.text(in.readBytes()), in.readBytes());
+    byte[][] words = new byte[in.readSize()][];
+    Arrays.setAll(words, i -> in.readBytes());
+    return new ScriptCall(source, List.of(words), in.readInt(), in.readBoolean(), Caller.read(in));
   }
 }

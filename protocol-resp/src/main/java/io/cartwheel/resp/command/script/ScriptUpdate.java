@@ -1,17 +1,17 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Occasion;
 import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
-/** Runs a script at the coordinator of its keys, and answers as {@link Interpreter#run} does. */
+/** Runs a script at the coordinator of its keys, and yields what {@link Interpreter#run} does. */
 record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
     implements CommandUpdate.OfElements {
   private static final int CODE = 51;
@@ -20,45 +20,50 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
           "a script in a transaction can use only the keys that it declares; nothing was written");
 
   static Opcode opcode(Engine engine) {
-    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), in.u8() != 0));
+    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), in.readBoolean()));
   }
 
   /** A script without keys needs no coordinator. */
-  Reply runWithoutKeys(long nowMillis) {
+  UpdateResult runWithoutKeys(long nowMillis) {
     try (Meter meter = new Meter(0)) {
-      return new Interpreter(engine, call, new ScriptKeys(List.of(), null, nowMillis), meter).run();
+      return new Interpreter(engine, call, new ScriptKeys(List.of(), nowMillis, false), meter)
+          .run();
     }
   }
 
   @Override
-  public byte[] run(List<Draft> drafts, @Nullable List<Event> events) {
-    Occasion occasion = drafts.get(0).occasion();
-    ScriptKeys keys =
+  public UpdateResult execute(WorkingSet keys) {
+    Occasion occasion = keys.drafts().get(0).occasion();
+    List<Event> events = keys.events();
+    ScriptKeys own =
         new ScriptKeys(
-            isInTransaction && call.keyCount() == 0 ? List.of() : drafts,
-            events,
-            occasion.nowMillis());
+            isInTransaction && call.keyCount() == 0 ? List.of() : keys.drafts(),
+            keys.nowMillis(),
+            events != null);
     Meter meter = new Meter(occasion.instructions());
-    Reply outcome;
+    UpdateResult result;
     occasion.mayAssume(true);
     try (meter) {
-      outcome = new Interpreter(engine, call, keys, meter).run();
+      result = new Interpreter(engine, call, own, meter).run();
     } finally {
       occasion.mayAssume(false);
       occasion.onInstructions(meter.instructions());
     }
-    if (!(outcome instanceof Reply.Array)) {
+    if (!(result instanceof UpdateResult.Evaluated)) {
       occasion.abandon();
     } else if (occasion.hasAssumed()) {
       throw new NotAtHand();
+    } else if (events != null) {
+      events.addAll(Objects.requireNonNull(own.events()));
     }
-    return ReplyBytes.encode(
-        isInTransaction && outcome instanceof Reply.Set ? UNDECLARED : outcome);
+    return isInTransaction && result instanceof UpdateResult.Undeclared
+        ? new UpdateResult.Aborted(UNDECLARED)
+        : result;
   }
 
   @Override
-  public boolean isQuery() {
-    return call.isReadOnly();
+  public Access access() {
+    return call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE;
   }
 
   @Override
@@ -73,6 +78,6 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
 
   @Override
   public byte[] encode() {
-    return call.write(opcode(engine).begin(valueBytes())).u8(isInTransaction ? 1 : 0).toBytes();
+    return call.write(opcode(engine).begin(valueBytes())).writeBoolean(isInTransaction).finish();
   }
 }

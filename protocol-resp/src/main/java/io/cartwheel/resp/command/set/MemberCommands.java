@@ -48,7 +48,7 @@ public final class MemberCommands {
                 .complexity("O(N), N the number of members given")
                 .arguments("key member [member ...]"),
             "Adds members to a set, and counts the new ones.",
-            argv -> step -> Reply.integer(addTo(step, 0, afterKey(argv)))),
+            argv -> (Action.Overwrite) step -> Reply.integer(addTo(step, 0, afterKey(argv)))),
         CollectionCommand.of(
             command("srem", -3, "set", "1.0.0")
                 .flags("write", "fast")

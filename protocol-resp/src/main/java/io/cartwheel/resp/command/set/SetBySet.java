@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,8 +47,8 @@ final class SetBySet implements Plan.Sequel {
   }
 
   @Override
-  public @Nullable Plan after(Reply reply) {
-    if (!(reply instanceof Reply.Set set)) {
+  public @Nullable Plan after(UpdateResult step) {
+    if (!(step.reply() instanceof Reply.Set set)) {
       return null;
     }
     Set<Name> members = new LinkedHashSet<>();

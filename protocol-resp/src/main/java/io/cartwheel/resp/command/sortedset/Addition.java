@@ -92,6 +92,11 @@ public record Addition(Set<Option> options, List<Element> given) implements Acti
     return options.contains(Option.INCR) ? increment(step, members) : put(step, members);
   }
 
+  @Override
+  public boolean isOverwrite() {
+    return options.stream().allMatch(Option.CH::equals);
+  }
+
   private Reply put(Step step, Elements members) {
     if (given.size() > 1) {
       members.expect(given.stream().map(Element::name).toList());

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -51,13 +51,13 @@ public record AppendUpdate(byte[] suffix, long newExpiryMillis, long maxSizeByte
   public byte[] encode() {
     return OPCODE
         .begin(20 + suffix.length)
-        .bytes(suffix)
-        .i64(newExpiryMillis)
-        .i64(maxSizeBytes)
-        .toBytes();
+        .writeBytes(suffix)
+        .writeLong(newExpiryMillis)
+        .writeLong(maxSizeBytes)
+        .finish();
   }
 
-  private static AppendUpdate read(FieldReader in) {
-    return new AppendUpdate(in.bytes(), in.i64(), in.i64());
+  private static AppendUpdate read(ByteReader in) {
+    return new AppendUpdate(in.readBytes(), in.readLong(), in.readLong());
   }
 }

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.request.Update.Change;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -38,12 +38,12 @@ public record DeleteIfUpdate(ValueCondition condition) implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(condition.encodedBytes());
+    ByteWriter out = OPCODE.begin(condition.encodedBytes());
     condition.write(out);
-    return out.toBytes();
+    return out.finish();
   }
 
-  private static DeleteIfUpdate read(FieldReader in) {
+  private static DeleteIfUpdate read(ByteReader in) {
     return new DeleteIfUpdate(ValueCondition.read(in));
   }
 }

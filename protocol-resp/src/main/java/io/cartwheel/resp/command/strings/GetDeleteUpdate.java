@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -29,10 +29,10 @@ public record GetDeleteUpdate() implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(0).toBytes();
+    return OPCODE.begin(0).finish();
   }
 
-  private static GetDeleteUpdate read(FieldReader in) {
+  private static GetDeleteUpdate read(ByteReader in) {
     return new GetDeleteUpdate();
   }
 }

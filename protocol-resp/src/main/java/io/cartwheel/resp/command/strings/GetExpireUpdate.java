@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -44,10 +44,10 @@ public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(8).i64(expiryMillis).toBytes();
+    return OPCODE.begin(8).writeLong(expiryMillis).finish();
   }
 
-  private static GetExpireUpdate read(FieldReader in) {
-    return new GetExpireUpdate(in.i64());
+  private static GetExpireUpdate read(ByteReader in) {
+    return new GetExpireUpdate(in.readLong());
   }
 }

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -53,10 +53,10 @@ public record IncrementFloatUpdate(byte[] delta, long newExpiryMillis) implement
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(12 + delta.length).bytes(delta).i64(newExpiryMillis).toBytes();
+    return OPCODE.begin(12 + delta.length).writeBytes(delta).writeLong(newExpiryMillis).finish();
   }
 
-  private static IncrementFloatUpdate read(FieldReader in) {
-    return new IncrementFloatUpdate(in.bytes(), in.i64());
+  private static IncrementFloatUpdate read(ByteReader in) {
+    return new IncrementFloatUpdate(in.readBytes(), in.readLong());
   }
 }

@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.strings;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -51,10 +51,10 @@ public record IncrementUpdate(long delta, long newExpiryMillis) implements KeyUp
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(16).i64(delta).i64(newExpiryMillis).toBytes();
+    return OPCODE.begin(16).writeLong(delta).writeLong(newExpiryMillis).finish();
   }
 
-  private static IncrementUpdate read(FieldReader in) {
-    return new IncrementUpdate(in.i64(), in.i64());
+  private static IncrementUpdate read(ByteReader in) {
+    return new IncrementUpdate(in.readLong(), in.readLong());
   }
 }

@@ -1,12 +1,11 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.List;
  * @param items in the order of the keys of the request
  * @param ifNone whether none of the keys may exist
  */
-public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandUpdate {
+public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(11, SetAllUpdate::read);
 
   /**
@@ -27,8 +26,8 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandU
   public record Item(byte[] value, long expiryMillis) {}
 
   @Override
-  public boolean isPlain() {
-    return !ifNone;
+  public Access access() {
+    return ifNone ? Access.READ_MODIFY_WRITE : Access.OVERWRITE;
   }
 
   @Override
@@ -38,17 +37,17 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandU
     }
     for (Reading reading : current) {
       if (ifNone && reading.isConflict()) {
-        return CommandUpdate.unchanged(current, KeyUpdate.conflict(reading.live().size()));
+        return ValueUpdate.unchanged(current, KeyUpdate.conflict(reading.live().size()));
       }
     }
     if (ifNone && current.stream().anyMatch(Reading::exists)) {
-      return CommandUpdate.unchanged(current, Reply.ZERO);
+      return ValueUpdate.unchanged(current, Reply.ZERO);
     }
     List<Change> changes = new ArrayList<>(items.size());
     for (Item item : items) {
       changes.add(StringValue.put(item.value, item.expiryMillis, nowMillis));
     }
-    return new Decision(changes, ReplyBytes.encode(ifNone ? Reply.ONE : Reply.OK));
+    return new Decision(changes, ifNone ? Reply.ONE : Reply.OK);
   }
 
   @Override
@@ -63,20 +62,20 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements CommandU
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(4 + 64 * items.size());
-    out.i32(items.size());
+    ByteWriter out = OPCODE.begin(4 + 64 * items.size());
+    out.writeInt(items.size());
     for (Item item : items) {
-      out.bytes(item.value).i64(item.expiryMillis);
+      out.writeBytes(item.value).writeLong(item.expiryMillis);
     }
-    return out.u8(ifNone ? 1 : 0).toBytes();
+    return out.writeBoolean(ifNone).finish();
   }
 
-  private static SetAllUpdate read(FieldReader in) {
-    int count = in.i32();
+  private static SetAllUpdate read(ByteReader in) {
+    int count = in.readInt();
     List<Item> items = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      items.add(new Item(in.bytes(), in.i64()));
+      items.add(new Item(in.readBytes(), in.readLong()));
     }
-    return new SetAllUpdate(List.copyOf(items), in.u8() != 0);
+    return new SetAllUpdate(List.copyOf(items), in.readBoolean());
   }
 }

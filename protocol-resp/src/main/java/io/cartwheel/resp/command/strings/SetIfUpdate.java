@@ -1,9 +1,9 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -50,14 +50,14 @@ public record SetIfUpdate(ValueCondition condition, SetUpdate set) implements Ke
 
   @Override
   public byte[] encode() {
-    FieldWriter out =
+    ByteWriter out =
         OPCODE.begin(condition.encodedBytes() + SetUpdate.FIELDS_BYTES + set.value().length);
     condition.write(out);
     set.write(out);
-    return out.toBytes();
+    return out.finish();
   }
 
-  private static SetIfUpdate read(FieldReader in) {
+  private static SetIfUpdate read(ByteReader in) {
     return new SetIfUpdate(ValueCondition.read(in), SetUpdate.read(in));
   }
 }

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.update.FieldReader;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -57,14 +57,14 @@ public record SetRangeUpdate(long offset, byte[] part, long newExpiryMillis, lon
   public byte[] encode() {
     return OPCODE
         .begin(28 + part.length)
-        .i64(offset)
-        .bytes(part)
-        .i64(newExpiryMillis)
-        .i64(maxSizeBytes)
-        .toBytes();
+        .writeLong(offset)
+        .writeBytes(part)
+        .writeLong(newExpiryMillis)
+        .writeLong(maxSizeBytes)
+        .finish();
   }
 
-  private static SetRangeUpdate read(FieldReader in) {
-    return new SetRangeUpdate(in.i64(), in.bytes(), in.i64(), in.i64());
+  private static SetRangeUpdate read(ByteReader in) {
+    return new SetRangeUpdate(in.readLong(), in.readBytes(), in.readLong(), in.readLong());
   }
 }

@@ -1,10 +1,9 @@
 package io.cartwheel.resp.command.strings;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
@@ -44,7 +43,11 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   private static final int CONDITIONS = IF_NONE | IF_EXISTS | GET | KEEP_TTL;
 
   @Override
-  public boolean isPlain() {
+  public Access access() {
+    return isPlain() ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
+  }
+
+  private boolean isPlain() {
     return (flags & CONDITIONS) == 0;
   }
 
@@ -54,7 +57,7 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   }
 
   @Override
-  public CommandUpdate.Decision decide(List<Reading> current, long nowMillis) {
+  public Decision decide(List<Reading> current, long nowMillis) {
     return isPlain()
         ? new Outcome(StringValue.put(value, expiryMillis, nowMillis), Reply.OK).toDecision()
         : KeyUpdate.super.decide(current, nowMillis);
@@ -100,17 +103,17 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
 
   @Override
   public byte[] encode() {
-    FieldWriter out = OPCODE.begin(FIELDS_BYTES + value.length);
+    ByteWriter out = OPCODE.begin(Byte.BYTES + Long.BYTES + ByteWriter.sizeOfBytes(value.length));
     write(out);
-    return out.toBytes();
+    return out.finish();
   }
 
   /** Writes what {@link #read} reads, without the opcode. */
-  void write(FieldWriter out) {
-    out.u8(flags).i64(expiryMillis).bytes(value);
+  void write(ByteWriter out) {
+    out.writeByte(flags).writeLong(expiryMillis).writeBytes(value);
   }
 
-  static SetUpdate read(FieldReader in) {
-    return new SetUpdate(in.u8(), in.i64(), in.bytes());
+  static SetUpdate read(ByteReader in) {
+    return new SetUpdate(in.readByte(), in.readLong(), in.readBytes());
   }
 }

@@ -3,12 +3,12 @@ package io.cartwheel.resp.command.strings;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Coded;
-import io.cartwheel.resp.command.update.FieldReader;
-import io.cartwheel.resp.command.update.FieldWriter;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -84,14 +84,14 @@ public record ValueCondition(Kind kind, byte[] operand) {
     return 5 + operand.length;
   }
 
-  void write(FieldWriter out) {
-    out.u8(kind.code()).bytes(operand);
+  void write(ByteWriter out) {
+    out.writeByte(kind.code()).writeBytes(operand);
   }
 
   /**
    * @throws IllegalArgumentException if the bytes are not a condition
    */
-  static ValueCondition read(FieldReader in) {
-    return new ValueCondition(Coded.of(Kind.values(), in.u8()), in.bytes());
+  static ValueCondition read(ByteReader in) {
+    return new ValueCondition(Coded.of(Kind.values(), in.readByte()), in.readBytes());
   }
 }

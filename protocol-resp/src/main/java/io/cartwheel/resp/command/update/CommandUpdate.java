@@ -1,70 +1,37 @@
 package io.cartwheel.resp.command.update;
 
-import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.push.KeyEvent;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An update that a command makes. Its bytes are an {@link Opcode} and the fields that the opcode's
  * reader takes. Immutable.
  */
-public interface CommandUpdate extends Update<byte[]> {
-  /**
-   * @param changes one for each key, {@link Change#NONE} to leave it as it is
-   */
-  record Decision(List<Change> changes, byte[] reply) {}
-
-  /** Decides from what each key holds. */
-  Decision decide(List<Reading> current, long nowMillis);
-
-  @Override
-  default byte[] execute(WorkingSet keys) {
-    if (usesElements()) {
-      return run(keys.drafts(), keys.events());
-    }
-    return decideOn(keys);
+public interface CommandUpdate extends Update<UpdateResult> {
+  /** How it depends on what is stored, which decides how it is sent and whether it is retried. */
+  enum Access {
+    /** It only reads elements. */
+    QUERY,
+    /** It overwrites the key, whatever that holds. */
+    OVERWRITE,
+    /** It sets elements, whatever they hold. */
+    ELEMENT_OVERWRITE,
+    /** It computes something from what is there. */
+    READ_MODIFY_WRITE
   }
 
-  /** Carries the update out on drafts of its keys. */
-  default byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    WorkingSet drafts =
-        WorkingSet.ofDrafts(keys, keys.get(0).occasion().nowMillis(), events != null);
-    byte[] reply = decideOn(drafts);
-    if (events != null) {
-      events.addAll(Objects.requireNonNull(drafts.events()));
-    }
-    return reply;
+  default Access access() {
+    return Access.READ_MODIFY_WRITE;
   }
 
-  private byte[] decideOn(WorkingSet keys) {
-    List<Reading> current = keys.readings();
-    Decision decision = decide(current, keys.nowMillis());
-    for (int k = 0; k < keys.size(); k++) {
-      keys.apply(k, decision.changes().get(k));
-    }
-    List<Event> events = keys.events();
-    if (events != null) {
-      events.addAll(events(current, decision, keys.nowMillis()));
-    }
-    return decision.reply();
-  }
-
-  @Override
-  default Codec<byte[]> results() {
-    return Codec.BYTES;
+  default boolean isQuery() {
+    return access() == Access.QUERY;
   }
 
   /** Where it may run if it is a query, as {@link QueryRequest#place}. */
@@ -72,44 +39,14 @@ public interface CommandUpdate extends Update<byte[]> {
     return QueryRequest.COORDINATOR;
   }
 
-  /** Sends it as a query or as a read-modify-write, whichever it is. */
-  default void send(Coordinator coordinator, List<Key> keys, Consumer<Result<byte[]>> done) {
-    if (isQuery()) {
-      coordinator.query(new QueryRequest<>(keys, this, place()), done);
-    } else {
-      coordinator.write(Coordinator.WriteRequest.readModifyWrite(keys, this, 0), done);
-    }
-  }
-
-  /** An update that uses elements. */
-  interface OfElements extends CommandUpdate {
-    @Override
-    default boolean usesElements() {
-      return true;
-    }
-
-    @Override
-    default Decision decide(List<Reading> current, long nowMillis) {
-      throw new IllegalStateException("an update of elements needs drafts");
-    }
-
-    @Override
-    byte[] run(List<Draft> keys, @Nullable List<Event> events);
-  }
-
-  /** Leaves all keys as they are, and answers this. */
-  static Decision unchanged(List<Reading> current, Reply reply) {
-    return new Decision(Collections.nCopies(current.size(), Change.NONE), ReplyBytes.encode(reply));
-  }
-
-  /** Whether it overwrites whatever is there, instead of computing something from it. */
-  default boolean isPlain() {
-    return false;
-  }
-
   /** Whether it answers the value that was there before, and so counts as a read of the key too. */
   default boolean answersValue() {
     return false;
+  }
+
+  /** Whether it may share a request with other commands on its key. */
+  default boolean isBatchable() {
+    return true;
   }
 
   /** The same as a part of a transaction, where it has only one step. */
@@ -117,33 +54,31 @@ public interface CommandUpdate extends Update<byte[]> {
     return this;
   }
 
-  /** Whether it only reads elements. */
-  default boolean isQuery() {
-    return false;
+  @Override
+  default Codec<UpdateResult> results() {
+    return ResultCodec.INSTANCE;
   }
 
-  /** What Redis calls it when this command stores a value; nothing if it never does. */
-  default List<KeyEvent> eventsOfPut() {
-    return List.of();
-  }
-
-  /** What has happened to the keys, in order, for those who listen. */
-  default List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
-    List<Event> events = new ArrayList<>();
-    for (int key = 0; key < current.size(); key++) {
-      Change change = decision.changes().get(key);
-      boolean existed = current.get(key).exists();
-      if (change instanceof Change.Put) {
-        if (!existed) {
-          events.add(KeyEvent.NEW.of(key));
-        }
-        for (KeyEvent event : eventsOfPut()) {
-          events.add(event.of(key));
-        }
-      } else if (change instanceof Change.Delete && existed) {
-        events.add(KeyEvent.DEL.of(key));
-      }
+  /**
+   * Hands it to the cluster.
+   *
+   * @param w how many replicas must store a write; 0 for the keyspace's setting
+   */
+  default void send(
+      Coordinator cluster, List<Key> keys, int w, Consumer<Result<UpdateResult>> done) {
+    switch (access()) {
+      case QUERY -> cluster.query(new QueryRequest<>(keys, this, place()), done);
+      case OVERWRITE -> cluster.write(WriteRequest.plain(keys, this, w), done);
+      case ELEMENT_OVERWRITE -> cluster.write(WriteRequest.elementOverwrite(keys, this, w), done);
+      case READ_MODIFY_WRITE -> cluster.write(WriteRequest.readModifyWrite(keys, this, w), done);
     }
-    return events;
+  }
+
+  /** One that needs the drafts of its keys. */
+  interface OfElements extends CommandUpdate {
+    @Override
+    default boolean usesElements() {
+      return true;
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
@@ -14,20 +16,23 @@ import org.jspecify.annotations.Nullable;
  * @param past null to delete all values that the coordinator knows; else the context of a token, to
  *     delete what that covers (only its dots matter here)
  */
-public record DeleteUpdate(@Nullable VersionVector past) implements CommandUpdate {
+public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(2, DeleteUpdate::read);
   public static final DeleteUpdate ALL = new DeleteUpdate(null);
 
-  private static final Decision DELETED =
-      new Decision(List.of(Change.DELETE), ReplyBytes.encode(Reply.ONE));
-  private static final Decision NOTHING_COVERED =
-      new Decision(List.of(Change.DELETE), ReplyBytes.encode(Reply.ZERO));
-  private static final Decision NOTHING_THERE =
-      new Decision(List.of(Change.NONE), ReplyBytes.encode(Reply.ZERO));
+  private static final Decision DELETED = new Decision(List.of(Change.DELETE), Reply.ONE);
+  private static final Decision NOTHING_COVERED = new Decision(List.of(Change.DELETE), Reply.ZERO);
+  private static final Decision NOTHING_THERE = new Decision(List.of(Change.NONE), Reply.ZERO);
 
   @Override
-  public boolean isPlain() {
-    return past == null;
+  public Access access() {
+    return past == null ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
+  }
+
+  /** Its 0 must rest on a read quorum, which a later overwrite in the same request would skip. */
+  @Override
+  public boolean isBatchable() {
+    return false;
   }
 
   @Override
@@ -41,31 +46,31 @@ public record DeleteUpdate(@Nullable VersionVector past) implements CommandUpdat
   }
 
   @Override
-  public byte @Nullable [] earlierResult(byte[] again) {
+  public @Nullable UpdateResult earlierResult(UpdateResult again) {
     // Without a token it leaves a tombstone only if something lived.
-    return past == null ? DELETED.reply() : null;
+    return past == null ? new UpdateResult.Done(Reply.ONE) : null;
   }
 
   @Override
   public byte[] encode() {
     if (past == null) {
-      return OPCODE.begin(4).i32(-1).toBytes();
+      return OPCODE.begin(4).writeInt(-1).finish();
     }
-    FieldWriter out = OPCODE.begin(4 + 16 * past.size()).i32(past.size());
+    ByteWriter out = OPCODE.begin(4 + 16 * past.size()).writeInt(past.size());
     for (int i = 0; i < past.size(); i++) {
-      out.i64(past.actorAt(i)).i64(past.counterAt(i));
+      out.writeLong(past.actorAt(i)).writeLong(past.counterAt(i));
     }
-    return out.toBytes();
+    return out.finish();
   }
 
-  private static DeleteUpdate read(FieldReader in) {
-    int entries = in.i32();
+  private static DeleteUpdate read(ByteReader in) {
+    int entries = in.readInt();
     if (entries < 0) {
       return ALL;
     }
     VersionVector past = VersionVector.EMPTY;
     for (int i = 0; i < entries; i++) {
-      past = past.join(VersionVector.of(new Dot(in.i64(), in.i64()), 0));
+      past = past.join(VersionVector.of(new Dot(in.readLong(), in.readLong()), 0));
     }
     return new DeleteUpdate(past);
   }

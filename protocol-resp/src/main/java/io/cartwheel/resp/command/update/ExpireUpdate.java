@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -53,10 +54,10 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(9).u8(flags).i64(expiryMillis).toBytes();
+    return OPCODE.begin(9).writeByte(flags).writeLong(expiryMillis).finish();
   }
 
-  private static ExpireUpdate read(FieldReader in) {
-    return new ExpireUpdate(in.u8(), in.i64());
+  private static ExpireUpdate read(ByteReader in) {
+    return new ExpireUpdate(in.readByte(), in.readLong());
   }
 }

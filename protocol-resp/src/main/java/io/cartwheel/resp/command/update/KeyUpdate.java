@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An update of one key that is computed from the key's one value. A key with several live values is
  * refused: it is for the client to say which of them counts.
  */
-public interface KeyUpdate extends CommandUpdate {
+public interface KeyUpdate extends ValueUpdate {
   /** The error for a value of another type than the command is for. */
   Reply WRONG_TYPE =
       new Reply.Error("WRONGTYPE Operation against a key holding the wrong kind of value");
@@ -23,7 +23,7 @@ public interface KeyUpdate extends CommandUpdate {
     }
 
     public Decision toDecision() {
-      return new Decision(List.of(change), ReplyBytes.encode(reply));
+      return new Decision(List.of(change), reply);
     }
   }
 

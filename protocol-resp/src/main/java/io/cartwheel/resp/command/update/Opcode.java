@@ -1,5 +1,8 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -8,13 +11,18 @@ import java.util.function.Function;
  * cluster is upgraded.
  *
  * @param code 0 to 255
- * @param reader reads the fields that the update has written
+ * @param reader reads the fields that the update has written, and the updates that it contains
  */
-public record Opcode(int code, Function<FieldReader, CommandUpdate> reader) {
+public record Opcode(int code, BiFunction<ByteReader, Updates, CommandUpdate> reader) {
   static final int VERSION = 1;
 
+  /** For an update that contains no others. */
+  public Opcode(int code, Function<ByteReader, CommandUpdate> reader) {
+    this(code, (in, updates) -> reader.apply(in));
+  }
+
   /** Begins the bytes of an update; its fields follow. */
-  public FieldWriter begin(int fieldsSizeBytes) {
-    return new FieldWriter(2 + fieldsSizeBytes).u8(VERSION).u8(code);
+  public ByteWriter begin(int fieldsSizeBytes) {
+    return new ByteWriter(2 + fieldsSizeBytes).writeByte(VERSION).writeByte(code);
   }
 }

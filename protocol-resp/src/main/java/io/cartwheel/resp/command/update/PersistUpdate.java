@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -24,10 +25,10 @@ public record PersistUpdate() implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(0).toBytes();
+    return OPCODE.begin(0).finish();
   }
 
-  private static PersistUpdate read(FieldReader in) {
+  private static PersistUpdate read(ByteReader in) {
     return new PersistUpdate();
   }
 }

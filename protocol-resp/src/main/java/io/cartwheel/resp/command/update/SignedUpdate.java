@@ -1,10 +1,8 @@
 package io.cartwheel.resp.command.update;
 
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.resp.push.Tracker;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +21,13 @@ public record SignedUpdate(CommandUpdate update, Tracker writer) implements Comm
   }
 
   @Override
-  public Decision decide(List<Reading> current, long nowMillis) {
-    return update.decide(current, nowMillis);
+  public UpdateResult execute(WorkingSet keys) {
+    return update.execute(keys);
   }
 
   @Override
-  public byte @Nullable [] earlierResult(byte[] again) {
+  public @Nullable UpdateResult earlierResult(UpdateResult again) {
     return update.earlierResult(again);
-  }
-
-  @Override
-  public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
-    return update.events(current, decision, nowMillis);
   }
 
   @Override
@@ -48,8 +41,13 @@ public record SignedUpdate(CommandUpdate update, Tracker writer) implements Comm
   }
 
   @Override
-  public boolean isPlain() {
-    return update.isPlain();
+  public Access access() {
+    return update.access();
+  }
+
+  @Override
+  public int place() {
+    return update.place();
   }
 
   @Override
@@ -62,14 +60,10 @@ public record SignedUpdate(CommandUpdate update, Tracker writer) implements Comm
     return update.usesElements();
   }
 
+  /** In a batch its values would bear the id of another request. */
   @Override
-  public boolean isQuery() {
-    return update.isQuery();
-  }
-
-  @Override
-  public byte[] run(List<Draft> keys, @Nullable List<Event> events) {
-    return update.run(keys, events);
+  public boolean isBatchable() {
+    return false;
   }
 
   @Override

@@ -1,9 +1,10 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -29,32 +30,39 @@ public final class Updates implements Update.Decoder {
 
   @Override
   public CommandUpdate decode(byte[] update) {
-    FieldReader in = new FieldReader(update, this);
-    int version = in.u8();
+    try {
+      return read(update);
+    } catch (MalformedException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private CommandUpdate read(byte[] update) {
+    ByteReader in = new ByteReader(update);
+    int version = in.readByte();
     if (version != Opcode.VERSION) {
       return refusal(update, "updates of version " + version);
     }
-    int code = in.u8();
+    int code = in.readByte();
     if (byCode[code] == null) {
       return refusal(update, "update " + code);
     }
-    CommandUpdate decoded = byCode[code].reader().apply(in);
-    in.end();
+    CommandUpdate decoded = byCode[code].reader().apply(in, this);
+    in.expectEnd();
     return decoded;
   }
 
   private static CommandUpdate refusal(byte[] update, String what) {
     return new Unknown(
         update,
-        ReplyBytes.encode(
-            Reply.err("the coordinator of this key does not know " + what + "; upgrade its node")));
+        Reply.err("the coordinator of this key does not know " + what + "; upgrade its node"));
   }
 
   /** An update that this build cannot read; another node may. */
-  private record Unknown(byte[] encode, byte[] reply) implements CommandUpdate {
+  private record Unknown(byte[] encode, Reply reply) implements ValueUpdate {
     @Override
     public Decision decide(List<Reading> current, long nowMillis) {
-      return new Decision(Collections.nCopies(current.size(), Change.NONE), reply);
+      return ValueUpdate.unchanged(current, reply);
     }
 
     @Override

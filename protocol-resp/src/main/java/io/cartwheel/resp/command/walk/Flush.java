@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.update.DeleteUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +138,7 @@ public final class Flush {
 
   private void delete(byte[] key, AtomicBoolean all, Runnable end) {
     List<Key> keys = List.of(new Key(key));
-    WriteRequest<byte[]> request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
+    WriteRequest<UpdateResult> request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
     Retries retries = new Retries();
     Repetition.run(
         again -> {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
@@ -35,13 +36,13 @@ import io.cartwheel.resp.command.strings.SetIfUpdate;
 import io.cartwheel.resp.command.strings.SetRangeUpdate;
 import io.cartwheel.resp.command.strings.SetUpdate;
 import io.cartwheel.resp.command.strings.ValueCondition;
-import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.command.update.ExpireUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.PersistUpdate;
-import io.cartwheel.resp.command.update.ReplyBytes;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.Updates;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespEncoder;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ class UpdatesTest {
 
   private final Updates updates = Commands.updates();
 
-  static List<CommandUpdate> all() {
+  static List<ValueUpdate> all() {
     return List.of(
         new SetUpdate(0, 5000, VALUE),
         new SetUpdate(SetUpdate.GET | SetUpdate.KEEP_TTL, Sibling.NO_EXPIRY, new byte[0]),
@@ -115,17 +116,29 @@ class UpdatesTest {
 
   @ParameterizedTest
   @MethodSource("all")
-  void whatIsDecoded_decidesAsWhatWasEncoded(CommandUpdate update) {
-    CommandUpdate decoded = updates.decode(update.encode());
+  void whatIsDecoded_decidesAsWhatWasEncoded(ValueUpdate update) {
+    ValueUpdate decoded = (ValueUpdate) updates.decode(update.encode());
     assertEquals(update.getClass(), decoded.getClass());
     for (String value : Arrays.asList(null, "10", "text")) {
       boolean hasTwoKeys = update instanceof CopyUpdate || update instanceof RenameUpdate;
       List<Reading> current = Collections.nCopies(hasTwoKeys ? 2 : 1, reading(value));
-      CommandUpdate.Decision expected = update.decide(current, NOW);
-      CommandUpdate.Decision actual = decoded.decide(current, NOW);
-      assertArrayEquals(expected.reply(), actual.reply());
+      ValueUpdate.Decision expected = update.decide(current, NOW);
+      ValueUpdate.Decision actual = decoded.decide(current, NOW);
+      assertArrayEquals(
+          RespEncoder.encode(expected.reply(), 3), RespEncoder.encode(actual.reply(), 3));
       assertEquals(text(expected.changes().get(0)), text(actual.changes().get(0)));
     }
+  }
+
+  private static byte[] encode(Reply reply) {
+    UpdateResult result = new UpdateResult.Done(reply);
+    byte[] bytes = DeleteUpdate.ALL.results().encode(result);
+    assertEquals(bytes.length, DeleteUpdate.ALL.results().sizeOf(result));
+    return bytes;
+  }
+
+  private static Reply decode(byte[] bytes) {
+    return DeleteUpdate.ALL.results().decode(bytes).reply();
   }
 
   private static String text(Update.Change change) {
@@ -136,7 +149,7 @@ class UpdatesTest {
 
   @ParameterizedTest
   @MethodSource("all")
-  void damagedBytes_areRefused(CommandUpdate update) {
+  void damagedBytes_areRefused(ValueUpdate update) {
     byte[] whole = update.encode();
     for (int length = 2; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
@@ -165,10 +178,10 @@ class UpdatesTest {
   @Test
   void unknownUpdates_changeNothingAndAnswerAnError() {
     for (byte[] unknown : List.of(new byte[] {1, 99}, new byte[] {2, 1, 0})) {
-      CommandUpdate.Decision decision =
-          updates.decode(unknown).decide(List.of(reading("1"), reading(null)), NOW);
+      ValueUpdate.Decision decision =
+          ((ValueUpdate) updates.decode(unknown)).decide(List.of(reading("1"), reading(null)), NOW);
       assertEquals(List.of(Update.Change.NONE, Update.Change.NONE), decision.changes());
-      Reply.Error error = (Reply.Error) ReplyBytes.decode(decision.reply());
+      Reply.Error error = (Reply.Error) decision.reply();
       assertTrue(error.text().startsWith("ERR the coordinator of this key does not know"));
     }
   }
@@ -180,7 +193,7 @@ class UpdatesTest {
     assertEquals(
         Update.Change.DELETE, DeleteUpdate.ALL.decide(List.of(versions), NOW).changes().get(0));
     SetUpdate set = new SetUpdate(0, Sibling.NO_EXPIRY, VALUE);
-    assertEquals(Reply.OK, ReplyBytes.decode(set.decide(List.of(versions), NOW).reply()));
+    assertEquals(Reply.OK, set.decide(List.of(versions), NOW).reply());
   }
 
   @Test
@@ -197,14 +210,13 @@ class UpdatesTest {
             Reply.EMPTY_ARRAY,
             new Reply.Array(
                 List.of(new Reply.Array(List.of(Reply.ONE, Reply.NULL)), Reply.OK, Reply.NULL)))) {
-      assertEquals(reply, ReplyBytes.decode(ReplyBytes.encode(reply)));
+      assertEquals(reply, decode(encode(reply)));
     }
     byte[] bytes = {0, 13, 10, -1};
-    Reply.Bulk bulk = (Reply.Bulk) ReplyBytes.decode(ReplyBytes.encode(new Reply.Bulk(bytes)));
+    Reply.Bulk bulk = (Reply.Bulk) decode(encode(new Reply.Bulk(bytes)));
     assertArrayEquals(bytes, bulk.bytes());
-    assertThrows(
-        IllegalArgumentException.class, () -> ReplyBytes.encode(new Reply.Push(List.of())));
-    assertThrows(IllegalArgumentException.class, () -> ReplyBytes.decode(new byte[] {'?'}));
+    assertThrows(IllegalArgumentException.class, () -> encode(new Reply.Push(List.of())));
+    assertThrows(MalformedException.class, () -> decode(new byte[] {'?'}));
   }
 
   @Test
@@ -215,25 +227,23 @@ class UpdatesTest {
             .toList();
     for (Reply reply :
         List.of(new Reply.Array(bulks), new Reply.Map(bulks), new Reply.Set(bulks))) {
-      byte[] bytes = ReplyBytes.encode(reply);
-      Reply travelled = ReplyBytes.decode(bytes);
+      byte[] bytes = encode(reply);
+      Reply travelled = decode(bytes);
 
       assertArrayEquals(RespEncoder.encode(reply, 2), RespEncoder.encode(travelled, 2));
       assertArrayEquals(RespEncoder.encode(reply, 3), RespEncoder.encode(travelled, 3));
-      assertArrayEquals(bytes, ReplyBytes.encode(travelled));
+      assertArrayEquals(bytes, encode(travelled));
       for (int length : new int[] {bytes.length - 1, bytes.length - 9, bytes.length + 1}) {
-        assertThrows(
-            IllegalArgumentException.class, () -> ReplyBytes.decode(Arrays.copyOf(bytes, length)));
+        assertThrows(MalformedException.class, () -> decode(Arrays.copyOf(bytes, length)));
       }
     }
   }
 
   @Test
   void deleteThatWasCarriedOutBefore_saysSoOrDoesNotKnow() {
-    CommandUpdate.Decision again = DeleteUpdate.ALL.decide(List.of(Reading.NOTHING), NOW);
-    assertArrayEquals(ReplyBytes.encode(Reply.ONE), DeleteUpdate.ALL.earlierResult(again.reply()));
+    UpdateResult again = new UpdateResult.Done(Reply.ZERO);
+    assertEquals(Reply.ONE, DeleteUpdate.ALL.earlierResult(again).reply());
     // With a token it leaves a tombstone in any case.
-    DeleteUpdate covered = new DeleteUpdate(VersionVector.of(new Dot(9, 1), 0));
-    assertNull(covered.earlierResult(covered.decide(List.of(Reading.NOTHING), NOW).reply()));
+    assertNull(new DeleteUpdate(VersionVector.of(new Dot(9, 1), 0)).earlierResult(again));
   }
 }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.fake.Console;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,7 +144,8 @@ class CountersTest {
   private static boolean hasChanged(Reading watched, Reading now) {
     CommandUpdate exec =
         new TransactionUpdate(List.of(new TransactionUpdate.Watched(0, watched)), List.of(), 1_000);
-    return Arrays.equals(StepAnswers.NOTHING_DONE, exec.decide(List.of(now), 0).reply());
+    return exec.execute(WorkingSet.ofValues(List.of(now), 0, false))
+        instanceof UpdateResult.Aborted;
   }
 
   private void cut(String before, String left, String right) {
@@ -174,7 +177,7 @@ class CountersTest {
   private static void runTogether(Console side, String commands) {
     Console scratch = new Console();
     List<Key> keys = new ArrayList<>();
-    List<TransactionUpdate.Step> steps = new ArrayList<>();
+    List<AtomicStep> steps = new ArrayList<>();
     for (String command : commands.split(" & ", -1)) {
       scratch.line(command);
       Coordinator.WriteRequest<?> write = scratch.coordinator.lastWrite;
@@ -183,8 +186,7 @@ class CountersTest {
         keys.add(key);
       }
       steps.add(
-          new TransactionUpdate.Change(
-              new int[] {keys.indexOf(key)}, (CommandUpdate) write.update()));
+          new AtomicStep.Write(new int[] {keys.indexOf(key)}, (CommandUpdate) write.update()));
     }
     side.coordinator.write(
         Coordinator.WriteRequest.readModifyWrite(

@@ -1,0 +1,80 @@
+package io.cartwheel.resp.command.plan;
+
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Carries out plans inside one atomic update, where nothing may wait or take several requests. It
+ * turns each plan into {@link AtomicStep}s, and their results into the reply. A script executes
+ * each step at once; EXEC collects the steps of all its commands, and sends them to the
+ * coordinator.
+ */
+public abstract class AtomicExecutor {
+  /**
+   * Adds the steps of a plan.
+   *
+   * @return makes the plan's reply, once the steps have been executed
+   */
+  public final Supplier<Reply> add(Plan plan) {
+    if (plan instanceof Plan.Local local) {
+      return local::reply;
+    } else if (plan instanceof Plan.Waiting waiting) {
+      return add(waiting.atOnce());
+    } else if (plan instanceof Plan.Steps several) {
+      return add(several.atOnce());
+    } else if (plan instanceof Plan.Read read && read.r() == 0) {
+      Supplier<Reading> reading = read(read.key());
+      return () -> show(read, reading.get());
+    } else if (plan instanceof Plan.Write write && write.past() == null && accepts(write)) {
+      Supplier<UpdateResult> result = write(write);
+      return () -> result.get().reply();
+    } else if (plan instanceof Plan.Each each) {
+      List<Supplier<Reply>> parts = each.parts().stream().map(this::add).toList();
+      return () -> each.join(parts.stream().map(Supplier::get).toArray(Reply[]::new));
+    } else if (plan instanceof Plan.Combine combine) {
+      Plan.Combination combination = combine.begin().get();
+      List<Supplier<Reading>> readings = combine.keys().stream().map(this::read).toList();
+      return () -> {
+        for (int i = 0; i < readings.size(); i++) {
+          combination.take(i, readings.get(i).get());
+        }
+        return combination.reply();
+      };
+    }
+    return this::unsupported;
+  }
+
+  private Supplier<Reading> read(Key key) {
+    Supplier<UpdateResult> result = addStep(new AtomicStep.Read(indexOf(key)));
+    return () -> ((UpdateResult.Read) result.get()).reading();
+  }
+
+  /** Adds the step of a write that has been {@linkplain #accepts accepted}. */
+  protected final Supplier<UpdateResult> write(Plan.Write write) {
+    int[] indices = new int[write.keys().size()];
+    Arrays.setAll(indices, k -> indexOf(write.keys().get(k)));
+    return addStep(new AtomicStep.Write(indices, write.update().inTransaction()));
+  }
+
+  /** The index of a key in the working set. */
+  protected abstract int indexOf(Key key);
+
+  /** Executes a step, now or later, and returns where its result is going to be. */
+  protected abstract Supplier<UpdateResult> addStep(AtomicStep step);
+
+  /** Whether this write is possible here; if so, its step follows. */
+  protected abstract boolean accepts(Plan.Write write);
+
+  /** The error for a plan that is not. */
+  protected abstract Reply unsupported();
+
+  /** The reply to a read. */
+  protected Reply show(Plan.Read read, Reading reading) {
+    return read.view().of(read.key(), reading);
+  }
+}

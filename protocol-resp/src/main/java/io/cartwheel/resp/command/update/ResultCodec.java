@@ -1,0 +1,160 @@
+package io.cartwheel.resp.command.update;
+
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.update.UpdateResult.Aborted;
+import io.cartwheel.resp.command.update.UpdateResult.Blocked;
+import io.cartwheel.resp.command.update.UpdateResult.Changed;
+import io.cartwheel.resp.command.update.UpdateResult.Continued;
+import io.cartwheel.resp.command.update.UpdateResult.Done;
+import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
+import io.cartwheel.resp.command.update.UpdateResult.Paged;
+import io.cartwheel.resp.command.update.UpdateResult.Partial;
+import io.cartwheel.resp.command.update.UpdateResult.Read;
+import io.cartwheel.resp.command.update.UpdateResult.Sequence;
+import io.cartwheel.resp.command.update.UpdateResult.Undeclared;
+import io.cartwheel.resp.command.update.UpdateResult.WithKeys;
+import java.util.BitSet;
+import java.util.List;
+
+/** The binary form of an {@link UpdateResult}: a tag, then its components. */
+final class ResultCodec implements Update.Codec<UpdateResult> {
+  static final ResultCodec INSTANCE = new ResultCodec();
+
+  /** More than a tag, a length, or the versions of one value take. */
+  private static final int FIELD_BYTES = 48;
+
+  private static final RequestId NO_REQUEST = new RequestId(0, 1);
+
+  private ResultCodec() {}
+
+  @Override
+  public byte[] encode(UpdateResult result) {
+    return write(new ByteWriter(Math.toIntExact(sizeOf(result))), result).finish();
+  }
+
+  @Override
+  public UpdateResult decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    UpdateResult result = read(in);
+    in.expectEnd();
+    return result;
+  }
+
+  @Override
+  public long sizeOf(UpdateResult result) {
+    if (result instanceof Done done) {
+      return 1 + ReplyCodec.sizeOf(done.reply());
+    } else if (result instanceof Sequence all) {
+      return FIELD_BYTES + all.results().stream().mapToLong(this::sizeOf).sum();
+    } else if (result instanceof WithKeys keyed) {
+      return FIELD_BYTES + keyed.flags().length() + sizeOf(keyed.result());
+    } else if (result instanceof Evaluated it && it.messages().isEmpty() && it.lines().isEmpty()) {
+      return FIELD_BYTES + ReplyCodec.sizeOf(it.reply());
+    } else if (result instanceof Read read) {
+      long bytes = FIELD_BYTES * (1L + read.reading().context().size());
+      for (Sibling sibling : read.reading().live()) {
+        bytes += FIELD_BYTES + (sibling.form() == Sibling.Form.VALUE ? sibling.value().length : 0L);
+      }
+      return bytes;
+    }
+    // The others are rare.
+    return write(new ByteWriter(), result).size();
+  }
+
+  private static ByteWriter write(ByteWriter out, UpdateResult result) {
+    if (result instanceof Done it) {
+      return ReplyCodec.write(out.writeByte('d'), it.reply());
+    } else if (result instanceof Aborted it) {
+      return ReplyCodec.write(out.writeByte('a'), it.reply());
+    } else if (result instanceof Partial it) {
+      return ReplyCodec.write(out.writeByte('p'), it.soFar())
+          .writeList(List.of(it.argv()), ByteWriter::writeBytes);
+    } else if (result instanceof Paged it) {
+      return ReplyCodec.write(out.writeByte('g'), it.empty())
+          .writeVarint(it.count())
+          .writeBytes(it.snapshot());
+    } else if (result instanceof Blocked it) {
+      return out.writeByte('b')
+          .writeBoolean(it.wasPassed())
+          .writeList(List.of(it.argv()), ByteWriter::writeBytes);
+    } else if (result instanceof Continued it) {
+      return out.writeByte('c').writeBytes(it.state());
+    } else if (result instanceof Changed) {
+      return out.writeByte('x');
+    } else if (result instanceof Undeclared it) {
+      return out.writeByte('u').writeList(it.keys(), ByteWriter::writeBytes);
+    } else if (result instanceof Evaluated it) {
+      return ReplyCodec.write(out.writeByte('e'), it.reply())
+          .writeList(
+              it.messages(),
+              (to, m) ->
+                  to.writeBytes(m.channel()).writeBytes(m.payload()).writeBoolean(m.isSharded()))
+          .writeList(
+              it.lines(), (to, line) -> to.writeString(line.line()).writeBoolean(line.isWarning()));
+    } else if (result instanceof Read it) {
+      RowCodec.writeVector(out.writeByte('r'), it.reading().context());
+      return out.writeList(it.reading().live(), ResultCodec::writeSibling);
+    } else if (result instanceof Sequence it) {
+      return out.writeByte('s').writeList(it.results(), ResultCodec::write);
+    } else if (result instanceof WithKeys it) {
+      return write(out.writeByte('k'), it.result()).writeBytes(it.flags().toByteArray());
+    }
+    throw new IllegalArgumentException("no update yields " + result);
+  }
+
+  private static UpdateResult read(ByteReader in) {
+    int tag = in.readByte();
+    return switch (tag) {
+      case 'd' -> new Done(ReplyCodec.read(in));
+      case 'a' -> new Aborted(ReplyCodec.read(in));
+      case 'p' -> new Partial(ReplyCodec.read(in), readArgv(in));
+      case 'g' -> new Paged(ReplyCodec.read(in), in.readVarint(), in.readBytes());
+      case 'b' -> new Blocked(in.readBoolean(), readArgv(in));
+      case 'c' -> new Continued(in.readBytes());
+      case 'x' -> new Changed();
+      case 'u' -> new Undeclared(in.readList(ByteReader::readBytes));
+      case 'e' ->
+          new Evaluated(
+              ReplyCodec.read(in),
+              in.readList(
+                  m -> new Evaluated.Published(m.readBytes(), m.readBytes(), m.readBoolean())),
+              in.readList(line -> new Evaluated.Logged(line.readString(), line.readBoolean())));
+      case 'r' ->
+          new Read(new Reading(RowCodec.readVector(in), in.readList(ResultCodec::readSibling)));
+      case 's' -> new Sequence(in.readList(ResultCodec::read));
+      case 'k' -> new WithKeys(read(in), BitSet.valueOf(in.readBytes()));
+      default -> throw new MalformedException("a result of the type " + tag);
+    };
+  }
+
+  private static byte[][] readArgv(ByteReader in) {
+    return in.readList(ByteReader::readBytes).toArray(byte[][]::new);
+  }
+
+  private static void writeSibling(ByteWriter out, Sibling sibling) {
+    out.writeLong(sibling.actor()).writeVarint(sibling.counter());
+    out.writeLong(sibling.time()).writeLong(sibling.expiryMillis()).writeByte(sibling.type());
+    out.writeBoolean(sibling.form() == Sibling.Form.VALUE);
+    if (sibling.form() == Sibling.Form.VALUE) {
+      out.writeBytes(sibling.value());
+    }
+  }
+
+  private static Sibling readSibling(ByteReader in) {
+    Dot dot = new Dot(in.readLong(), in.readVarint());
+    long time = in.readLong();
+    long expiryMillis = in.readLong();
+    byte type = (byte) in.readByte();
+    byte[] value = in.readBoolean() ? in.readBytes() : null;
+    Sibling.Form form = value == null ? Sibling.Form.OMITTED : Sibling.Form.VALUE;
+    return new Sibling(dot, time, expiryMillis, type, form, value, NO_REQUEST, false);
+  }
+}

@@ -1,0 +1,77 @@
+package io.cartwheel.resp.command.update;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * What a command's update yields at its coordinator. It stays an object unless it has to travel to
+ * another node, see {@link ResultCodec}. Immutable.
+ */
+public sealed interface UpdateResult {
+  /** The reply for the client; only of a result that ends its command. */
+  default Reply reply() {
+    throw new IllegalStateException("the command is not over: " + getClass().getSimpleName());
+  }
+
+  /** The command is over. */
+  record Done(Reply reply) implements UpdateResult {}
+
+  /** Nothing was stored: a watched key had changed, or a script could not run to its end. */
+  record Aborted(Reply reply) implements UpdateResult {}
+
+  /** The request has failed. Made at the client's node; it never travels. */
+  record Failed(Failure failure, Reply.Error reply) implements UpdateResult {}
+
+  /** A slice of the work has been done, and the same command with these arguments does the rest. */
+  record Partial(Reply soFar, byte[][] argv) implements UpdateResult {}
+
+  /** The reply is like this empty one, with so many items, which are to be read from a snapshot. */
+  record Paged(Reply empty, long count, byte[] snapshot) implements UpdateResult {}
+
+  /**
+   * A blocking command has found nothing.
+   *
+   * @param wasPassed whether it has left something to clients that came before it
+   * @param argv for its next attempt
+   */
+  record Blocked(boolean wasPassed, byte[][] argv) implements UpdateResult {}
+
+  /** A step of a command is done; the next one needs this state, which only that command reads. */
+  record Continued(byte[] state) implements UpdateResult {}
+
+  /** Another client has changed a key between two steps, so the command must start over. */
+  record Changed() implements UpdateResult {}
+
+  /** A script has met keys that it had not declared. Nothing was stored; it needs these too. */
+  record Undeclared(List<byte[]> keys) implements UpdateResult {}
+
+  /**
+   * A script has ended. The client's node publishes and logs for it, once its writes are stored.
+   */
+  record Evaluated(Reply reply, List<Published> messages, List<Logged> lines)
+      implements UpdateResult {
+    public record Published(byte[] channel, byte[] payload, boolean isSharded) {}
+
+    public record Logged(String line, boolean isWarning) {}
+  }
+
+  /** What a key holds, for a read inside a transaction. */
+  record Read(Reading reading) implements UpdateResult {}
+
+  /** The results of the commands of a transaction or a batch, in order. */
+  record Sequence(List<UpdateResult> results) implements UpdateResult {}
+
+  /**
+   * A result with a flag for each key of the request: for a query, whether the key is missing; for
+   * an attempt of a blocking command, whether the key has more to give.
+   */
+  record WithKeys(UpdateResult result, BitSet flags) implements UpdateResult {
+    @Override
+    public Reply reply() {
+      return result.reply();
+    }
+  }
+}
