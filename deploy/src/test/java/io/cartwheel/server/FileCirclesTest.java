@@ -25,6 +25,10 @@ class FileCirclesTest {
               "io.cartwheel.resp.server.SessionCommands",
               "a command is answered from any thread, and brings its reply to where it came from"),
           new Pair(
+              "io.cartwheel.cluster.request.Update",
+              "io.cartwheel.cluster.request.WorkingSet",
+              "a transaction is an update that executes other updates on parts of its working set"),
+          new Pair(
               "io.cartwheel.storage.rocksdb.RocksDbEngine",
               "io.cartwheel.storage.rocksdb.RocksDbIterator",
               "an iterator is a part of its engine, which must not be closed under it"));

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.message;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,9 @@ public final class MessageCodec {
 
   private static final List<Format<?>> FORMATS =
       Stream.of(
+              List.<Format<?>>of(
+                  new Format<>(
+                      39, Message.Batch.class, MessageCodec::batch, MessageCodec::readBatch)),
               RowFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,
@@ -86,7 +90,7 @@ public final class MessageCodec {
   }
 
   /** Reads one of the messages of a batch. */
-  static Message readInBatch(ByteReader in) {
+  private static Message readInBatch(ByteReader in) {
     Format<?> format = format(in);
     if (format.type() == Message.Batch.class || Control.class.isAssignableFrom(format.type())) {
       throw new MalformedException("a batch with a " + format.type().getSimpleName());
@@ -106,5 +110,21 @@ public final class MessageCodec {
       throw new MalformedException("a message of type " + tag);
     }
     return format;
+  }
+
+  private static void batch(ByteWriter out, Message.Batch batch) {
+    out.writeList(batch.messages(), MessageCodec::write);
+  }
+
+  private static Message.Batch readBatch(ByteReader in) {
+    int count = in.readVarint(Message.Batch.MAX_MESSAGES);
+    if (count == 0) {
+      throw new MalformedException("an empty batch");
+    }
+    List<Message> messages = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      messages.add(readInBatch(in));
+    }
+    return new Message.Batch(messages);
   }
 }

@@ -25,11 +25,9 @@ import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The binary forms of what is said about rows: reads, merges, writes and pages. */
@@ -100,7 +98,6 @@ final class RowFormats {
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.current()).writeBoolean(m.same()),
               in -> new RowChecked(in.readLong(), in.readBoolean(), in.readBoolean())),
           new Format<>(3, Merge.class, RowFormats::merge, RowFormats::readMerge),
-          new Format<>(39, Message.Batch.class, RowFormats::batch, RowFormats::readBatch),
           new Format<>(
               40,
               Message.Query.class,
@@ -196,22 +193,6 @@ final class RowFormats {
               in -> new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in))));
 
   private RowFormats() {}
-
-  private static void batch(ByteWriter out, Message.Batch batch) {
-    out.writeList(batch.messages(), MessageCodec::write);
-  }
-
-  private static Message.Batch readBatch(ByteReader in) {
-    int count = in.readVarint(Message.Batch.MAX_MESSAGES);
-    if (count == 0) {
-      throw new MalformedException("an empty batch");
-    }
-    List<Message> messages = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      messages.add(MessageCodec.readInBatch(in));
-    }
-    return new Message.Batch(messages);
-  }
 
   private static void merge(ByteWriter out, Merge merge) {
     request(out, merge);

@@ -40,7 +40,7 @@ final class ConfirmedRows {
         OVERHEAD_BYTES + (long) Long.BYTES * rows.size() + from.bytes().length + last.length;
   }
 
-  /** Covers what {@link Reaping.Rows#isSame} compares. */
+  /** Covers what {@link ReapableRows#isSame} compares. */
   private static long fingerprint(EntryId id, Row row) {
     HashStream64 hash = Hashing.xxh3_64().hashStream().putLong(id.hash()).putInt(row.count());
     for (int i = 0; i < row.count(); i++) {
@@ -62,16 +62,16 @@ final class ConfirmedRows {
   }
 
   /** Reads the next slice of the range, and hands over the confirmed rows that are unchanged. */
-  void readNext(RowWalk walk, Consumer<Reaping.Rows> then) {
+  void readNext(RowWalk walk, Consumer<ReapableRows> then) {
     walk.slice(
         from,
         to,
         SLICE,
-        stored -> Reaping.Rows.isBare(stored.row()),
+        stored -> ReapableRows.isBare(stored.row()),
         slice -> {
           Place next = slice.next();
           from = next == null ? to : next;
-          Reaping.Rows unchanged = new Reaping.Rows();
+          ReapableRows unchanged = new ReapableRows();
           for (RowWalk.Found found : slice.found()) {
             Row row = found.row().row();
             if (Arrays.binarySearch(fingerprints, fingerprint(found.id(), row)) >= 0) {

@@ -132,7 +132,7 @@ final class Reaper {
    * @param rows dead rows, without the bytes of any value; in storage order
    * @return whether it has begun
    */
-  boolean reap(int partition, int copies, Reaping.Rows rows) {
+  boolean reap(int partition, int copies, ReapableRows rows) {
     Owners owners = shard.ring().owners(partition, copies);
     List<NodeName> others = new ArrayList<>(owners.committed());
     others.remove(shard.self());
@@ -207,7 +207,7 @@ final class Reaper {
       return;
     }
     reaping.confirmed = new ConfirmedRows(reaping.rows.keyed());
-    reaping.rows = new Reaping.Rows();
+    reaping.rows = new ReapableRows();
     waitingBytes += reaping.confirmed.sizeBytes();
     enter(reaping, Reaping.State.WAITING);
   }
@@ -315,12 +315,12 @@ final class Reaper {
     }
   }
 
-  private void onReadAgain(Reaping reaping, Reaping.Rows rows, boolean areLast) {
+  private void onReadAgain(Reaping reaping, ReapableRows rows, boolean areLast) {
     boolean mayForget = isUnderWay(reaping) && isSettled(reaping) && !wasStopped();
     if (areLast || !mayForget) {
       end(reaping);
     }
-    Reaping.Rows toForget = mayForget ? rows : new Reaping.Rows();
+    ReapableRows toForget = mayForget ? rows : new ReapableRows();
     forget(
         toForget,
         () -> {
@@ -340,7 +340,7 @@ final class Reaper {
   }
 
   /** Removes the rows that are still the same here, and leaves the others out of {@code rows}. */
-  private void forget(Reaping.Rows rows, Runnable stored) {
+  private void forget(ReapableRows rows, Runnable stored) {
     List<EntryId> entries = rows.entries();
     store.update(
         entries,
@@ -374,7 +374,7 @@ final class Reaper {
     if (answering >= MAX_ANSWERING) {
       return;
     }
-    Reaping.Rows rows = rowsOf(asked, asked.rows());
+    ReapableRows rows = rowsOf(asked, asked.rows());
     answering++;
     List<KeyedRow> keyed = rows.keyed();
     List<EntryId> confirmed = new ArrayList<>();
@@ -386,7 +386,7 @@ final class Reaper {
             Row row = keyed.get(i).row();
             StoredRow merged = stored.get(i).merge(row);
             after.add(merged);
-            if (Reaping.Rows.isSame(merged.row(), row)) {
+            if (ReapableRows.isSame(merged.row(), row)) {
               confirmed.add(keyed.get(i).entry());
             }
           }
@@ -404,12 +404,12 @@ final class Reaper {
   }
 
   /** Those rows of a request that belong to its partition, and in which nothing can ever live. */
-  private Reaping.Rows rowsOf(Message.Request request, List<KeyedRow> keyed) {
+  private ReapableRows rowsOf(Message.Request request, List<KeyedRow> keyed) {
     int partitions = shard.ring().requireTable().partitions();
-    Reaping.Rows rows = new Reaping.Rows();
+    ReapableRows rows = new ReapableRows();
     for (KeyedRow row : keyed) {
       EntryId entry = row.entry();
-      if (entry.partition(partitions) == request.partition() && Reaping.Rows.isBare(row.row())) {
+      if (entry.partition(partitions) == request.partition() && ReapableRows.isBare(row.row())) {
         rows.put(entry, row.row());
       }
     }

@@ -179,7 +179,7 @@ final class Sweeper implements RowStore.Listener {
   private void onSlice(RowWalk.Slice slice) {
     long tookNanos = shard.clock().monotonicNanos() - sliceBegunNanos;
     long nowMillis = shard.hybrid().expiry().nowMillis();
-    TreeMap<Integer, Reaping.Rows> toReap = new TreeMap<>();
+    TreeMap<Integer, ReapableRows> toReap = new TreeMap<>();
     // One for the slice itself: a change may be stored before the next one is counted.
     changing = 1 + slice.collections().size();
     garbage = 0;
@@ -220,7 +220,7 @@ final class Sweeper implements RowStore.Listener {
         .schedule(isHurrying ? 0 : shard.admission().pauseMillis() + usualMillis, this::step);
   }
 
-  private void reap(int copies, Reaping.Rows reapable) {
+  private void reap(int copies, ReapableRows reapable) {
     int count = reapable.size();
     garbage += reaper.reap(partition, copies, reapable) ? count : 0;
   }
@@ -240,7 +240,7 @@ final class Sweeper implements RowStore.Listener {
         });
   }
 
-  private void look(RowWalk.Found found, long nowMillis, TreeMap<Integer, Reaping.Rows> toReap) {
+  private void look(RowWalk.Found found, long nowMillis, TreeMap<Integer, ReapableRows> toReap) {
     Row row = found.row().row();
     Owners owners = shard.ring().ownersOf(found.id());
     int copies = owners.copies();
@@ -258,7 +258,7 @@ final class Sweeper implements RowStore.Listener {
         long later = (long) place * FLOORS_PER_OWNER * deadRows.floorMillis();
         boolean due = place >= 0 && deadRows.of(row, nowMillis - later) == DeadRows.Fate.REAP;
         if (due) {
-          toReap.computeIfAbsent(copies, n -> new Reaping.Rows()).put(found.id(), row);
+          toReap.computeIfAbsent(copies, n -> new ReapableRows()).put(found.id(), row);
         }
       }
     }

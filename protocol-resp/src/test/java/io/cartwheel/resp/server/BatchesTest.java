@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +44,8 @@ class BatchesTest {
       String first, String second, String firstReply, String secondReply) throws Exception {
     try (TestServer server = new TestServer();
         RawClient client = server.client()) {
+      // An answer that comes at once leaves nothing to batch.
+      server.faults.answers = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
       client.send((first + "\r\n" + second + "\r\n").repeat(100));
       client.expect((firstReply + "," + secondReply + ",").replace(",", "\r\n").repeat(100));
       assertTrue(server.coordinator.requests() < 50, server.coordinator.requests() + " requests");

@@ -23,6 +23,13 @@ import org.rocksdb.Slice;
  * stored bytes, a few large values weigh as much as they take on the disk.
  */
 final class LiveDataEstimate {
+  /** Beyond any key in practice; the end of an open range, where RocksDB wants a key. */
+  static final byte[] FAR = new byte[64];
+
+  static {
+    Arrays.fill(FAR, (byte) 0xff);
+  }
+
   private static final int SAMPLES = 32;
 
   /** A range that stores no more than this is read; many blocks, so rounding matters little. */
@@ -55,7 +62,7 @@ final class LiveDataEstimate {
 
   static DiskUsage of(RocksDB db, ColumnFamilyHandle family) throws RocksDBException {
     byte[] first = new byte[0];
-    long storedBytes = storedBytes(db, family, first, RocksDbEngine.FAR);
+    long storedBytes = storedBytes(db, family, first, FAR);
     if (storedBytes <= SAMPLE_BYTES) {
       return new DiskUsage(storedBytes, 0);
     }
@@ -68,7 +75,7 @@ final class LiveDataEstimate {
         RocksIterator visible = db.newIterator(family, options)) {
       double liveBytes =
           new LiveDataEstimate(db, family, visible, storedBytes)
-              .liveBytes(first, RocksDbEngine.FAR, 0, 0, storedBytes);
+              .liveBytes(first, FAR, 0, 0, storedBytes);
       return DiskUsage.ofLive(
           storedBytes, (long) (storedBytes * liveBytes / Math.max(1, uncompressedBytes)));
     }

@@ -60,13 +60,6 @@ final class RocksDbEngine implements StorageEngine {
 
   private static final String LOADING = "loading.sst";
 
-  /** Beyond any key in practice; the end of an open range, where RocksDB wants a key. */
-  static final byte[] FAR = new byte[64];
-
-  static {
-    Arrays.fill(FAR, (byte) 0xff);
-  }
-
   private final DataDirectory directory;
   private final OpenDatabase database;
   private final RocksDbSettings settings;
@@ -312,7 +305,7 @@ final class RocksDbEngine implements StorageEngine {
   @Override
   public long approximateSizeBytes(Table table, byte @Nullable [] from, byte @Nullable [] to) {
     byte[] first = from == null ? new byte[0] : from;
-    byte[] end = to == null ? FAR : to;
+    byte[] end = to == null ? LiveDataEstimate.FAR : to;
     gate.enter();
     try {
       ColumnFamilyHandle handle = handle(table);

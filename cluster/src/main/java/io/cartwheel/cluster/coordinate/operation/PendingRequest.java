@@ -36,12 +36,18 @@ public class PendingRequest {
     }
     long bytes = sizeBytes();
     if (!shard.tryAdmit(bytes)) {
-      shard.refuse(this, AttemptResult.BUSY);
+      refuse(shard, AttemptResult.BUSY);
       return false;
     }
     admittedBy = shard;
     reservedBytes = bytes;
     return true;
+  }
+
+  /** Ends a request for which this node is too busy. */
+  public final void refuse(RequestShard shard, AttemptResult why) {
+    shard.onRefused();
+    end(why);
   }
 
   /** About how many bytes it takes until it ends. */

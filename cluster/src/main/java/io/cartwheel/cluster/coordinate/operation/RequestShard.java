@@ -142,15 +142,13 @@ public final class RequestShard {
     return fits;
   }
 
+  void onRefused() {
+    metrics.busy.inc();
+  }
+
   void onReleased(long bytes) {
     settings.limits().rooms().writes().giveBack(bytes);
     admitted--;
-  }
-
-  /** Ends a request for which this node is too busy. */
-  public void refuse(PendingRequest request, AttemptResult why) {
-    metrics.busy.inc();
-    request.end(why);
   }
 
   /** Whether acknowledged writes that hold so many bytes may wait for their last owners. */

@@ -106,9 +106,9 @@ public final class Queries {
             : shard.settings().requestTimeoutNanos();
     Pending query = new Pending(keys, from, shard.time().nanos() + patienceNanos, id, route);
     if (shard.rows().isStalled()) {
-      shard.refuse(query, AttemptResult.refused(Outcome.STALLED));
+      query.refuse(shard, AttemptResult.refused(Outcome.STALLED));
     } else if (query.admit(shard) && !queues.offer(keys, query)) {
-      shard.refuse(query, AttemptResult.BUSY);
+      query.refuse(shard, AttemptResult.BUSY);
     } else if (!isBeginDue) {
       isBeginDue = true;
       shard.loop().atTurnEnd(EventLoop.Phase.STAMP, this::beginArrived);

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,31 @@ public interface Action {
   /** Whether it only sets elements, whatever they hold, so that repeating it does no harm. */
   default boolean isOverwrite() {
     return false;
+  }
+
+  /** Runs it to the end of the step. */
+  default UpdateResult runIn(Step step) {
+    try {
+      return step.finish(run(step));
+    } catch (ReplyException refused) {
+      return step.finish(refused.reply());
+    }
+  }
+
+  /** An action that waits where the given one answers a null. */
+  static Action blocking(Demand demand, Action attempt, byte[][] argv) {
+    return new Action() {
+      @Override
+      public Reply run(Step step) throws ReplyException {
+        Reply reply = attempt.run(step);
+        return reply == Reply.NULL || reply == Reply.NULL_ARRAY ? step.block(reply, argv) : reply;
+      }
+
+      @Override
+      public Demand demand() {
+        return demand;
+      }
+    };
   }
 
   /** One that {@link #isOverwrite}. */

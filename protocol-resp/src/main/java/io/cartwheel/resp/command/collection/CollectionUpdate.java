@@ -50,7 +50,7 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    UpdateResult result = new Step(invocation, keys.drafts(), keys.events()).run(action);
+    UpdateResult result = action.runIn(new Step(invocation, keys.drafts(), keys.events()));
     return isQuery ? new UpdateResult.WithKeys(result, missing(keys.drafts())) : result;
   }
 

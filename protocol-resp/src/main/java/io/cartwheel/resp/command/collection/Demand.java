@@ -4,8 +4,6 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.WaitQueues;
 
 /**
@@ -32,22 +30,6 @@ public record Demand(Mode mode, ElementKind kind, String group, long timeoutMill
   /** For lists and sorted sets. */
   public Demand(Mode mode, ElementKind kind, long timeoutMillis) {
     this(mode, kind, "", timeoutMillis);
-  }
-
-  /** An action that waits where the given one answers a null. */
-  public Action blocking(Action attempt, byte[][] argv) {
-    return new Action() {
-      @Override
-      public Reply run(Step step) throws ReplyException {
-        Reply reply = attempt.run(step);
-        return reply == Reply.NULL || reply == Reply.NULL_ARRAY ? step.block(reply, argv) : reply;
-      }
-
-      @Override
-      public Demand demand() {
-        return Demand.this;
-      }
-    };
   }
 
   boolean isOfGroup() {

@@ -50,7 +50,7 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
     List<Draft> kept = snapshot.open(keys.drafts());
     return kept == null
         ? new UpdateResult.Done(GONE)
-        : new Step(query.invocation(), kept, null).forPage(from).run(query.action());
+        : query.action().runIn(new Step(query.invocation(), kept, null).forPage(from));
   }
 
   @Override

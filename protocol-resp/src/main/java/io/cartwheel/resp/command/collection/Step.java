@@ -198,14 +198,8 @@ public final class Step {
     return Reply.NULL;
   }
 
-  /** Runs the action in this step. */
-  UpdateResult run(Action action) {
-    Reply reply;
-    try {
-      reply = action.run(this);
-    } catch (ReplyException refused) {
-      reply = refused.reply();
-    }
+  /** Ends the step, whose action has given this reply. */
+  UpdateResult finish(Reply reply) {
     end();
     return unfinished != null ? unfinished : new UpdateResult.Done(reply);
   }

@@ -52,10 +52,10 @@ record TurnUpdate(CollectionUpdate command, List<Lines.Claim> claims, boolean ha
     Step step = new Step(command.invocation(), keys.drafts(), keys.events());
     Demand demand = command.action().demand();
     if (demand == null) {
-      return new UpdateResult.WithKeys(step.run(command.action()), new BitSet());
+      return new UpdateResult.WithKeys(command.action().runIn(step), new BitSet());
     }
     Turn turn = new Turn(demand, claims, keys.drafts(), hasWaited);
-    UpdateResult result = step.inTurn(turn).run(command.action());
+    UpdateResult result = command.action().runIn(step.inTurn(turn));
     return new UpdateResult.WithKeys(
         result,
         turn.end(result instanceof UpdateResult.Done done && done.reply() instanceof Reply.Error));

@@ -97,8 +97,8 @@ final class EndActions {
   /** Waits where the action would answer a null. */
   static Action blocking(Demand.Mode mode, Action action, byte[][] argv, int timeoutAt)
       throws ReplyException {
-    return new Demand(mode, ElementKind.ITEM, Timeouts.ofSeconds(argv[timeoutAt]))
-        .blocking(action, argv);
+    return Action.blocking(
+        new Demand(mode, ElementKind.ITEM, Timeouts.ofSeconds(argv[timeoutAt])), action, argv);
   }
 
   /** The number of the first key that has any; else -1. */

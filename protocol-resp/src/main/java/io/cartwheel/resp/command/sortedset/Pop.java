@@ -106,8 +106,10 @@ enum Pop {
   }
 
   private static Action orWait(Action attempt, byte[][] argv, int timeoutAt) throws ReplyException {
-    return new Demand(Demand.Mode.POP, ElementKind.SCORE, Timeouts.ofSeconds(argv[timeoutAt]))
-        .blocking(attempt, argv);
+    return Action.blocking(
+        new Demand(Demand.Mode.POP, ElementKind.SCORE, Timeouts.ofSeconds(argv[timeoutAt])),
+        attempt,
+        argv);
   }
 
   /** The number of that key; -1 if there is none. */

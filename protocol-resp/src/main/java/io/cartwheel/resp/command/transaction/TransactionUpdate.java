@@ -13,7 +13,6 @@ import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
-import io.cartwheel.resp.command.update.Updates;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,7 +115,7 @@ record TransactionUpdate(List<Watched> watched, List<AtomicStep> steps, long max
     }
   }
 
-  private static TransactionUpdate read(ByteReader in, Updates updates) {
+  private static TransactionUpdate read(ByteReader in, Opcode.Decoder updates) {
     return new TransactionUpdate(
         in.readList(TransactionUpdate::readWatched),
         in.readList(step -> readStep(step, updates)),
@@ -130,7 +129,7 @@ record TransactionUpdate(List<Watched> watched, List<AtomicStep> steps, long max
         in.readList(dot -> new Dot(dot.readLong(), dot.readVarint())));
   }
 
-  private static AtomicStep readStep(ByteReader in, Updates updates) {
+  private static AtomicStep readStep(ByteReader in, Opcode.Decoder updates) {
     if (!in.readBoolean()) {
       return new AtomicStep.Read(in.readInt());
     }

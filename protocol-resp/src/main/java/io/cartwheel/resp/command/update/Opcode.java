@@ -13,7 +13,12 @@ import java.util.function.Function;
  * @param code 0 to 255
  * @param reader reads the fields that the update has written, and the updates that it contains
  */
-public record Opcode(int code, BiFunction<ByteReader, Updates, CommandUpdate> reader) {
+public record Opcode(int code, BiFunction<ByteReader, Decoder, CommandUpdate> reader) {
+  /** Reads an update that another one contains. */
+  public interface Decoder {
+    CommandUpdate decode(byte[] update);
+  }
+
   static final int VERSION = 1;
 
   /** For an update that contains no others. */

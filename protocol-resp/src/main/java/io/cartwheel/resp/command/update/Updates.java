@@ -12,7 +12,7 @@ import java.util.List;
  * version or an opcode that this build does not know, sent by a newer node, becomes an update that
  * changes nothing and answers an error. Safe for use by all threads.
  */
-public final class Updates implements Update.Decoder {
+public final class Updates implements Update.Decoder, Opcode.Decoder {
   private final Opcode[] byCode = new Opcode[256];
 
   /**

@@ -24,34 +24,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteOperation {
   private final RequestShard shard;
-  private final WritePipeline pipeline;
+  private final KeyQueues<PendingWrite> queues;
   private final KeyQueues.Group<PendingWrite> group;
   private final List<KeyReplicas> keys;
 
   /** The writes that were executed last; null before. */
   private @Nullable ReplicatedWrites replicated;
 
-  WriteOperation(RequestShard shard, WritePipeline pipeline, KeyQueues.Group<PendingWrite> group) {
+  WriteOperation(
+      RequestShard shard, KeyQueues<PendingWrite> queues, KeyQueues.Group<PendingWrite> group) {
     this.shard = shard;
-    this.pipeline = pipeline;
+    this.queues = queues;
     this.group = group;
     this.keys = KeyReplicas.of(shard.ring(), group.keys());
   }
 
-  void start() {
-    List<PendingWrite> writes = group.requests();
-    AttemptResult refusal = refusal(writes);
-    if (refusal != null) {
-      refuseAll(refusal);
-    } else if (writes.get(0).usesElements()) {
-      new CollectionExecutor(shard, this).start(purpose());
-    } else {
-      new RowExecutor(shard, this).start(purpose());
-    }
-  }
-
   /** What the read-check has to find out. */
-  private ReadCheck.Purpose purpose() {
+  ReadCheck.Purpose purpose() {
     for (int i = 0; i < group.requests().size(); i++) {
       if (group.requests().get(i).needsRead()) {
         return FailbackGuard.isReturning(shard, keys.get(0).partition())
@@ -136,7 +125,14 @@ final class WriteOperation {
 
   /** Puts a write back in line, for an operation of its own. */
   void startAgain(PendingWrite write) {
-    pipeline.enqueue(write);
+    enqueue(shard, queues, write);
+  }
+
+  /** Puts an admitted write behind those that wait for its keys. */
+  static void enqueue(RequestShard shard, KeyQueues<PendingWrite> queues, PendingWrite write) {
+    if (!queues.offer(write.entries(), write)) {
+      write.refuse(shard, AttemptResult.BUSY);
+    }
   }
 
   /**
@@ -145,9 +141,9 @@ final class WriteOperation {
    */
   void finish() {
     if (replicated == null || replicated.hasSent()) {
-      pipeline.release(group);
+      queues.end(group);
     } else {
-      replicated.whenSent(() -> pipeline.release(group));
+      replicated.whenSent(() -> queues.end(group));
     }
   }
 

@@ -27,16 +27,13 @@ public final class WritePipeline {
   public WritePipeline(RequestShard shard) {
     this.shard = shard;
     this.queues =
-        new KeyQueues<>(
-            shard.settings().limits().writesPerKey(),
-            PendingWrite::joins,
-            group -> new WriteOperation(shard, this, group).start());
+        new KeyQueues<>(shard.settings().limits().writesPerKey(), PendingWrite::joins, this::begin);
   }
 
   /** Coordinates a write, or ends it with the reason why this node cannot. */
   public void submit(PendingWrite write) {
     if (shard.rows().isStalled()) {
-      shard.refuse(write, AttemptResult.refused(Outcome.STALLED));
+      write.refuse(shard, AttemptResult.refused(Outcome.STALLED));
     } else if (write.admit(shard)) {
       if (arrived.isEmpty()) {
         shard.loop().atTurnEnd(Phase.STAMP, this::beginArrived);
@@ -50,7 +47,7 @@ public final class WritePipeline {
   private void beginArrived() {
     for (int from = 0; from < arrived.size(); ) {
       for (int to = shard.rows().expect(arrivedKeys, from); from < to; from++) {
-        enqueue(arrived.get(from));
+        WriteOperation.enqueue(shard, queues, arrived.get(from));
       }
       queues.beginReady();
     }
@@ -58,16 +55,16 @@ public final class WritePipeline {
     arrivedKeys.clear();
   }
 
-  /** Puts an admitted write behind those that wait for its keys. */
-  void enqueue(PendingWrite write) {
-    if (!queues.offer(write.entries(), write)) {
-      shard.refuse(write, AttemptResult.BUSY);
+  private void begin(KeyQueues.Group<PendingWrite> group) {
+    WriteOperation operation = new WriteOperation(shard, queues, group);
+    AttemptResult refusal = operation.refusal(group.requests());
+    if (refusal != null) {
+      operation.refuseAll(refusal);
+    } else if (group.requests().get(0).usesElements()) {
+      new CollectionExecutor(shard, operation).start(operation.purpose());
+    } else {
+      new RowExecutor(shard, operation).start(operation.purpose());
     }
-  }
-
-  /** The next writes of the group's keys may begin. */
-  void release(KeyQueues.Group<PendingWrite> group) {
-    queues.end(group);
   }
 
   /** Keys with writes under way. */

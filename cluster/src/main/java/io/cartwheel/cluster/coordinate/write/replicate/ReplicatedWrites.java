@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * rows only after this node has stored them, with the reply piggybacked. It answers its client as
  * soon as it has stored them too, which saves a round trip.
  */
-public final class ReplicatedWrites extends Operation {
+public final class ReplicatedWrites extends Operation implements Replication.Listener {
   /** Up to about a second between two sends of a row. */
   private static final int MAX_DOUBLINGS = 3;
 
@@ -129,8 +129,8 @@ public final class ReplicatedWrites extends Operation {
     return (PeerRequester<?>) write.requester();
   }
 
-  /** The forwarder has stored the rows, and has thereby had its replies. */
-  void onRepliesDelivered() {
+  @Override
+  public void onRepliesDelivered() {
     for (PendingWrite write : piggybacked) {
       if (!write.isEnded()) {
         peerOf(write).suppressReply();
@@ -139,13 +139,14 @@ public final class ReplicatedWrites extends Operation {
     }
   }
 
-  /** When the rows were first sent, by the time of requests. */
-  long begunNanos() {
+  @Override
+  public long begunNanos() {
     return begunNanos;
   }
 
   /** Acknowledges the writes whose quorums are met, and ends if nothing is left to do. */
-  void onProgress() {
+  @Override
+  public void onProgress() {
     reportSent();
     if (!isStoredHere || isEnded()) {
       return;

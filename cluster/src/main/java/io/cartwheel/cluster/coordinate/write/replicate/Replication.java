@@ -24,10 +24,22 @@ import org.jspecify.annotations.Nullable;
  * the hint, which adds no acknowledgement.
  */
 final class Replication implements Calls.TimedAnswer {
+  /** The writes that wait for the rows to be stored. */
+  interface Listener {
+    /** When the rows were first sent, by the time of requests. */
+    long begunNanos();
+
+    /** The forwarder has stored the rows, and has thereby had its replies. */
+    void onRepliesDelivered();
+
+    /** Another node has stored the rows, or a hint has been kept. */
+    void onProgress();
+  }
+
   private final RequestShard shard;
   private final Mutation mutation;
   private final Mutation.ReplicaSet set;
-  private final ReplicatedWrites writes;
+  private final Listener writes;
   private final AckTracker acks;
 
   private long[] calls;
@@ -42,8 +54,7 @@ final class Replication implements Calls.TimedAnswer {
   private Owners owners;
   private boolean ended;
 
-  Replication(
-      RequestShard shard, Mutation mutation, Mutation.ReplicaSet set, ReplicatedWrites writes) {
+  Replication(RequestShard shard, Mutation mutation, Mutation.ReplicaSet set, Listener writes) {
     this.shard = shard;
     this.mutation = mutation;
     this.set = set;
