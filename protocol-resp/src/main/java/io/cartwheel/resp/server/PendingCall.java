@@ -119,14 +119,17 @@ final class PendingCall extends CommandOrder.Ticket
     this.answersValues = spec != null && spec.answersValues(argv.length);
   }
 
-  /** EXEC or WATCH: like a command that writes, or reads, all these keys. */
+  /**
+   * EXEC or WATCH, ordered like a write of all these keys. A read that overtook a WATCH could
+   * return an older value than the one that is watched.
+   */
   PendingCall(
       SessionCommands commands,
       CommandSpec spec,
       byte[][] argv,
       List<Key> keys,
       Transaction.Block block) {
-    super(orderOf(block), block.isOpen(), keys);
+    super(orderOf(block), true, keys);
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;

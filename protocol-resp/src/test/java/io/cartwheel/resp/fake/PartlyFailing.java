@@ -28,6 +28,9 @@ public final class PartlyFailing implements Coordinator {
   /** Is given each answer to a write, and may hold it back. */
   public volatile Executor answers = Runnable::run;
 
+  /** Is given each read of a key, and may hold it back. */
+  public volatile Executor reads = Runnable::run;
+
   public PartlyFailing(Coordinator healthy) {
     this.healthy = healthy;
   }
@@ -50,7 +53,7 @@ public final class PartlyFailing implements Coordinator {
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
     Failure failure = next((Key) request.entry());
     if (failure == null) {
-      healthy.get(request, done);
+      reads.execute(() -> healthy.get(request, done));
     } else {
       done.accept(new Result<>(null, failure));
     }

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,26 @@ class TransactionTest {
     client.send("MULTI\r\nSET {x}a 1\r\nSET {x}b 2\r\nMGET {x}a {x}b\r\nEXEC\r\n");
     client.expect("+OK\r\n" + QUEUED.repeat(3));
     client.expect("*3\r\n+OK\r\n+OK\r\n*2\r\n$1\r\n1\r\n$1\r\n2\r\n");
+  }
+
+  /** A read that overtook the WATCH would miss a change that EXEC does not notice either. */
+  @Test
+  void readPipelinedAfterWatch_waitsForIt() throws Exception {
+    CompletableFuture<Runnable> firstRead = new CompletableFuture<>();
+    server.faults.reads =
+        read -> {
+          if (!firstRead.complete(read)) {
+            read.run();
+          }
+        };
+    client.send("WATCH k\r\nGET k\r\nHOLD other\r\n");
+    server.awaitHeld(1);
+    try (RawClient writer = server.client()) {
+      writer.send("SET k new\r\n").expect("+OK\r\n");
+    }
+    firstRead.get(10, TimeUnit.SECONDS).run();
+    server.answer(0, "held");
+    client.expect("+OK\r\n$3\r\nnew\r\n$4\r\nheld\r\n");
   }
 
   @Test
