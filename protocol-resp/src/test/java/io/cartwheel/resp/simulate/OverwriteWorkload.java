@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Clients add unique elements with HSET, SADD and ZADD. No acknowledged element may be missing. */
+/**
+ * Clients add unique elements with HSET, SADD and ZADD. These writes are retried, so the death of
+ * one node must fail none of them at the others. No acknowledged element may be missing.
+ */
 final class OverwriteWorkload implements Workload {
   private static final int KEYS_PER_TYPE = 2;
 
@@ -57,6 +61,9 @@ final class OverwriteWorkload implements Workload {
           (element, add) -> {
             if (stored.contains(element) ? add.isRefused() : add.isAcknowledged()) {
               throw new AssertionError(target.list + " contradicts " + add);
+            }
+            if (add.reply instanceof Reply.Error && !simulation.setup.losesContact()) {
+              throw new AssertionError("failed though only one node was down: " + add);
             }
           });
     }
