@@ -3,6 +3,7 @@ package io.cartwheel.resp.lua;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.resp.lua.compiler.Instruction;
+import io.cartwheel.resp.lua.compiler.LuaCompiler;
 import io.cartwheel.resp.lua.compiler.Name;
 import io.cartwheel.resp.lua.compiler.Prototype;
 import io.cartwheel.resp.lua.compiler.SyntaxError;
@@ -78,7 +79,7 @@ public final class Chunk {
     }
     meter.onWork((long) WORK_PER_SOURCE_BYTE * source.length());
     try {
-      return new Chunk(name, Prototype.compile(source, nesting), new HashMap<>());
+      return new Chunk(name, LuaCompiler.compile(source, nesting), new HashMap<>());
     } catch (SyntaxError wrong) {
       throw new ScriptError(LuaValue.valueOf(name + ":" + wrong.getMessage()), 0);
     }

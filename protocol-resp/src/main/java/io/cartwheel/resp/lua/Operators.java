@@ -37,9 +37,9 @@ final class Operators {
   private final Sandbox sandbox;
   private final Meter meter;
   private final Runnable onMove;
-  private final ReadOnlyTable stringMetatable;
+  private final LuaTable stringMetatable;
 
-  Operators(Sandbox sandbox, Meter meter, ReadOnlyTable stringMetatable) {
+  Operators(Sandbox sandbox, Meter meter, LuaTable stringMetatable) {
     this.sandbox = sandbox;
     this.meter = meter;
     this.onMove = meter::onInstruction;

@@ -27,8 +27,9 @@ public final class Sandbox {
 
   /**
    * @param seed of {@code math.random}
+   * @param stringMetatable a {@link ReadOnlyTable}, because all runs share it
    */
-  public Sandbox(Meter meter, long seed, ReadOnlyTable stringMetatable) {
+  public Sandbox(Meter meter, long seed, LuaTable stringMetatable) {
     this.meter = meter;
     this.seed = seed;
     this.operators = new Operators(this, meter, stringMetatable);
@@ -38,11 +39,11 @@ public final class Sandbox {
   /**
    * Returns the first result of a script.
    *
-   * @param globals all that it can reach
+   * @param globals all that it can reach: a {@link ReadOnlyTable}, so that it cannot set any
    * @throws ScriptError that it has not caught
    * @throws Halt if it was ended
    */
-  public LuaValue run(Chunk chunk, ReadOnlyTable globals) {
+  public LuaValue run(Chunk chunk, LuaTable globals) {
     // Its constants are among what an instruction may go through.
     meter.onBytes(chunk.sizeBytes());
     machine.globals = globals;
