@@ -29,6 +29,38 @@ class FileCirclesTest {
               "io.cartwheel.cluster.request.WorkingSet",
               "a transaction is an update that executes other updates on parts of its working set"),
           new Pair(
+              "io.cartwheel.resp.lua.Sandbox",
+              "io.cartwheel.resp.lua.Machine",
+              "the machine calls builtins, which call Lua functions through their sandbox"),
+          new Pair(
+              "io.cartwheel.resp.lua.Sandbox",
+              "io.cartwheel.resp.lua.Operators",
+              "an operator may call a metamethod, which is a function that uses operators"),
+          new Pair(
+              "io.cartwheel.resp.lua.LuaValue",
+              "io.cartwheel.resp.lua.Varargs",
+              "a list holds values, and a value is a list of one, which saves an allocation"),
+          new Pair(
+              "io.cartwheel.resp.lua.LuaValue",
+              "io.cartwheel.resp.lua.LuaNumber",
+              "the class of all values makes and recognizes its subclass for numbers"),
+          new Pair(
+              "io.cartwheel.resp.lua.LuaValue",
+              "io.cartwheel.resp.lua.LuaString",
+              "the class of all values makes and recognizes its subclass for strings"),
+          new Pair(
+              "io.cartwheel.resp.lua.compiler.Expression",
+              "io.cartwheel.resp.lua.compiler.Statement",
+              "statements hold expressions, and a function is an expression that holds statements"),
+          new Pair(
+              "io.cartwheel.resp.lua.compiler.Parser",
+              "io.cartwheel.resp.lua.compiler.ExpressionParser",
+              "recursive descent follows the grammar, where statements and expressions nest"),
+          new Pair(
+              "io.cartwheel.resp.lua.compiler.StatementCompiler",
+              "io.cartwheel.resp.lua.compiler.ExpressionCompiler",
+              "they follow the syntax tree, where statements and expressions nest"),
+          new Pair(
               "io.cartwheel.storage.rocksdb.RocksDbEngine",
               "io.cartwheel.storage.rocksdb.RocksDbIterator",
               "an iterator is a part of its engine, which must not be closed under it"));
