@@ -43,9 +43,11 @@ final class FaultyLinks implements AutoCloseable {
         InetAddress place = from == to ? direct : LinkProxy.loopback(NETWORK, from, to + 1);
         int port = peerPort(cluster.node(to));
         if (from != to) {
+          // A node may dial back where a connection came from; that must lead to a proxy too.
+          InetAddress source = LinkProxy.loopback(NETWORK, to, from + 1);
           proxies[from][to] =
               new LinkProxy(
-                  new InetSocketAddress(place, port), new InetSocketAddress(direct, port));
+                  new InetSocketAddress(place, port), new InetSocketAddress(direct, port), source);
         }
         hosts.append(place.getHostAddress()).append(' ').append(name(to)).append('\n');
       }

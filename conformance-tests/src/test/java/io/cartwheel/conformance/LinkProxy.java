@@ -33,6 +33,7 @@ final class LinkProxy implements AutoCloseable {
 
   private final InetSocketAddress at;
   private final InetSocketAddress target;
+  private final InetAddress source;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private ServerSocket listening;
 
@@ -46,6 +47,12 @@ final class LinkProxy implements AutoCloseable {
 
   /** Listens at once; {@code target} is connected to for each connection that comes. */
   LinkProxy(InetSocketAddress at, InetSocketAddress target) {
+    this(at, target, InetAddress.getLoopbackAddress());
+  }
+
+  /** The target sees its connections come from {@code source}. */
+  LinkProxy(InetSocketAddress at, InetSocketAddress target, InetAddress source) {
+    this.source = source;
     this.at = at;
     this.target = target;
     listen();
@@ -146,6 +153,7 @@ final class LinkProxy implements AutoCloseable {
       connections.add(connection);
     }
     try {
+      onward.bind(new InetSocketAddress(source, 0));
       onward.connect(target, CONNECT_MILLIS);
       dialled.setTcpNoDelay(true);
       onward.setTcpNoDelay(true);
