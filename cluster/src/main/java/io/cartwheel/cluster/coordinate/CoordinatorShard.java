@@ -26,6 +26,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
@@ -146,7 +147,7 @@ public final class CoordinatorShard implements Part {
   }
 
   /** How many live keys these partitions have, on any shards and nodes. */
-  void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+  void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
     if (admit(done)) {
       new CountOperation(shard, partitions, done).start();
     }

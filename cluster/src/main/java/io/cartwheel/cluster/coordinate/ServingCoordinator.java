@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -110,9 +111,9 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
-  public void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
     if (admits(done)) {
-      behind.count(partitions, done);
+      behind.countKeys(partitions, done);
     }
   }
 

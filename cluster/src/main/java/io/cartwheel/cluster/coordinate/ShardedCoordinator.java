@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -113,9 +114,9 @@ public final class ShardedCoordinator implements Coordinator {
   }
 
   @Override
-  public void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
     CoordinatorShard home = anyShard();
-    onLoopOf(home, () -> home.count(partitions, done));
+    onLoopOf(home, () -> home.countKeys(partitions, done));
   }
 
   @Override

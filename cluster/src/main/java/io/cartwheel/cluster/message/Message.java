@@ -453,8 +453,16 @@ public sealed interface Message
   /** Asks how many live rows the receiver counts in these partitions. */
   record Count(long id, List<Integer> partitions) implements Message {}
 
-  /** The number; -1 while the receiver has not finished counting. */
-  record Counted(long id, long live) implements Reply {}
+  /**
+   * @param live the number; -1 while the receiver has not finished counting
+   * @param expiring how many of them have a time to live
+   */
+  record Counted(long id, long live, long expiring) implements Reply {
+    /** Of which none expires. */
+    public Counted(long id, long live) {
+      this(id, live, 0);
+    }
+  }
 
   /** Asks for a live key that the receiver holds in these partitions. */
   record RandomKey(long id, List<Integer> partitions) implements Message {}

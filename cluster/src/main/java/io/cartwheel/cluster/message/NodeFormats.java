@@ -47,8 +47,8 @@ final class NodeFormats {
           new Format<>(
               10,
               Counted.class,
-              (out, m) -> out.writeLong(m.id()).writeLong(m.live()),
-              in -> new Counted(in.readLong(), in.readLong())),
+              (out, m) -> out.writeLong(m.id()).writeLong(m.live()).writeLong(m.expiring()),
+              in -> new Counted(in.readLong(), in.readLong(), in.readLong())),
           new Format<>(
               11,
               RandomKey.class,

@@ -88,6 +88,11 @@ final class LiveCount {
     return forever + expiring;
   }
 
+  /** How many of the rows that {@link #live} has last counted will expire. */
+  long expiring() {
+    return expiring;
+  }
+
   int buckets() {
     return byEnd.size();
   }

@@ -52,24 +52,31 @@ final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   }
 
   /**
-   * How many live keys those of these partitions have that are this shard's; -1 until they have
-   * been counted.
+   * The keys of one shard in some partitions.
+   *
+   * @param live -1 until they have been counted
+   * @param expiring how many of them have a time to live
    */
-  long live(List<Integer> wanted, long nowMillis) {
-    long sum = 0;
+  record Sum(long live, long expiring) {}
+
+  /** Counts the keys in those of these partitions that are this shard's. */
+  Sum sum(List<Integer> wanted, long nowMillis) {
+    long live = 0;
+    long expiring = 0;
     for (int partition : wanted) {
       if (partition >= 0 && partition < partitions && share.has(partition)) {
         int place = share.placeOf(partition);
         if (place >= counted) {
-          return -1;
+          return new Sum(-1, 0);
         }
-        sum += counts[place].live(nowMillis);
+        live += counts[place].live(nowMillis);
+        expiring += counts[place].expiring();
       }
     }
-    return sum;
+    return new Sum(live, expiring);
   }
 
-  /** The same of all partitions. */
+  /** How many live keys all partitions have; -1 until they have been counted. */
   long live(long nowMillis) {
     long sum = 0;
     for (int place = 0; place < counts.length; place++) {
@@ -83,7 +90,9 @@ final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
 
   /** Those of these partitions that are this shard's, and have live keys or are not counted yet. */
   List<Integer> occupied(List<Integer> wanted, long nowMillis) {
-    return wanted.stream().filter(partition -> live(List.of(partition), nowMillis) != 0).toList();
+    return wanted.stream()
+        .filter(partition -> sum(List.of(partition), nowMillis).live != 0)
+        .toList();
   }
 
   EventLoop loop() {

@@ -72,10 +72,12 @@ final class LiveKeys {
 
     private void onCount(NodeName from, Count asked) {
       askShards(
-          ofShard -> ofShard.live(asked.partitions(), nowMillis()),
+          ofShard -> ofShard.sum(asked.partitions(), nowMillis()),
           all -> {
-            long live = all.contains(-1L) ? -1 : all.stream().mapToLong(Long::longValue).sum();
-            shard.send(from, new Counted(asked.id(), live));
+            boolean isKnown = all.stream().allMatch(sum -> sum.live() >= 0);
+            long live = all.stream().mapToLong(LiveCounts.Sum::live).sum();
+            long expiring = all.stream().mapToLong(LiveCounts.Sum::expiring).sum();
+            shard.send(from, new Counted(asked.id(), isKnown ? live : -1, expiring));
           });
     }
 

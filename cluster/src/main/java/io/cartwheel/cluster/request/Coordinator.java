@@ -39,7 +39,16 @@ public interface Coordinator {
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done);
 
   /** How many live keys these partitions have, as counted by the first reachable owner of each. */
-  void count(PartitionSet partitions, Consumer<Result<Long>> done);
+  void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done);
+
+  /** The same, where it does not matter how many of them expire. */
+  default void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+    countKeys(
+        partitions,
+        keys ->
+            done.accept(
+                new Result<>(keys.failure() == null ? keys.value().live() : null, keys.failure())));
+  }
 
   /** Some live key of these partitions, or null if there is none. */
   void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done);

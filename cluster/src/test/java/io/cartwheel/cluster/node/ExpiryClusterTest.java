@@ -10,8 +10,11 @@ import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.storage.Durability;
@@ -177,6 +180,27 @@ class ExpiryClusterTest {
 
     assertEquals(0, node.count("dropped") + node.count("stripped"));
     assertEquals(List.of("k"), node.storedKeys());
+  }
+
+  @Test
+  void keysThatExpire_areCountedOnceInTheCluster() {
+    start(3, 1 << 20);
+    writeMany("lasting", 10, TestUpdates.set("v"));
+    writeMany("soon", 20, TestUpdates.setUntil(now() + 2_000, "v"));
+    writeMany("later", 30, TestUpdates.setUntil(now() + DAY_MILLIS, "v"));
+    write("later0", TestUpdates.set("persisted"));
+    cluster.time.advanceMillis(100);
+    assertEquals(new KeyCount(60, 49), countKeys());
+
+    cluster.time.advanceMillis(3_000);
+    assertEquals(new KeyCount(40, 29), countKeys());
+  }
+
+  private KeyCount countKeys() {
+    return cluster
+        .<Result<KeyCount>>call(
+            done -> node.node.coordinator().countKeys(PartitionSet.ALL, done), "count")
+        .value();
   }
 
   /** Such rows hide an older value, so they go through the reaper, which waits a minute. */

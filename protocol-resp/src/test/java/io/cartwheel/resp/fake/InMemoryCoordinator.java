@@ -9,6 +9,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
@@ -352,12 +353,19 @@ public final class InMemoryCoordinator implements Coordinator {
   }
 
   @Override
-  public void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
     done.accept(countNow(partitions));
   }
 
-  private synchronized Result<Long> countNow(PartitionSet partitions) {
-    return new Result<>(live(partitions).count(), failure);
+  private synchronized Result<KeyCount> countNow(PartitionSet partitions) {
+    long expiring =
+        live(partitions)
+            .filter(
+                key ->
+                    reading(key).live().stream()
+                        .allMatch(s -> s.expiryMillis() != Sibling.NO_EXPIRY))
+            .count();
+    return new Result<>(new KeyCount(live(partitions).count(), expiring), failure);
   }
 
   private Stream<Key> live(PartitionSet of) {

@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -88,8 +89,8 @@ public final class PartlyFailing implements Coordinator {
   }
 
   @Override
-  public void count(PartitionSet partitions, Consumer<Result<Long>> done) {
-    healthy.count(partitions, done);
+  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+    healthy.countKeys(partitions, done);
   }
 
   @Override

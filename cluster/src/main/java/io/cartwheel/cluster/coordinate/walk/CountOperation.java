@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -26,7 +27,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   private record Question(NodeName node, List<Integer> partitions) {}
 
   private final PartitionSet wanted;
-  private final Consumer<Result<Long>> done;
+  private final Consumer<Result<KeyCount>> done;
   private final long begunMachineNanos;
   private long deadlineNanos;
   private final Map<Long, Question> asked = new LinkedHashMap<>();
@@ -40,9 +41,10 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   private final List<Integer> left = new ArrayList<>();
   private long live;
+  private long expiring;
   private boolean stillCounting;
 
-  public CountOperation(RequestShard shard, PartitionSet wanted, Consumer<Result<Long>> done) {
+  public CountOperation(RequestShard shard, PartitionSet wanted, Consumer<Result<KeyCount>> done) {
     super(shard);
     this.wanted = wanted;
     this.done = done;
@@ -70,7 +72,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     left.addAll(nobody);
     byNode.forEach(this::ask);
     if (left.isEmpty() && asked.isEmpty()) {
-      finish(new Result<>(live, null));
+      finish(new Result<>(new KeyCount(live, expiring), null));
     } else {
       setTimer(
           Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
@@ -132,6 +134,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
       left.addAll(question.partitions);
     } else {
       live += counted.live();
+      expiring += counted.expiring();
     }
     step();
   }
@@ -172,7 +175,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     step();
   }
 
-  private void finish(Result<Long> result) {
+  private void finish(Result<KeyCount> result) {
     end();
     done.accept(result);
   }

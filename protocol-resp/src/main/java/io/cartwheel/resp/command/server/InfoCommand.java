@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.server;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -12,7 +13,7 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -67,21 +68,18 @@ final class InfoCommand {
   private static Plan info(Call call) {
     Set<String> wanted = wanted(call);
     if (!wanted.contains("keyspace") || call.services().ring().ownership() == null) {
-      return new Plan.Local(() -> render(call, wanted, OptionalLong.empty()));
+      return new Plan.Local(() -> render(call, wanted, Optional.empty()));
     }
     Coordinator coordinator = call.services().coordinator();
     PartitionSet scope = call.services().scope();
     return new Plan.Task(
         done ->
-            coordinator.count(
+            coordinator.countKeys(
                 scope,
                 keys -> {
                   boolean isKnown = keys.failure() == null;
                   done.accept(
-                      render(
-                          call,
-                          wanted,
-                          isKnown ? OptionalLong.of(keys.value()) : OptionalLong.empty()));
+                      render(call, wanted, isKnown ? Optional.of(keys.value()) : Optional.empty()));
                 }));
   }
 
@@ -103,7 +101,7 @@ final class InfoCommand {
     return inOrder;
   }
 
-  private static Reply render(Call call, Set<String> wanted, OptionalLong keys) {
+  private static Reply render(Call call, Set<String> wanted, Optional<KeyCount> keys) {
     InfoSections sections = new InfoSections(call.services(), keys);
     return new Reply.Verbatim(
         wanted.stream().map(sections::render).collect(Collectors.joining("\r\n")));

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.server;
 
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.ServerFacts;
@@ -9,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * The sections of INFO, as of now. Fields that have no meaning here, but that clients look for, are
@@ -19,12 +20,12 @@ final class InfoSections {
   private static final String NO_REPLICATION_ID = "0".repeat(40);
 
   private final Services services;
-  private final OptionalLong keys;
+  private final Optional<KeyCount> keys;
 
   /**
    * @param keys how many there are, as counted by DBSIZE; empty if they cannot be counted now
    */
-  InfoSections(Services services, OptionalLong keys) {
+  InfoSections(Services services, Optional<KeyCount> keys) {
     this.services = services;
     this.keys = keys;
   }
@@ -67,8 +68,10 @@ final class InfoSections {
     if (keys.isEmpty()) {
       return Map.of("keys", "unknown");
     }
-    long count = keys.getAsLong();
-    return count == 0 ? Map.of() : Map.of("db0", "keys=" + count + ",expires=0,avg_ttl=0");
+    KeyCount count = keys.get();
+    return count.live() == 0
+        ? Map.of()
+        : Map.of("db0", "keys=" + count.live() + ",expires=" + count.expiring() + ",avg_ttl=0");
   }
 
   private Map<String, Object> server() {

@@ -46,6 +46,14 @@ class InfoTest {
     assertFalse(info.contains("# Commandstats"));
   }
 
+  @Test
+  void keyspace_countsTheKeysThatExpire() {
+    console.line("SET lasting v");
+    console.line("SET expiring v EX 100");
+    String info = console.line("INFO keyspace");
+    assertTrue(info.contains("db0:keys=2,expires=1,"), info);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"all", "everything", "EVERYTHING"})
   void info_ofAll_hasStatistics(String section) {
