@@ -13,10 +13,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who is let in: passwords, strangers, other machines, other nodes. */
+@Tag("long")
+@Tag("faults")
 @Timeout(120)
 class AccessTest {
   @Test

@@ -10,10 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Disks that fill up: other files take the room, and give it back. */
+@Tag("long")
+@Tag("faults")
 @Timeout(120)
 class LowDiskTest {
   private static final String DISK = "192m";

@@ -9,10 +9,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Transactions at several nodes at once, and WAIT, on real processes. */
+@Tag("long")
+@Tag("compatibility")
 @Timeout(120)
 class TransactionsTest {
   private static final int CLIENTS = 6;
