@@ -144,6 +144,16 @@ class NettyTransportTest {
     CompletableFuture<Long> afterRelease = new CompletableFuture<>();
     NettyEventLoop loop = a.loops.loop(0);
     Counter sent = a.metrics.counter("transport.bytes.sent");
+    // Late handshakes on the control loop would add to the same counter.
+    CountDownLatch controlIsHeld = new CountDownLatch(1);
+    a.loops
+        .control()
+        .execute(
+            () -> {
+              controlIsHeld.countDown();
+              afterRelease.orTimeout(5, TimeUnit.SECONDS).exceptionally(late -> 0L).join();
+            });
+    SocketNode.awaitUnchecked(controlIsHeld);
     loop.execute(
         () -> {
           long before = sent.getCount();
