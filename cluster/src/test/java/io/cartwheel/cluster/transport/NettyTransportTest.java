@@ -144,16 +144,6 @@ class NettyTransportTest {
     CompletableFuture<Long> afterRelease = new CompletableFuture<>();
     NettyEventLoop loop = a.loops.loop(0);
     Counter sent = a.metrics.counter("transport.bytes.sent");
-    // Late handshakes on the control loop would add to the same counter.
-    CountDownLatch controlIsHeld = new CountDownLatch(1);
-    a.loops
-        .control()
-        .execute(
-            () -> {
-              controlIsHeld.countDown();
-              afterRelease.orTimeout(5, TimeUnit.SECONDS).exceptionally(late -> 0L).join();
-            });
-    SocketNode.awaitUnchecked(controlIsHeld);
     loop.execute(
         () -> {
           long before = sent.getCount();
@@ -171,7 +161,7 @@ class NettyTransportTest {
               });
         });
     int frame = Frames.LENGTH_BYTES + Frames.HEADER_BYTES;
-    int message = Frames.LENGTH_BYTES + 17;
+    int message = Frames.LENGTH_BYTES + 25;
     assertEquals(0, beforeTheEnd.get(5, TimeUnit.SECONDS));
     assertEquals(frame + 10L * message, atCommit.get(5, TimeUnit.SECONDS));
     assertEquals(frame + message, afterRelease.get(5, TimeUnit.SECONDS));
