@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.Secrets;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngineProvider;
@@ -153,7 +153,7 @@ final class EngineChoice {
   }
 
   private int engineOf(byte[] place, Keyspaces keyspaces) {
-    EntryId entry = Place.entryAt(place);
+    EntryId entry = StorageKey.entryAt(place);
     String engine = entry == null ? null : byPrefix.get(keyspaces.of(entry.key()).prefix());
     return engine == null ? 0 : names.indexOf(engine);
   }

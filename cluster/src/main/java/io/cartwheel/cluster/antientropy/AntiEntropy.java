@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The exchanges of a node, over all its shards. Safe for use by all threads. */
 public final class AntiEntropy implements RepairView {
   private final List<RepairShard> shards;
-  private final ReplicaFreshness freshness;
+  private final ReplicaSyncState freshness;
   private final Membership membership;
   private final Shard.Node node;
 
@@ -22,7 +22,7 @@ public final class AntiEntropy implements RepairView {
    */
   public AntiEntropy(
       List<RepairShard> shards,
-      ReplicaFreshness freshness,
+      ReplicaSyncState freshness,
       Membership membership,
       Shard.Node node) {
     this.shards = List.copyOf(shards);

@@ -14,7 +14,7 @@ import io.cartwheel.cluster.replica.RowComparison;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,9 +94,9 @@ final class Comparer {
     }
     int partitions = ports.ring().requireTable().partitions();
     boolean isWithin =
-        asked.from().compareTo(Place.startOf(asked.partition(), partitions)) >= 0
+        asked.from().compareTo(StorageKey.startOf(asked.partition(), partitions)) >= 0
             && asked.from().compareTo(asked.to()) < 0
-            && asked.to().compareTo(Place.endOf(asked.partition(), partitions)) <= 0;
+            && asked.to().compareTo(StorageKey.endOf(asked.partition(), partitions)) <= 0;
     if (!isWithin || !belong(asked)) {
       ports.shard().send(from, new NotServing(asked.id(), asked.partition()));
       return;

@@ -43,7 +43,7 @@ final class Exchange {
 
   private final Conversation conversation;
   private final RepairPorts ports;
-  private final ShardFreshness freshness;
+  private final ShardSyncState freshness;
   private final IntPredicate putsOff;
   private final List<Integer> partitions;
   private final Consumer<End> onEnded;
@@ -58,7 +58,7 @@ final class Exchange {
    */
   Exchange(
       Conversation conversation,
-      ShardFreshness freshness,
+      ShardSyncState freshness,
       List<Integer> partitions,
       IntPredicate putsOff,
       Consumer<End> onEnded) {

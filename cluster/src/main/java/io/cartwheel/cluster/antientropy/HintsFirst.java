@@ -17,7 +17,7 @@ final class HintsFirst {
   /** Longer than a few heartbeats, which tell of the hints that peers hold. */
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
-  private final ShardFreshness freshness;
+  private final ShardSyncState freshness;
   private final HintTable hints;
   private final NodeName peer;
   private final BitSet putOff = new BitSet();
@@ -26,7 +26,7 @@ final class HintsFirst {
   private long fewerNanos;
   private long fewest;
 
-  HintsFirst(ShardFreshness freshness, HintTable hints, NodeName peer) {
+  HintsFirst(ShardSyncState freshness, HintTable hints, NodeName peer) {
     this.freshness = freshness;
     this.hints = hints;
     this.peer = peer;

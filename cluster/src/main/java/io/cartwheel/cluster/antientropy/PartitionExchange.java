@@ -15,7 +15,7 @@ import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayDeque;
@@ -49,7 +49,7 @@ final class PartitionExchange {
 
   /** Where the next page begins; set with the first range. */
   @SuppressWarnings("NullAway.Init")
-  private Place until;
+  private StorageKey until;
 
   private final ArrayDeque<EntryId> wanted = new ArrayDeque<>();
   private int merging;
@@ -117,27 +117,27 @@ final class PartitionExchange {
     if (ranges.isEmpty()) {
       large.run(() -> onEnded.accept(large.areAllThrough()));
     } else {
-      until = Place.startOf(ranges.peek().from());
+      until = StorageKey.startOf(ranges.peek().from());
       nextPage();
     }
   }
 
   private void nextPage() {
     LeafRanges.Range range = ranges.peek();
-    Place from = until;
-    Place to = Place.endOf(range.to());
+    StorageKey from = until;
+    StorageKey to = StorageKey.endOf(range.to());
     ports
         .replica()
         .ranges(ports.index())
         .versions(from, to, ports.keptIn(shared.copies()), page -> onOwnVersions(from, page));
   }
 
-  private void onOwnVersions(Place from, RowRanges.Page page) {
+  private void onOwnVersions(StorageKey from, RowRanges.Page page) {
     if (conversation.isEnded()) {
       return;
     }
     Key collection = largeCollection(page);
-    Place pageEnd = collection == null ? page.until() : Place.of(collection);
+    StorageKey pageEnd = collection == null ? page.until() : StorageKey.of(collection);
     if (collection != null && pageEnd.compareTo(from) <= 0) {
       pull(collection);
       return;
@@ -149,7 +149,7 @@ final class PartitionExchange {
                 id, shared.partition(), shared.epoch(), from, pageEnd, rows, shared.full()),
         reply -> {
           if (reply instanceof RowsCompared compared && isFurther(from, pageEnd, compared)) {
-            Place end = compared.until();
+            StorageKey end = compared.until();
             onRows(compared, (int) rows.stream().filter(row -> end.isAfter(row.entry())).count());
           } else {
             conversation.fail();
@@ -159,7 +159,7 @@ final class PartitionExchange {
 
   /** The key among whose elements a page ends, if it does; they may be any number. */
   private @Nullable Key largeCollection(RowRanges.Page page) {
-    return Place.entryAt(page.until().bytes()) instanceof ElementId next
+    return StorageKey.entryAt(page.until().bytes()) instanceof ElementId next
             && !shared.full()
             && ports.keptIn(shared.copies()).test(next.key())
         ? Key.of(next)
@@ -179,7 +179,7 @@ final class PartitionExchange {
               conversation.addPatience(-PULL_MILLIS);
               conversation.onProgress();
               if (hasAll) {
-                until = Place.afterKeyOf(key);
+                until = StorageKey.afterKeyOf(key);
                 conversation.afterPause(Conversation.ROWS_PER_PAUSE, this::nextPage);
               } else {
                 conversation.fail();
@@ -188,7 +188,7 @@ final class PartitionExchange {
   }
 
   /** Whether the peer has compared something, no more than it was asked to, and recently. */
-  private boolean isFurther(Place from, Place pageEnd, RowsCompared compared) {
+  private boolean isFurther(StorageKey from, StorageKey pageEnd, RowsCompared compared) {
     return compared.until().compareTo(from) > 0
         && compared.until().compareTo(pageEnd) <= 0
         && conversation.isRecent(HybridClock.millisOf(compared.readTime()));
@@ -296,7 +296,7 @@ final class PartitionExchange {
       return;
     }
     pageIsOpen = false;
-    if (until.equals(Place.endOf(ranges.peek().to()))) {
+    if (until.equals(StorageKey.endOf(ranges.peek().to()))) {
       ranges.poll();
       conversation.afterPause(pageRows, this::nextRange);
     } else {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param random decides on jitter, and where exchanges begin
  */
 public record RepairPorts(
-    Shard shard, ReplicaService replica, ReplicaFreshness freshness, SplittableRandom random) {
+    Shard shard, ReplicaService replica, ReplicaSyncState freshness, SplittableRandom random) {
 
   int index() {
     return shard.index();

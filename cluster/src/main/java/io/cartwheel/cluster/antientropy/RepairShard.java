@@ -5,7 +5,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * each time. While this node's disk is low on space it begins none, because it would have to store
  * what it lacks; peers still compare their rows with it.
  */
-public final class RepairShard implements Part {
+public final class RepairShard implements ShardService {
   private static final Logger log = LoggerFactory.getLogger(RepairShard.class);
 
   /** The least time between two exchanges with a peer; every write may give a reason for one. */
@@ -60,7 +60,7 @@ public final class RepairShard implements Part {
 
   private final RepairPorts ports;
   private final RepairSettings settings;
-  private final ShardFreshness freshness;
+  private final ShardSyncState freshness;
   private final RepairMetrics metrics;
   private final Comparer comparer;
   private final SortedMap<NodeName, Peer> peers = new TreeMap<>();
@@ -172,8 +172,8 @@ public final class RepairShard implements Part {
       filled = true;
       ports.freshness().onShardFilled();
     }
-    tickDueNanos = now() + ShardFreshness.TICK_MILLIS * NANOS_PER_MILLI;
-    ports.loop().schedule(ShardFreshness.TICK_MILLIS, this::tick);
+    tickDueNanos = now() + ShardSyncState.TICK_MILLIS * NANOS_PER_MILLI;
+    ports.loop().schedule(ShardSyncState.TICK_MILLIS, this::tick);
   }
 
   private void beginIfDue(NodeName name, Peer peer, PartitionTable table, long now) {

@@ -7,10 +7,10 @@
  * then the rows themselves, both ways (the paper, section 4.7). The node that begins an exchange
  * drives it ({@code Exchange}, {@code PartitionExchange}); the other only answers ({@code
  * Comparer}). Whether a replica is current depends on what its node has exchanged, and with whom
- * ({@code ShardFreshness}).
+ * ({@code ShardSyncState}).
  *
- * <p>{@code FreshnessRule}, {@code Exchanged} and {@code LeafRanges} decide, without ports or time
- * of their own.
+ * <p>{@code InSyncRule}, {@code Exchanged} and {@code LeafRanges} decide, without ports or time of
+ * their own.
  *
  * <p>An exchange works on up to four partitions at once. Each takes on the heap at most a 512 KB
  * page of the peer's rows, 32 rows of up to 256 KB on their way to the peer, and one large row in
@@ -19,7 +19,7 @@
  * have been.
  *
  * <p>Each shard has its own exchanges ({@code RepairShard}) and knows which of its replicas are
- * current. {@link io.cartwheel.cluster.antientropy.ReplicaFreshness} and {@link
+ * current. {@link io.cartwheel.cluster.antientropy.ReplicaSyncState} and {@link
  * io.cartwheel.cluster.antientropy.AntiEntropy} are those of the node: coordinators ask the one, an
  * administrator the other ({@link io.cartwheel.cluster.antientropy.RepairView}).
  *

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.collection;
 
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its elements say what a key is. The head follows them with each write, for those who look at
  * it alone; where concurrent writes have left the two at odds, {@link #settle} mends that.
  *
- * <p>The constructor and every method may throw {@link NotAtHand} or {@link StepTooLarge}; the
+ * <p>The constructor and every method may throw {@link CacheMiss} or {@link StepTooLarge}; the
  * draft is then of no more use. So whatever works on drafts must have no other effect. For one
  * thread.
  */
@@ -51,7 +51,7 @@ public final class Draft {
 
   private final StoredKey stored;
   private final Keyspace keyspace;
-  private final Occasion occasion;
+  private final ExecutionContext execution;
   private final StoredRow before;
   private final ElementContext known;
   private final Reading original;
@@ -61,7 +61,7 @@ public final class Draft {
   private List<Sibling> strings;
 
   /** Of the collection; null until it is born. */
-  private @Nullable Head head;
+  private @Nullable CollectionMetadata head;
 
   private long expiryMillis;
 
@@ -79,20 +79,20 @@ public final class Draft {
   private boolean setsDeadline;
   private @Nullable Stamp stamp;
 
-  public Draft(StoredKey stored, Keyspace keyspace, Occasion occasion) {
+  public Draft(StoredKey stored, Keyspace keyspace, ExecutionContext execution) {
     this.stored = stored;
     this.keyspace = keyspace;
-    this.occasion = occasion;
+    this.execution = execution;
     StoredRow found = stored.find(stored.key(), StoredKey.Use.READ);
     ElementIndex index = stored.index();
     if (found == null) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     this.before = found;
-    Row row = Deadlines.imposedOn(found.row(), occasion.nowMillis());
-    occasion.onRead(0, row.sizeBytes());
+    Row row = Deadlines.imposedOn(found.row(), execution.nowMillis());
+    execution.onRead(0, row.sizeBytes());
     this.known = row.elements().join(index.context());
-    this.edits = new Edits(stored, occasion, this::stamp);
+    this.edits = new Edits(stored, execution, this::stamp);
     this.original = shown(row);
     this.strings = original.live();
     for (int i = 0; i < row.count(); i++) {
@@ -101,7 +101,7 @@ public final class Draft {
       }
     }
     if (original.exists() && original.live().get(0).isCollection()) {
-      head = Head.of(original.live().get(0).value());
+      head = CollectionMetadata.of(original.live().get(0).value());
       expiryMillis = original.live().get(0).expiryMillis();
       expiredMillis = 0;
       strings = row.count() == 1 ? List.of() : shown(row.without(Sibling::isCollection)).live();
@@ -118,7 +118,8 @@ public final class Draft {
   }
 
   private Reading shown(Row row) {
-    return Reading.of(row, keyspace.conflicts() == Keyspace.Conflicts.NEWEST, occasion.nowMillis());
+    return Reading.of(
+        row, keyspace.conflicts() == Keyspace.Conflicts.NEWEST, execution.nowMillis());
   }
 
   /**
@@ -127,7 +128,7 @@ public final class Draft {
    */
   public void removeExpired() {
     if (isOverdue() && expiredElements() == 0) {
-      edits.removeExpired(EXPIRED_SLICE, occasion.coordinator().maxBytes() / 4);
+      edits.removeExpired(EXPIRED_SLICE, execution.coordinator().maxBytes() / 4);
       endCommand();
     }
   }
@@ -143,7 +144,7 @@ public final class Draft {
 
   /** Another draft of the key, without the changes made here; also after this one has thrown. */
   public Draft afresh() {
-    return new Draft(stored, keyspace, occasion);
+    return new Draft(stored, keyspace, execution);
   }
 
   /** As {@link StoredKey#missing}. */
@@ -155,8 +156,8 @@ public final class Draft {
     return keyspace;
   }
 
-  public Occasion occasion() {
-    return occasion;
+  public ExecutionContext execution() {
+    return execution;
   }
 
   /**
@@ -172,7 +173,10 @@ public final class Draft {
     return edits.expired();
   }
 
-  /** Whether more have expired. They are not shown, and {@link Occasion#isOverdue} may follow. */
+  /**
+   * Whether more have expired. They are not shown, and {@link ExecutionContext#isOverdue} may
+   * follow.
+   */
   public boolean isOverdue() {
     return edits.overdue() > 0;
   }
@@ -200,19 +204,19 @@ public final class Draft {
 
   /** What {@link #elements} would be if there were none; only to be read. */
   public Elements noElements(ElementKind kind) {
-    Edits none = new Edits(stored, occasion, this::stamp);
+    Edits none = new Edits(stored, execution, this::stamp);
     none.clear();
     return new Elements(none, kind);
   }
 
-  /** As {@link Head#note}; empty for a new collection. */
+  /** As {@link CollectionMetadata#note}; empty for a new collection. */
   public byte[] note() {
     return head == null ? Element.NO_VALUE : head.note();
   }
 
   /** Sets it; it is stored if anything else changes. */
   public void note(byte[] note) {
-    head = new Head(born().bornMillis(), note);
+    head = new CollectionMetadata(born().bornMillis(), note);
   }
 
   /** Sets when the collection expires, or {@link Sibling#NO_EXPIRY}. */
@@ -248,7 +252,7 @@ public final class Draft {
     }
   }
 
-  /** As {@link Head#bornMillis}; 0 if it is no collection. */
+  /** As {@link CollectionMetadata#bornMillis}; 0 if it is no collection. */
   public long bornMillis() {
     return edits.type() == NONE ? 0 : born().bornMillis();
   }
@@ -257,10 +261,10 @@ public final class Draft {
   public void set(byte[] value, byte type, long valueExpiryMillis) {
     delete();
     // Only the last one is stored: a script may set many bits of a long bitmap.
-    occasion.onChanged(Math.max(0, value.length - longestValueBytes));
+    execution.onChanged(Math.max(0, value.length - longestValueBytes));
     longestValueBytes = Math.max(longestValueBytes, value.length);
     Sibling sibling = stamp().head(type, value, valueExpiryMillis);
-    strings = sibling.isLive(occasion.nowMillis()) ? List.of(sibling) : List.of();
+    strings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
   }
 
   /** As {@link #set}, for the one string that is there, if any, plus some amount. */
@@ -283,7 +287,7 @@ public final class Draft {
   public boolean isSettled() {
     return expiredElements() == 0
         && !isOverdue()
-        && Head.agrees(before.row(), stored.index(), occasion.nowMillis());
+        && CollectionMetadata.agrees(before.row(), stored.index(), execution.nowMillis());
   }
 
   /** Whether the collection that was there has expired. */
@@ -298,7 +302,8 @@ public final class Draft {
             && !before
                 .row()
                 .elements()
-                .covers(Head.besideNext(before.row(), occasion.nowMillis()).elements()));
+                .covers(
+                    CollectionMetadata.besideNext(before.row(), execution.nowMillis()).elements()));
   }
 
   /** Has the head written, unless it is settled. */
@@ -321,7 +326,9 @@ public final class Draft {
     return kept == null
         ? null
         : new Draft(
-            kept, keyspace, new Occasion(occasion.coordinator(), occasion.request(), takenMillis));
+            kept,
+            keyspace,
+            new ExecutionContext(execution.coordinator(), execution.request(), takenMillis));
   }
 
   /** As {@link StoredKey#dropSnapshot}. */
@@ -331,7 +338,7 @@ public final class Draft {
 
   /** The rows to be stored in one batch, the head first; none if nothing has changed. */
   public List<Made> finish() {
-    if (occasion.isAbandoned()) {
+    if (execution.isAbandoned()) {
       return List.of();
     }
     boolean isInVain = type() == NONE && before.row().isEmpty() && known.isEmpty();
@@ -341,7 +348,9 @@ public final class Draft {
     edits.requirePages();
     Row row = before.row();
     Row beside =
-        isOverwritten ? row.discard(row.context()) : Head.besideNext(row, occasion.nowMillis());
+        isOverwritten
+            ? row.discard(row.context())
+            : CollectionMetadata.besideNext(row, execution.nowMillis());
     List<Made> made = new ArrayList<>(1 + edits.changed().size());
     made.add(
         new Made(
@@ -373,7 +382,10 @@ public final class Draft {
         isOverwritten
             ? known.cleared()
             : known
-                .without(edits.isCleared() ? Head.writtenUnder(before.row()) : stored.spent())
+                .without(
+                    edits.isCleared()
+                        ? CollectionMetadata.writtenUnder(before.row())
+                        : stored.spent())
                 .without(deleted);
     if (edits.changed().isEmpty()) {
       return next;
@@ -392,13 +404,13 @@ public final class Draft {
     return stamp().head(edits.type(), value, expiryMillis);
   }
 
-  private Head born() {
+  private CollectionMetadata born() {
     if (head == null) {
-      head = new Head(occasion.nowMillis(), Element.NO_VALUE);
+      head = new CollectionMetadata(execution.nowMillis(), Element.NO_VALUE);
       // No deadline of a collection that is known to have ended may take this one.
       setsDeadline = isOverwritten || !before.row().isEmpty();
       long ttlMillis = keyspace.defaultTtlMillis();
-      expiryMillis = ttlMillis == 0 ? Sibling.NO_EXPIRY : occasion.nowMillis() + ttlMillis;
+      expiryMillis = ttlMillis == 0 ? Sibling.NO_EXPIRY : execution.nowMillis() + ttlMillis;
     }
     return head;
   }
@@ -410,12 +422,12 @@ public final class Draft {
       boolean goesOn = lastTime == 0 || stored.hasKeptSince(lastTime);
       long latestTime =
           Math.max(before.row().latestTime(), known.written().latestBeyond(Frontier.EMPTY));
-      Occasion.Coordinator at = occasion.coordinator();
+      ExecutionContext.Coordinator at = execution.coordinator();
       stamp =
           new Stamp(
               at.minter().next(goesOn ? held : null, before.row().context()),
               at.clock().tickAfter(latestTime),
-              occasion.request());
+              execution.request());
     }
     return stamp;
   }

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Item;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.Count;
@@ -75,7 +75,7 @@ final class Edits {
   }
 
   private final StoredKey stored;
-  private final Occasion occasion;
+  private final ExecutionContext execution;
   private final Supplier<Stamp> stamp;
   private final ElementContext context;
   private Map<ElementId, Known> read = new LinkedHashMap<>();
@@ -97,9 +97,9 @@ final class Edits {
 
   private int expired;
 
-  Edits(StoredKey stored, Occasion occasion, Supplier<Stamp> stamp) {
+  Edits(StoredKey stored, ExecutionContext execution, Supplier<Stamp> stamp) {
     this.stored = stored;
-    this.occasion = occasion;
+    this.execution = execution;
     this.stamp = stamp;
     this.index = stored.index();
     this.context = index.context();
@@ -108,7 +108,7 @@ final class Edits {
 
   /** Leaves out the fields that have expired; before all else. */
   void hideExpired() {
-    overdue = index.expired(occasion.nowMillis());
+    overdue = index.expired(execution.nowMillis());
     counts[ElementKind.FIELD.code()] -= overdue;
   }
 
@@ -134,8 +134,8 @@ final class Edits {
     return expired;
   }
 
-  Occasion occasion() {
-    return occasion;
+  ExecutionContext execution() {
+    return execution;
   }
 
   StoredKey stored() {
@@ -159,17 +159,17 @@ final class Edits {
       return known;
     }
     StoredRow found = stored.find(id, use);
-    if (found == null && occasion.mayAssume() && isKnownToBeDead(element)) {
-      occasion.onAssumed();
+    if (found == null && execution.mayAssume() && isKnownToBeDead(element)) {
+      execution.onAssumed();
       found = StoredRow.ABSENT;
     }
     if (found == null) {
       return null;
     }
-    occasion.onRead(1, found.row().sizeBytes());
+    execution.onRead(1, found.row().sizeBytes());
     known = new Known(id, found, restOf(found.row()));
     if (overdue > 0 && hasExpired(known)) {
-      if (expired == Occasion.MAX_EXPIRED) {
+      if (expired == ExecutionContext.MAX_EXPIRED) {
         throw overdueFields();
       }
       overdue--;
@@ -185,11 +185,11 @@ final class Edits {
     Element element = known.element();
     return element != null
         && element.expiryMillis() != Sibling.NO_EXPIRY
-        && element.expiryMillis() <= occasion.nowMillis();
+        && element.expiryMillis() <= execution.nowMillis();
   }
 
   private boolean isKnownToBeDead(byte[] element) {
-    return index.tree().isAtHand(element) && !index.tree().contains(element);
+    return index.tree().isResident(element) && !index.tree().contains(element);
   }
 
   private Row restOf(Row row) {
@@ -200,7 +200,7 @@ final class Edits {
   Known get(byte[] element, Use use) {
     Known known = find(element, use);
     if (known == null) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return known;
   }
@@ -215,7 +215,7 @@ final class Edits {
       }
     }
     if (all.size() < elements.size()) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return all;
   }
@@ -264,7 +264,7 @@ final class Edits {
                 element == null
                     ? stamp.get().tombstone()
                     : element.toSibling(stamp.get()).with(tally));
-    occasion.onChanged(known.id.element().length + after.sizeBytes());
+    execution.onChanged(known.id.element().length + after.sizeBytes());
     counts[known.kind().code()] += (element == null ? 0 : 1) - (Element.isIn(before) ? 1 : 0);
     known.row = after;
     known.shown = null;
@@ -279,17 +279,17 @@ final class Edits {
 
   /** Makes sure that the old rows of all that is overwritten have their values. */
   void requireValues() {
-    boolean areAtHand = true;
+    boolean areResident = true;
     for (Known known : read.values()) {
       if (!known.stored.row().isWhole()) {
         StoredRow whole = stored.find(known.id, Use.READ);
-        areAtHand &= whole != null;
+        areResident &= whole != null;
         known.stored = Objects.requireNonNullElse(whole, known.stored);
-        occasion.onRead(0, known.stored.row().sizeBytes());
+        execution.onRead(0, known.stored.row().sizeBytes());
       }
     }
-    if (!areAtHand) {
-      throw new NotAtHand();
+    if (!areResident) {
+      throw new CacheMiss();
     }
   }
 
@@ -327,9 +327,9 @@ final class Edits {
     }
   }
 
-  private NotAtHand overdueFields() {
-    occasion.onOverdue();
-    return new NotAtHand();
+  private CacheMiss overdueFields() {
+    execution.onOverdue();
+    return new CacheMiss();
   }
 
   private ElementIndex index() {
@@ -343,7 +343,7 @@ final class Edits {
       }
       for (int from = 0; from < unindexed.size(); from += RowChange.TOGETHER) {
         if (!index.tryFollow(unindexedFrom(from))) {
-          throw new NotAtHand();
+          throw new CacheMiss();
         }
       }
       unindexed.forEach(known -> known.indexed = known.row);
@@ -356,14 +356,14 @@ final class Edits {
    * Makes sure that the pages which the changes concern are at hand; others are fetched together.
    */
   void requirePages() {
-    boolean areAtHand = true;
+    boolean areResident = true;
     for (int from = 0;
         from < unindexed.size() && !index.tree().isOnePage() && stored.missesPages();
         from += RowChange.TOGETHER) {
-      areAtHand &= index.canFollow(unindexedFrom(from));
+      areResident &= index.canFollow(unindexedFrom(from));
     }
-    if (!areAtHand) {
-      throw new NotAtHand();
+    if (!areResident) {
+      throw new CacheMiss();
     }
   }
 

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Item;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -111,7 +111,7 @@ public final class ElementIndex {
   /**
    * When the first element expires; {@link Long#MAX_VALUE} if none does.
    *
-   * @throws NotAtHand as the tree does
+   * @throws CacheMiss as the tree does
    */
   public long nextExpiryMillis() {
     long first = rankOf(Integer.MAX_VALUE);
@@ -144,7 +144,7 @@ public final class ElementIndex {
       change.fresh.forEach(item -> keys.add(item.key()));
       change.gone.forEach(item -> keys.add(item.key()));
     }
-    return tree.areAtHand(keys);
+    return tree.areResident(keys);
   }
 
   /**
@@ -170,7 +170,7 @@ public final class ElementIndex {
     // come last: one that is led there has nothing to remove.
     for (RowChange change : changes) {
       for (Item item : change.gone) {
-        add(item.key(), tree.removeIfAtHand(item.key()) ? -1 : 0);
+        add(item.key(), tree.removeIfResident(item.key()) ? -1 : 0);
       }
     }
     return true;

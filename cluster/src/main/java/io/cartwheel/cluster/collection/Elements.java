@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.CountedTree;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.BitSet;
@@ -38,16 +38,16 @@ public final class Elements {
     if (size() == 0) {
       return present;
     }
-    edits.occasion().onRead(names.size(), 0);
+    edits.execution().onRead(names.size(), 0);
     CountedTree tree = edits.index(kind).tree();
-    boolean areAtHand = true;
+    boolean areResident = true;
     for (int i = 0; i < names.size(); i++) {
       byte[] stored = kind.stored(names.get(i));
-      areAtHand &= tree.isAtHand(stored);
-      present.set(i, areAtHand && tree.contains(stored));
+      areResident &= tree.isResident(stored);
+      present.set(i, areResident && tree.contains(stored));
     }
-    if (!areAtHand) {
-      throw new NotAtHand();
+    if (!areResident) {
+      throw new CacheMiss();
     }
     return present;
   }

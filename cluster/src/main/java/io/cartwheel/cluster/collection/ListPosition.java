@@ -35,7 +35,7 @@ public final class ListPosition {
    * @param left the name of the item before them; null at the head
    * @param right that of the item after them, greater than {@code left}; null at the tail
    * @param firstSerial the request uses this one and the following for no other items, see {@link
-   *     Occasion#changed}
+   *     ExecutionContext#changed}
    */
   public static List<byte[]> between(
       byte @Nullable [] left,

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.LeafRun;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -64,11 +64,11 @@ public final class Ranking {
   /** The elements at several ranks, which must exist; they are fetched together. */
   public List<Element> atEach(long[] ranks) {
     List<Item> items = new ArrayList<>(ranks.length);
-    NotAtHand missing = null;
+    CacheMiss missing = null;
     for (long rank : ranks) {
       try {
         items.add(items(rank, rank + 1).get(0));
-      } catch (NotAtHand page) {
+      } catch (CacheMiss page) {
         missing = page;
       }
     }
@@ -87,7 +87,7 @@ public final class Ranking {
     boolean wantsNeighbours = (from <= 0 || to >= size()) && items.size() < NEIGHBOURS;
     try {
       return elements(items, (wantsNeighbours ? size() : items.size()) >= LEAST_RANGE);
-    } catch (NotAtHand missing) {
+    } catch (CacheMiss missing) {
       if (wantsNeighbours && keyBytes(from - NEIGHBOURS, from + NEIGHBOURS) <= NEIGHBOUR_BYTES) {
         items(from - NEIGHBOURS, from + NEIGHBOURS).stream()
             .filter(item -> Items.sizeBytes(item) <= NEIGHBOUR_BYTES)
@@ -138,7 +138,7 @@ public final class Ranking {
         offered[i] = element.value();
       }
     }
-    edits.occasion().onRead(0, keptBytes);
+    edits.execution().onRead(0, keptBytes);
     if (offered != null) {
       edits.stored().keep(run, offered);
     }
@@ -203,11 +203,11 @@ public final class Ranking {
       return List.of();
     }
     // Before their pages are fetched: names may be as long as values.
-    edits.occasion().onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
+    edits.execution().onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
     ElementIndex index = edits.index(kind);
     long base = index.rankOf(first);
     List<LeafRun> runs = index.tree().runs(base + begin, base + end);
-    edits.occasion().onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
+    edits.execution().onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
     return runs;
   }
 

@@ -34,7 +34,7 @@ public interface StoredKey {
   /**
    * The index, which agrees with the rows and has no doubtful items; not to be changed.
    *
-   * @throws NotAtHand if it is not so yet
+   * @throws CacheMiss if it is not so yet
    */
   ElementIndex index();
 

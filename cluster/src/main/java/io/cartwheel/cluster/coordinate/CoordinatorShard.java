@@ -32,7 +32,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * this node, and the writes that other nodes forward to it. On the shard's loop only, except where
  * noted.
  */
-public final class CoordinatorShard implements Part {
+public final class CoordinatorShard implements ShardService {
   static final Failure STOPPING = new Failure.NotReady("this node is stopping");
 
   private static final Logger log = LoggerFactory.getLogger(CoordinatorShard.class);
@@ -83,9 +83,9 @@ public final class CoordinatorShard implements Part {
     shard.underWay().whileRunning(forwarded::forget);
   }
 
-  /** As {@link GetOperation#glance}; from any thread. */
-  @Nullable Reading glance(GetRequest request) {
-    return GetOperation.glance(shard, request);
+  /** As {@link GetOperation#tryLocalRead}; from any thread. */
+  @Nullable Reading tryLocalRead(GetRequest request) {
+    return GetOperation.tryLocalRead(shard, request);
   }
 
   /** As {@link Coordinator#expect}, for keys of this shard; from any thread. */

@@ -74,7 +74,7 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
-    Reading seen = stopping ? null : behind.glance(request);
+    Reading seen = stopping ? null : behind.tryLocalRead(request);
     if (seen != null) {
       done.accept(new Result<>(seen, null));
       return;

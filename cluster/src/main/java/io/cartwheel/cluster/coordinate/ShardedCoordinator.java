@@ -40,8 +40,8 @@ public final class ShardedCoordinator implements Coordinator {
   }
 
   /** What a read shows if this node can tell alone and at once; null if {@link #get} has to. */
-  @Nullable Reading glance(GetRequest request) {
-    return shardOf(request.entry()).glance(request);
+  @Nullable Reading tryLocalRead(GetRequest request) {
+    return shardOf(request.entry()).tryLocalRead(request);
   }
 
   /**

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** What a node keeps for others, over all its shards. Safe for use by all threads. */
 public final class Handoff implements HeldForOthers, HintsView {
   private final List<HandoffShard> shards;
-  private final List<SuccessionShard> successions;
+  private final List<OwnershipShard> successions;
   private final int partitions;
   private volatile boolean paused;
 
@@ -21,7 +21,7 @@ public final class Handoff implements HeldForOthers, HintsView {
    * @param shards in order of their indices
    * @param partitions of the ring
    */
-  public Handoff(List<HandoffShard> shards, List<SuccessionShard> successions, int partitions) {
+  public Handoff(List<HandoffShard> shards, List<OwnershipShard> successions, int partitions) {
     this.shards = List.copyOf(shards);
     this.successions = List.copyOf(successions);
     this.partitions = partitions;
@@ -39,7 +39,7 @@ public final class Handoff implements HeldForOthers, HintsView {
 
   @Override
   public boolean isAllHandedOn() {
-    return successions.stream().allMatch(SuccessionShard::isQuiet) && handingOn().length == 0;
+    return successions.stream().allMatch(OwnershipShard::isQuiet) && handingOn().length == 0;
   }
 
   private byte[] bitmap(@Nullable NodeName target) {

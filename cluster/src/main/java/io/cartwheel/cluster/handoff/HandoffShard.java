@@ -7,7 +7,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.ShardService;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +15,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers what one shard keeps for others, with a {@link Delivery} for each target, and gives up
- * hints that have become too old. On the shard's loop only.
+ * Delivers what one shard keeps for others, with a {@link HintDispatcher} for each target, and
+ * gives up hints that have become too old. On the shard's loop only.
  */
-public final class HandoffShard implements Part {
+public final class HandoffShard implements ShardService {
   /** How often to look for hints that are too old; more often if the maximum age is short. */
   private static final long AGING_MILLIS = 60_000;
 
@@ -29,7 +29,7 @@ public final class HandoffShard implements Part {
 
   private final HandoffPorts ports;
   private final long maxAgeMillis;
-  private final SortedMap<NodeName, Delivery> deliveries = new TreeMap<>();
+  private final SortedMap<NodeName, HintDispatcher> deliveries = new TreeMap<>();
 
   /** As it was when the hints were last compared with it; null before the first time. */
   private @Nullable PartitionTable table;
@@ -65,7 +65,7 @@ public final class HandoffShard implements Part {
   }
 
   private long delayMillis(NodeName target) {
-    return ports.hints().isDepartingTo(target) ? 1 : Delivery.SOON_MILLIS;
+    return ports.hints().isDepartingTo(target) ? 1 : HintDispatcher.SOON_MILLIS;
   }
 
   private void deliverAll() {
@@ -74,9 +74,10 @@ public final class HandoffShard implements Part {
     }
   }
 
-  private Delivery delivery(NodeName target) {
+  private HintDispatcher delivery(NodeName target) {
     return deliveries.computeIfAbsent(
-        target, name -> new Delivery(ports, name, () -> paused || !ports.hintTable().isLoaded()));
+        target,
+        name -> new HintDispatcher(ports, name, () -> paused || !ports.hintTable().isLoaded()));
   }
 
   @Override

@@ -29,17 +29,17 @@ final class LargeRows {
   private static final long FIRST_REST_MILLIS = 200;
   private static final long LONGEST_REST_MILLIS = 5_000;
 
-  private final Handover handover;
+  private final RowSender sender;
   private final HandoffPorts ports;
   private final NodeName target;
   private final Queue<EntryId> waiting = new ArrayDeque<>();
   private final Set<EntryId> known = new LinkedHashSet<>();
 
   /** The row under way, or null. */
-  private Handover.@Nullable Sent underWay;
+  private RowSender.@Nullable Sent underWay;
 
   /** The row last taken for lost, or null; its answer may still come. */
-  private Handover.@Nullable Sent late;
+  private RowSender.@Nullable Sent late;
 
   /** Whether a row is being read. */
   private boolean reading;
@@ -49,8 +49,8 @@ final class LargeRows {
 
   private long restMillis = FIRST_REST_MILLIS;
 
-  LargeRows(Handover handover, HandoffPorts ports, NodeName target) {
-    this.handover = handover;
+  LargeRows(RowSender sender, HandoffPorts ports, NodeName target) {
+    this.sender = sender;
     this.ports = ports;
     this.target = target;
   }
@@ -83,9 +83,9 @@ final class LargeRows {
     restMillis = FIRST_REST_MILLIS;
   }
 
-  private void close(Handover.@Nullable Sent sent) {
+  private void close(RowSender.@Nullable Sent sent) {
     if (sent != null) {
-      handover.close(sent);
+      sender.close(sent);
     }
   }
 
@@ -105,7 +105,7 @@ final class LargeRows {
       return;
     }
     reading = true;
-    long addition = handover.addition(entry);
+    long addition = sender.addition(entry);
     ports.rows().read(entry, row -> onRead(entry, row, addition));
   }
 
@@ -113,12 +113,12 @@ final class LargeRows {
     reading = false;
     if (!known.contains(entry)) {
       next();
-    } else if (!handover.mayGo()
+    } else if (!sender.mayGo()
         || !ports.hintTable().contains(target, entry)
-        || !handover.mustGo(entry, stored)) {
+        || !sender.mustGo(entry, stored)) {
       forget(entry);
     } else {
-      Handover.Sent sent = handover.send(entry, stored.row(), addition, this::onReply);
+      RowSender.Sent sent = sender.send(entry, stored.row(), addition, this::onReply);
       underWay = sent;
       if (sent == null) {
         restWith(entry);
@@ -148,7 +148,7 @@ final class LargeRows {
     restMillis = Math.min(2 * restMillis, LONGEST_REST_MILLIS);
   }
 
-  private void onSilence(Handover.Sent sent) {
+  private void onSilence(RowSender.Sent sent) {
     timer = null;
     close(late);
     late = sent;
@@ -156,8 +156,8 @@ final class LargeRows {
     restWith(sent.entry);
   }
 
-  private void onReply(Handover.Sent sent, Message.Reply reply) {
-    boolean isTaken = handover.isTaken(sent, reply);
+  private void onReply(RowSender.Sent sent, Message.Reply reply) {
+    boolean isTaken = sender.isTaken(sent, reply);
     if (sent == late) {
       late = null;
       if (isTaken) {

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -18,11 +18,11 @@ import java.util.Set;
  * Sends all rows of a partition to the node that is to own it. What does not arrive, and what is
  * large, gets a hint, and is delivered like any other row that a node has missed.
  *
- * <p>Clients come first, see {@link io.cartwheel.cluster.shard.Admission}: while they feel it,
- * fewer rows are sent in each step, but always some. On the shard's loop only.
+ * <p>Clients come first, see {@link io.cartwheel.cluster.shard.BackgroundThrottle}: while they feel
+ * it, fewer rows are sent in each step, but always some. On the shard's loop only.
  */
 final class Transfer {
-  private static final int MOST_ROWS = 256;
+  private static final int MAX_ROWS = 256;
   private static final int FEW_ROWS = 128;
 
   private static final long ANSWER_NANOS = 3_000_000_000L;
@@ -30,14 +30,14 @@ final class Transfer {
   private final HandoffPorts ports;
   private final RowRanges ranges;
   private final NodeName taker;
-  private final Handover handover;
-  private final Place end;
+  private final RowSender sender;
+  private final StorageKey end;
 
   /** Where the next page begins. */
-  private Place next;
+  private StorageKey next;
 
   private final Queue<EntryId> page = new ArrayDeque<>();
-  private final Set<Handover.Sent> underWay = new LinkedHashSet<>();
+  private final Set<RowSender.Sent> underWay = new LinkedHashSet<>();
 
   /** How many pages and rows are being read. */
   private int reading;
@@ -46,9 +46,9 @@ final class Transfer {
     this.ports = ports;
     this.ranges = ranges;
     this.taker = taker;
-    this.handover = new Handover(ports, taker, () -> false);
-    this.next = Place.startOf(partition, partitions);
-    this.end = Place.endOf(partition, partitions);
+    this.sender = new RowSender(ports, taker, () -> false);
+    this.next = StorageKey.startOf(partition, partitions);
+    this.end = StorageKey.endOf(partition, partitions);
   }
 
   /**
@@ -58,13 +58,13 @@ final class Transfer {
    */
   boolean step() {
     ports.shard().admission().onWork();
-    int rowsPerStep = ports.shard().admission().pauseMillis() == 0 ? MOST_ROWS : FEW_ROWS;
+    int rowsPerStep = ports.shard().admission().pauseMillis() == 0 ? MAX_ROWS : FEW_ROWS;
     leaveTheSilentToHints();
     if (page.isEmpty() && reading == 0 && !next.equals(end)) {
       reading++;
       ranges.versions(next, end, key -> true, this::onPage);
     }
-    for (int i = 0; i < rowsPerStep && reading + underWay.size() < MOST_ROWS; i++) {
+    for (int i = 0; i < rowsPerStep && reading + underWay.size() < MAX_ROWS; i++) {
       EntryId entry = page.poll();
       if (entry == null) {
         break;
@@ -77,7 +77,7 @@ final class Transfer {
 
   /** Nobody waits for what is under way any more. */
   void end() {
-    underWay.forEach(handover::close);
+    underWay.forEach(sender::close);
     underWay.clear();
   }
 
@@ -97,11 +97,9 @@ final class Transfer {
     if (stored.isAbsent()) {
       return;
     }
-    boolean isLarge = KeyedRow.sizeOf(entry, stored.row()) > Delivery.LARGE_BYTES;
-    Handover.Sent sent =
-        isLarge
-            ? null
-            : handover.send(entry, stored.row(), handover.addition(entry), this::onReply);
+    boolean isLarge = KeyedRow.sizeOf(entry, stored.row()) > HintDispatcher.LARGE_BYTES;
+    RowSender.Sent sent =
+        isLarge ? null : sender.send(entry, stored.row(), sender.addition(entry), this::onReply);
     if (sent != null) {
       underWay.add(sent);
     } else if (!ports.hints().add(taker, entry, stored.row())) {
@@ -109,12 +107,12 @@ final class Transfer {
     }
   }
 
-  private void onReply(Handover.Sent sent, Message.Reply reply) {
+  private void onReply(RowSender.Sent sent, Message.Reply reply) {
     if (!underWay.remove(sent)) {
       return;
     }
     if (reply instanceof Message.Merged merged && merged.owner()) {
-      handover.keepForOthers(sent.entry, sent.row, merged.keptFor());
+      sender.keepForOthers(sent.entry, sent.row, merged.keptFor());
     } else {
       leaveToHint(sent);
     }
@@ -122,19 +120,19 @@ final class Transfer {
 
   private void leaveTheSilentToHints() {
     long since = ports.shard().clock().monotonicNanos() - ANSWER_NANOS;
-    Iterator<Handover.Sent> all = underWay.iterator();
+    Iterator<RowSender.Sent> all = underWay.iterator();
     while (all.hasNext()) {
-      Handover.Sent sent = all.next();
+      RowSender.Sent sent = all.next();
       if (sent.atNanos - since > 0 && ports.ring().isReachable(taker)) {
         return;
       }
       all.remove();
-      handover.close(sent);
+      sender.close(sent);
       leaveToHint(sent);
     }
   }
 
-  private void leaveToHint(Handover.Sent sent) {
+  private void leaveToHint(RowSender.Sent sent) {
     if (!ports.hints().add(taker, sent.entry, sent.row)) {
       page.add(sent.entry);
     }

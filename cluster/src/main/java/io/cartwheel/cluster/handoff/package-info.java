@@ -8,18 +8,19 @@
  * that it holds the row as an owner, on its disk, and the row has not changed since it was sent.
  *
  * <p>For each target and shard, the heap holds the rows under way: up to 256 rows of 4 MB in total
- * ({@code Delivery}), and one large row ({@code LargeRows}). The large row travels separately, so
- * that nothing waits behind it, however long it takes or however often it finds no room.
+ * ({@code HintDispatcher}), and one large row ({@code LargeRows}). The large row travels
+ * separately, so that nothing waits behind it, however long it takes or however often it finds no
+ * room.
  *
  * <p>Each shard delivers what it keeps ({@code HandoffShard}). {@link
  * io.cartwheel.cluster.handoff.Handoff} is all of them together: the heartbeats tell of which
  * partitions this node holds hints, and an administrator sees and controls them ({@link
  * io.cartwheel.cluster.handoff.HintsView}).
  *
- * <p>The same way goes what is to have another owner. {@code SuccessionShard} takes one partition
+ * <p>The same way goes what is to have another owner. {@code OwnershipShard} takes one partition
  * after the other to the owners that a plan wants; {@code Transfer} sends its rows.
  *
  * <p>May import {@code replica}, {@code membership}, {@code shard} and the floors below. Start with
- * {@code HandoffShard}, then {@code Delivery}.
+ * {@code HandoffShard}, then {@code HintDispatcher}.
  */
 package io.cartwheel.cluster.handoff;

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import java.util.ArrayList;
@@ -41,29 +41,29 @@ final class DialledAddresses {
    * The ring has changed. Those who have joined may not know this node's address; those who are
    * gone need not be dialled any more.
    */
-  void onRing(List<Seat> seats, Network.Links links) {
-    for (Seat seat : seats) {
-      String address = seat.member().peerAddress();
-      if (seat.status() == Seat.Status.GONE && !isOfMember(address, seats)) {
+  void onRing(List<MemberState> seats, Network.Links links) {
+    for (MemberState state : seats) {
+      String address = state.member().peerAddress();
+      if (state.status() == MemberState.Status.GONE && !isOfMember(address, seats)) {
         if (addresses.remove(address)) {
           links.forget(address);
         }
-      } else if (seat.isMember() && seat.member().hasAddresses() && !seat.name().equals(self)) {
+      } else if (state.isMember() && state.member().hasAddresses() && !state.name().equals(self)) {
         dial(address, links);
       }
     }
   }
 
   /** Now and then asks a peer, each in turn, where the members are that are not connected. */
-  void onTick(List<Seat> seats, SortedSet<NodeName> connected, Network.Links links) {
+  void onTick(List<MemberState> seats, SortedSet<NodeName> connected, Network.Links links) {
     ticks++;
     if (ticks % TICKS_PER_QUESTION != 0 || connected.isEmpty()) {
       return;
     }
     List<NodeName> missing =
         seats.stream()
-            .filter(Seat::isMember)
-            .map(Seat::name)
+            .filter(MemberState::isMember)
+            .map(MemberState::name)
             .filter(name -> !name.equals(self) && !connected.contains(name))
             .toList();
     if (!missing.isEmpty()) {
@@ -74,17 +74,17 @@ final class DialledAddresses {
   }
 
   static Control.TellAddresses answer(
-      Control.AskAddresses asked, List<Seat> seats, SortedSet<NodeName> connected) {
+      Control.AskAddresses asked, List<MemberState> seats, SortedSet<NodeName> connected) {
     return new Control.TellAddresses(
         seats.stream()
             .filter(
-                seat -> connected.contains(seat.name()) && asked.members().contains(seat.name()))
+                state -> connected.contains(state.name()) && asked.members().contains(state.name()))
             .toList());
   }
 
   /** Nothing is believed: whoever answers there says who it is. */
   void onTold(Control.TellAddresses told, Network.Links links) {
-    told.seats().forEach(seat -> dial(seat.member().peerAddress(), links));
+    told.seats().forEach(state -> dial(state.member().peerAddress(), links));
   }
 
   private void dial(String address, Network.Links links) {
@@ -94,8 +94,8 @@ final class DialledAddresses {
     }
   }
 
-  private static boolean isOfMember(String address, List<Seat> seats) {
+  private static boolean isOfMember(String address, List<MemberState> seats) {
     return seats.stream()
-        .anyMatch(seat -> seat.isMember() && seat.member().peerAddress().equals(address));
+        .anyMatch(state -> state.isMember() && state.member().peerAddress().equals(address));
   }
 }

@@ -20,7 +20,7 @@ record Lineage(
   private static final int FORMAT = 1;
 
   /** Whether the node has neither rejoined the original nor become part of a new cluster. */
-  boolean isUndecided(Recollection ring) {
+  boolean isUndecided(PersistedRingState ring) {
     return !hasRejoined && ring.origin() == clusterId;
   }
 

@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -94,24 +94,24 @@ public final class MemberRing implements Ring {
 
   @Override
   public boolean isGone(NodeName node) {
-    Seat.Status status = statusOf(node);
-    return status == Seat.Status.GONE || status == Seat.Status.WAITING;
+    MemberState.Status status = statusOf(node);
+    return status == MemberState.Status.GONE || status == MemberState.Status.WAITING;
   }
 
   @Override
   public boolean isWaiting(NodeName node) {
-    return statusOf(node) == Seat.Status.WAITING;
+    return statusOf(node) == MemberState.Status.WAITING;
   }
 
   @Override
   public boolean isToGo(NodeName node) {
-    return isGone(node) || statusOf(node) == Seat.Status.LEAVING;
+    return isGone(node) || statusOf(node) == MemberState.Status.LEAVING;
   }
 
-  private Seat.@Nullable Status statusOf(NodeName node) {
-    for (Seat seat : membership.view().seats()) {
-      if (seat.name().equals(node)) {
-        return seat.status();
+  private MemberState.@Nullable Status statusOf(NodeName node) {
+    for (MemberState state : membership.view().seats()) {
+      if (state.name().equals(node)) {
+        return state.status();
       }
     }
     return null;

@@ -7,9 +7,9 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Who is there and who is alive, as one node sees it. Passes the transport's events and the peers'
- * messages to {@link Members}, {@link Formation} and {@link Reachability}, stores what they decide,
- * and tells the node and the peers. On the control loop, unless a method says otherwise.
+ * messages to {@link Members}, {@link ClusterBootstrap} and {@link Reachability}, stores what they
+ * decide, and tells the node and the peers. On the control loop, unless a method says otherwise.
  */
 public final class Membership {
   /**
@@ -76,7 +76,7 @@ public final class Membership {
   private final Members members;
   private final Restore restore;
   private final PeerGate gate;
-  private final Formation formation;
+  private final ClusterBootstrap bootstrap;
   private final Reachability reachability;
   private final RingGossip gossip;
   private final DialledAddresses addresses;
@@ -123,12 +123,12 @@ public final class Membership {
             settings.clockToleranceMillis(),
             settings.heartbeatTimeoutMillis());
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow, clocks);
-    Recollection recollection = RingNotes.read(memory);
+    PersistedRingState persisted = RingNotes.read(memory);
     List<String> seeds =
-        recollection != null && restore.isCopy()
-            ? RestoreElection.seedsOf(self, settings.seeds(), recollection)
+        persisted != null && restore.isCopy()
+            ? RestoreElection.seedsOf(self, settings.seeds(), persisted)
             : settings.seeds();
-    this.formation = new Formation(self, seeds, settings.partitions(), settings.copies());
+    this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.copies());
     this.reachability =
         new Reachability(
             settings.heartbeatIntervalMillis() * 1_000_000L,
@@ -136,7 +136,7 @@ public final class Membership {
     this.gossip =
         new RingGossip(
             self.name(),
-            formation,
+            bootstrap,
             new GossipHost(),
             memory,
             loop,
@@ -144,20 +144,20 @@ public final class Membership {
             machine.io,
             settings.partitions());
     this.addresses = new DialledAddresses(self.name(), seeds);
-    if (recollection == null) {
+    if (persisted == null) {
       this.members = new Members(self, List.of());
     } else if (restore.isCopy()) {
-      formation.restore(recollection);
+      bootstrap.restore(persisted);
       this.members = new Members(self, List.of());
     } else {
-      formation.recall(recollection, restore.restoredFrom());
-      this.members = new Members(self, recollection.members());
+      bootstrap.recall(persisted, restore.restoredFrom());
+      this.members = new Members(self, persisted.members());
       closeRing();
-      addresses.addAll(recollection.addressesBeside(settings.seeds(), self.name()));
-      log.onRecalled(recollection, settings.seeds(), members.self());
+      addresses.addAll(persisted.addressesBeside(settings.seeds(), self.name()));
+      log.onRecalled(persisted, settings.seeds(), members.self());
     }
-    this.gate = new PeerGate(members, formation, restore);
-    this.views = new Views(self.name(), formation, reachability, clock);
+    this.gate = new PeerGate(members, bootstrap, restore);
+    this.views = new Views(self.name(), bootstrap, reachability, clock);
     this.view = views.after(null);
   }
 
@@ -171,7 +171,7 @@ public final class Membership {
     this.links = links;
     this.listener = listener;
     this.held = held;
-    if (formation.table() == null) {
+    if (bootstrap.table() == null) {
       formIfPossible();
     } else {
       listener.onRing();
@@ -197,13 +197,13 @@ public final class Membership {
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onResolved}. */
   public void onResolved(String name, List<String> found) {
-    formation.onResolved(name, found);
+    bootstrap.onResolved(name, found);
     formIfPossible();
   }
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onAnswered}. */
   public void onAnswered(String address, Member who) {
-    if (formation.onAnswered(address, who)) {
+    if (bootstrap.onAnswered(address, who)) {
       gossip.onMet();
     }
     formIfPossible();
@@ -220,7 +220,7 @@ public final class Membership {
       heartbeats.reports().forget(peer.name());
     }
     heartbeats.reports().onConnected(peer.name());
-    gossip.change(() -> formation.onConnected(peer));
+    gossip.change(() -> bootstrap.onConnected(peer));
     send(peer.name(), gossip.greeting());
     announce(reachability.onConnected(peer.name(), clock.monotonicNanos()));
     formIfPossible();
@@ -228,7 +228,7 @@ public final class Membership {
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onDisconnected}. */
   public void onDisconnected(NodeName peer) {
-    formation.onDisconnected(peer);
+    bootstrap.onDisconnected(peer);
     members.onGone(peer);
     clocks.onDisconnected(peer);
     announce(reachability.onDisconnected(peer));
@@ -260,7 +260,7 @@ public final class Membership {
       }
       gossip.onDigest(from, heartbeat.ring());
     } else if (message instanceof Control.AskAddresses asked) {
-      send(from, DialledAddresses.answer(asked, formation.seats(), reachability.connected()));
+      send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
     } else if (message instanceof Control.TellAddresses told) {
       addresses.onTold(told, links);
     } else {
@@ -317,8 +317,8 @@ public final class Membership {
    *
    * @param done run once it is on the disk
    */
-  public void say(Seat seat, Runnable done) {
-    gossip.say(seat, done);
+  public void say(MemberState state, Runnable done) {
+    gossip.say(state, done);
   }
 
   /**
@@ -331,15 +331,15 @@ public final class Membership {
   }
 
   private void formIfPossible() {
-    if (gossip.change(formation::form)) {
-      log.onFormed(formation.identity(), settings.partitions(), formation.members());
-    } else if (formation.table() == null) {
+    if (gossip.change(bootstrap::form)) {
+      log.onFormed(bootstrap.identity(), settings.partitions(), bootstrap.members());
+    } else if (bootstrap.table() == null) {
       publish();
     }
   }
 
   private void closeRing() {
-    clocks.onRing(Views.namesOf(formation.members()));
+    clocks.onRing(Views.namesOf(bootstrap.members()));
   }
 
   private void publishRing() {
@@ -347,11 +347,11 @@ public final class Membership {
     closeRing();
     SortedSet<NodeName> before = view.reachable().inOrder();
     publish();
-    PartitionTable table = formation.table();
+    PartitionTable table = bootstrap.table();
     if (table != null) {
       progress = progress.with(table, clock.monotonicNanos());
     }
-    addresses.onRing(formation.seats(), links);
+    addresses.onRing(bootstrap.seats(), links);
     listener.onRing();
     // Who becomes a member, or is one no more, may be connected all the time.
     SortedSet<NodeName> now = view.reachable().inOrder();
@@ -421,10 +421,10 @@ public final class Membership {
     for (NodeName peer : reachability.deaf(now)) {
       links.disconnect(peer, "silent");
     }
-    for (NodeName peer : formation.silentPeers()) {
-      send(peer, formation.identity().isCopy() ? formation.statement() : new AskTable());
+    for (NodeName peer : bootstrap.silentPeers()) {
+      send(peer, bootstrap.identity().isCopy() ? bootstrap.statement() : new AskTable());
     }
-    gossip.change(() -> formation.leaveIfEmpty(held.isAllHandedOn()));
+    gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     addresses.onTick(view.seats(), connected, links);
     if (view.isFirst(members.self().name())) {

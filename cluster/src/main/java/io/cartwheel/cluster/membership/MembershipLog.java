@@ -17,14 +17,14 @@ final class MembershipLog {
   }
 
   /** The ring is remembered from an earlier process; warns if it was formed from other seeds. */
-  void onRecalled(Recollection recollection, List<String> seeds, Member self) {
-    String difference = recollection.otherSeeds(seeds, self.peerAddress());
+  void onRecalled(PersistedRingState persisted, List<String> seeds, Member self) {
+    String difference = persisted.otherSeeds(seeds, self.peerAddress());
     if (difference != null) {
       log.warn(
           "cluster.seeds differ from those the ring was formed from ({}); the ring stays as it is:"
               + " {}",
           difference,
-          names(recollection.members()));
+          names(persisted.members()));
     }
   }
 

@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWhole whether every member can be reached
  */
 public record MembershipView(
-    List<Seat> seats,
+    List<MemberState> seats,
     List<Member> members,
     List<Member> lasting,
     @Nullable PartitionTable table,

@@ -2,30 +2,30 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
-import io.cartwheel.cluster.ring.Seat;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.transport.Network;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps out nodes of other clusters, copies that do not belong here, and names that are taken. */
 final class PeerGate implements Network.Gate {
   private final Members members;
-  private final Formation formation;
+  private final ClusterBootstrap bootstrap;
   private final Restore restore;
   private volatile ClusterIdentity identity;
 
-  PeerGate(Members members, Formation formation, Restore restore) {
+  PeerGate(Members members, ClusterBootstrap bootstrap, Restore restore) {
     this.members = members;
-    this.formation = formation;
+    this.bootstrap = bootstrap;
     this.restore = restore;
-    this.identity = formation.identity();
+    this.identity = bootstrap.identity();
   }
 
   /**
    * A node that has become part of a cluster drops the peers that it admitted while it had none.
    */
   void onRing(Network.Links links) {
-    if (!identity.equals(formation.identity())) {
-      identity = formation.identity();
+    if (!identity.equals(bootstrap.identity())) {
+      identity = bootstrap.identity();
       links.checkPeers();
     }
   }
@@ -51,9 +51,9 @@ final class PeerGate implements Network.Gate {
 
   /** A copy may come late, but only once: a second one would bring back what was deleted since. */
   private boolean isRestoredAlready(Member copy) {
-    return formation.table() != null
-        && formation.seats().stream()
-            .map(Seat::member)
+    return bootstrap.table() != null
+        && bootstrap.seats().stream()
+            .map(MemberState::member)
             .anyMatch(
                 known ->
                     known.name().equals(copy.name())

@@ -53,7 +53,7 @@ public final class Restore {
    */
   public void claim(DirectoryOwner owner, LongSupplier random) {
     DirectoryOwner stored = DirectoryOwner.stored(memory);
-    Recollection ring = RingNotes.read(memory);
+    PersistedRingState ring = RingNotes.read(memory);
     lineage = Lineage.read(memory);
     if (stored != null && ring != null && isNewCheckpoint(ring)) {
       long checkpointMillis = settings.checkpointMillis.getAsLong();
@@ -93,7 +93,7 @@ public final class Restore {
   }
 
   /** A mark that has been recorded may still be there after a crash. */
-  private boolean isNewCheckpoint(Recollection ring) {
+  private boolean isNewCheckpoint(PersistedRingState ring) {
     return settings.checkpointMillis.isPresent()
         && (lineage == null
             || (lineage.checkpointMillis() != settings.checkpointMillis.getAsLong()

@@ -3,8 +3,8 @@ package io.cartwheel.cluster.membership;
 import io.cartwheel.cluster.message.Control.TellRestore;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreElection {
   private final NodeName self;
   private final Seeds seeds;
-  private final Recollection copied;
+  private final PersistedRingState copied;
 
   /** What each connected copy has said last. */
   private final Map<NodeName, TellRestore> copies = new TreeMap<>();
@@ -35,7 +35,7 @@ final class RestoreElection {
   /**
    * @param copied the ring in the checkpoint
    */
-  RestoreElection(NodeName self, Seeds seeds, Recollection copied) {
+  RestoreElection(NodeName self, Seeds seeds, PersistedRingState copied) {
     this.self = self;
     this.seeds = seeds;
     this.copied = copied;
@@ -45,7 +45,7 @@ final class RestoreElection {
    * The seeds of a copy. The addresses in its ring lead to the original cluster, unless the copy
    * has taken its original's place; then they serve where no seeds are configured.
    */
-  static List<String> seedsOf(Member self, List<String> configured, Recollection copied) {
+  static List<String> seedsOf(Member self, List<String> configured, PersistedRingState copied) {
     List<Member> members = copied.members();
     boolean isInPlace =
         members.stream()
@@ -86,10 +86,11 @@ final class RestoreElection {
   }
 
   /** The copied ring as that of the new cluster, without anything that leads to the original. */
-  Recollection ringOf(long clusterId) {
-    List<Seat> seats =
+  PersistedRingState ringOf(long clusterId) {
+    List<MemberState> seats =
         copied.seats().stream().map(seat -> seat.meet(seat.member().withoutAddresses())).toList();
-    return new Recollection(seeds.configured(), new TreeMap<>(), clusterId, seats, copied.table());
+    return new PersistedRingState(
+        seeds.configured(), new TreeMap<>(), clusterId, seats, copied.table());
   }
 
   private @Nullable String unmetSeeds() {

@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.RingCodec;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -21,12 +21,12 @@ public final class RingDigest {
   private static final int BLOCKS_OF_NODES = 64;
 
   /** A ring of fewer partitions has a block for each. */
-  private static final int MOST_BLOCK_BITS = 10;
+  private static final int MAX_BLOCK_BITS = 10;
 
   /** Of a node that has no table. */
   static final RingDigest NONE = new RingDigest(List.of(), null, new long[0]);
 
-  private final List<Seat> seats;
+  private final List<MemberState> seats;
   private final @Nullable PartitionTable table;
 
   /** Those of the nodes, then those of the partitions; each the xor of the hashes of its parts. */
@@ -34,7 +34,7 @@ public final class RingDigest {
 
   private final long all;
 
-  private RingDigest(List<Seat> seats, @Nullable PartitionTable table, long[] blocks) {
+  private RingDigest(List<MemberState> seats, @Nullable PartitionTable table, long[] blocks) {
     this.seats = seats;
     this.table = table;
     this.blocks = blocks;
@@ -50,7 +50,8 @@ public final class RingDigest {
    *
    * @param earlier one: only what has changed since is hashed
    */
-  static RingDigest of(List<Seat> seats, @Nullable PartitionTable table, RingDigest earlier) {
+  static RingDigest of(
+      List<MemberState> seats, @Nullable PartitionTable table, RingDigest earlier) {
     if (table == null) {
       return NONE;
     }
@@ -58,8 +59,8 @@ public final class RingDigest {
     long[] blocks = Arrays.copyOf(earlier.blocks, length);
     if (!seats.equals(earlier.seats)) {
       Arrays.fill(blocks, 0, BLOCKS_OF_NODES, 0);
-      for (Seat seat : seats) {
-        blocks[blockOf(seat.name())] ^= hash(seat);
+      for (MemberState state : seats) {
+        blocks[blockOf(state.name())] ^= hash(state);
       }
     }
     PartitionTable known = earlier.table;
@@ -72,10 +73,10 @@ public final class RingDigest {
   }
 
   /** What a member says of itself, like its addresses, reaches each node by its connection. */
-  private static long hash(Seat seat) {
+  private static long hash(MemberState state) {
     ByteWriter out = new ByteWriter();
-    RingCodec.writeName(out, seat.name());
-    RingCodec.writeWord(out, seat);
+    RingCodec.writeName(out, state.name());
+    RingCodec.writeWord(out, state);
     return Position.of(out.toByteArray());
   }
 
@@ -92,7 +93,7 @@ public final class RingDigest {
   }
 
   static int blockOf(int partition, int partitions) {
-    int shift = Math.max(0, Integer.numberOfTrailingZeros(partitions) - MOST_BLOCK_BITS);
+    int shift = Math.max(0, Integer.numberOfTrailingZeros(partitions) - MAX_BLOCK_BITS);
     return BLOCKS_OF_NODES + (partition >> shift);
   }
 

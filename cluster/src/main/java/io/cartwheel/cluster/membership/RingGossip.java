@@ -11,9 +11,9 @@ import io.cartwheel.cluster.message.Control.TellRestore;
 import io.cartwheel.cluster.message.Control.TellRing;
 import io.cartwheel.cluster.message.Control.TellTable;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class RingGossip {
   private static final long ASK_NANOS = 5_000_000;
 
   /** So many peers are told news at once. */
-  private static final int MOST_TOLD = 32;
+  private static final int MAX_TOLD = 32;
 
   /** How often a node that is not in the ring asks for all of it, in case it was let in. */
   private static final int TICKS_PER_TABLE = 8;
@@ -73,7 +73,7 @@ final class RingGossip {
   }
 
   private final NodeName self;
-  private final Formation formation;
+  private final ClusterBootstrap bootstrap;
   private final Host host;
   private final EventLoop loop;
   private final Clock clock;
@@ -102,7 +102,7 @@ final class RingGossip {
    */
   RingGossip(
       NodeName self,
-      Formation formation,
+      ClusterBootstrap bootstrap,
       Host host,
       Memory memory,
       EventLoop loop,
@@ -110,11 +110,11 @@ final class RingGossip {
       Executor io,
       int partitions) {
     this.self = self;
-    this.formation = formation;
+    this.bootstrap = bootstrap;
     this.host = host;
     this.loop = loop;
     this.clock = clock;
-    this.notes = new RingNotes(memory, loop, io, () -> formation.recollection().with(decided));
+    this.notes = new RingNotes(memory, loop, io, () -> bootstrap.recollection().with(decided));
     this.askedNanos = new AtomicLongArray(partitions);
   }
 
@@ -158,14 +158,14 @@ final class RingGossip {
    * @param step returns whether it has changed anything
    */
   boolean change(BooleanSupplier step) {
-    RingKnowledge before = formation.knowledge();
+    RingKnowledge before = bootstrap.knowledge();
     if (!step.getAsBoolean()) {
       return false;
     }
-    RingKnowledge now = formation.knowledge();
+    RingKnowledge now = bootstrap.knowledge();
     if (now != null) {
       onLearned();
-      tell(before == null ? formation.statement() : now.since(before));
+      tell(before == null ? bootstrap.statement() : now.since(before));
     }
     return true;
   }
@@ -173,37 +173,37 @@ final class RingGossip {
   /** In a large ring others hear of it a moment later, when they compare what they know. */
   private void tell(Control news) {
     List<NodeName> peers = List.copyOf(host.connected());
-    for (int i = 0; i < Math.min(peers.size(), MOST_TOLD); i++) {
+    for (int i = 0; i < Math.min(peers.size(), MAX_TOLD); i++) {
       host.send(peers.get(told++ % peers.size()), news);
     }
   }
 
   /** What a peer is told or asked when it has connected, or knows something else for longer. */
   Control greeting() {
-    return formation.table() == null
-        ? formation.statement()
-        : new CompareRing(formation.origin(), host.view().digest().blocks());
+    return bootstrap.table() == null
+        ? bootstrap.statement()
+        : new CompareRing(bootstrap.origin(), host.view().digest().blocks());
   }
 
   /** A peer tells of the ring, or asks. */
   void onMessage(NodeName from, Control message) {
     if (message instanceof TellTable told) {
-      act(from, formation.onTold(from, told));
-      if (told.table() != null && formation.identity().isCopy()) {
+      act(from, bootstrap.onTold(from, told));
+      if (told.table() != null && bootstrap.identity().isCopy()) {
         // The sender may just have founded the cluster that this copy waits for.
-        host.send(from, formation.statement());
+        host.send(from, bootstrap.statement());
       }
     } else if (message instanceof AskTable) {
-      host.send(from, formation.statement());
+      host.send(from, bootstrap.statement());
     } else if (message instanceof TellRestore told) {
-      act(from, formation.onTold(from, told));
+      act(from, bootstrap.onTold(from, told));
       answerCopy(from, told);
     } else if (message instanceof TellRing told) {
       onTold(from, told);
     } else if (message instanceof CompareRing asked) {
       onCompare(from, asked);
     } else if (message instanceof AskEntry asked) {
-      PartitionTable table = formation.table();
+      PartitionTable table = bootstrap.table();
       if (table != null && asked.partition() < table.partitions()) {
         host.send(from, entry(asked.partition(), table.entry(asked.partition())));
       }
@@ -214,19 +214,19 @@ final class RingGossip {
    * A member tells a copy which cluster to join; a node with an empty directory, that it is empty.
    */
   private void answerCopy(NodeName from, TellRestore told) {
-    ClusterIdentity own = formation.identity();
+    ClusterIdentity own = bootstrap.identity();
     if (told.identity().isCopy() && !own.isCopy()) {
-      host.send(from, own.id() == 0 ? formation.statement() : new TellRestore(own, null));
+      host.send(from, own.id() == 0 ? bootstrap.statement() : new TellRestore(own, null));
     }
   }
 
   private TellRing entry(int partition, PartitionTable.Entry entry) {
-    return new TellRing(formation.origin(), List.of(), new TreeMap<>(Map.of(partition, entry)));
+    return new TellRing(bootstrap.origin(), List.of(), new TreeMap<>(Map.of(partition, entry)));
   }
 
   private void onTold(NodeName from, TellRing told) {
-    act(from, formation.onTold(told));
-    RingKnowledge now = formation.knowledge();
+    act(from, bootstrap.onTold(told));
+    RingKnowledge now = bootstrap.knowledge();
     if (now == null) {
       // It may have been let in.
       if (!told.seats().isEmpty()) {
@@ -238,11 +238,11 @@ final class RingGossip {
   }
 
   private void onCompare(NodeName from, CompareRing asked) {
-    RingKnowledge now = formation.knowledge();
+    RingKnowledge now = bootstrap.knowledge();
     if (now == null) {
       host.send(from, new AskTable());
     } else if (asked.origin() != now.origin()) {
-      act(from, Formation.Told.OTHER_RING);
+      act(from, ClusterBootstrap.Told.OTHER_RING);
     } else {
       sendUnlessEmpty(from, now.unlike(host.view().digest(), asked.blocks()));
     }
@@ -254,7 +254,7 @@ final class RingGossip {
     }
   }
 
-  private void act(NodeName from, Formation.Told whatCame) {
+  private void act(NodeName from, ClusterBootstrap.Told whatCame) {
     switch (whatCame) {
       case NOTHING -> {}
       case RING_CHANGED -> onLearned();
@@ -291,7 +291,7 @@ final class RingGossip {
       return;
     }
     NodeName peer = others.get(Math.floorMod(self.hashCode() + ticks, others.size()));
-    if (formation.table() != null) {
+    if (bootstrap.table() != null) {
       differing.remove(peer);
       host.send(peer, greeting());
     } else if (ticks % TICKS_PER_TABLE == 0) {
@@ -304,8 +304,8 @@ final class RingGossip {
    *
    * @param done run once it is on the disk
    */
-  void say(Seat seat, Runnable done) {
-    change(() -> formation.onWord(seat) == Formation.Told.RING_CHANGED);
+  void say(MemberState state, Runnable done) {
+    change(() -> bootstrap.onWord(state) == ClusterBootstrap.Told.RING_CHANGED);
     notes.write(done);
   }
 
@@ -317,7 +317,7 @@ final class RingGossip {
   void commit(Runnable done) {
     change(
         () -> {
-          formation.commit();
+          bootstrap.commit();
           return true;
         });
     notes.write(done);
@@ -325,13 +325,13 @@ final class RingGossip {
 
   /** Plans anew where the plan has been broken for a while: who has made it may be telling it. */
   void mendPlan() {
-    brokenTicks = formation.isPlanBroken() ? brokenTicks + 1 : 0;
+    brokenTicks = bootstrap.isPlanBroken() ? brokenTicks + 1 : 0;
     if (brokenTicks == BROKEN_TICKS) {
       brokenTicks = 0;
       log.info("plans that were made apart have met: the partitions are placed anew");
       change(
           () -> {
-            formation.plan();
+            bootstrap.plan();
             return true;
           });
     }
@@ -345,7 +345,7 @@ final class RingGossip {
   void onEntry(int partition, PartitionTable.Entry entry, boolean isNews) {
     loop.execute(
         () -> {
-          if (formation.onEntry(partition, entry) == Formation.Told.RING_CHANGED) {
+          if (bootstrap.onEntry(partition, entry) == ClusterBootstrap.Told.RING_CHANGED) {
             onLearned();
             if (isNews) {
               tell(entry(partition, entry));

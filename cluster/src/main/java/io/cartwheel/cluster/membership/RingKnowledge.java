@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control.TellRing;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -21,11 +21,11 @@ import java.util.stream.Collectors;
  * @param origin the cluster's id
  * @param seats of all nodes, in order of their names
  */
-record RingKnowledge(long origin, List<Seat> seats, PartitionTable table) {
+record RingKnowledge(long origin, List<MemberState> seats, PartitionTable table) {
 
   /** What was not known before, or not so. */
   TellRing since(RingKnowledge before) {
-    Map<NodeName, Seat> then = byName(before.seats);
+    Map<NodeName, MemberState> then = byName(before.seats);
     BitSet changed = table.changedSince(before.table);
     return where(seat -> !seat.equals(then.get(seat.name())), changed::get);
   }
@@ -44,10 +44,10 @@ record RingKnowledge(long origin, List<Seat> seats, PartitionTable table) {
 
   /** What this tells better than somebody else, once that has been merged. */
   TellRing betterThan(TellRing told) {
-    Map<NodeName, Seat> theirs = byName(told.seats());
+    Map<NodeName, MemberState> theirs = byName(told.seats());
     return where(
         seat -> {
-          Seat there = theirs.get(seat.name());
+          MemberState there = theirs.get(seat.name());
           return there != null && !seat.saysTheSame(there);
         },
         partition -> {
@@ -56,19 +56,19 @@ record RingKnowledge(long origin, List<Seat> seats, PartitionTable table) {
         });
   }
 
-  private TellRing where(Predicate<Seat> such, IntPredicate partitions) {
+  private TellRing where(Predicate<MemberState> such, IntPredicate partitions) {
     SortedMap<Integer, PartitionTable.Entry> entries = new TreeMap<>();
     for (int p = 0; p < table.partitions(); p++) {
       if (partitions.test(p)) {
         entries.put(p, table.entry(p));
       }
     }
-    List<Seat> some = new ArrayList<>(seats);
+    List<MemberState> some = new ArrayList<>(seats);
     some.removeIf(such.negate());
     return new TellRing(origin, some, entries);
   }
 
-  private static Map<NodeName, Seat> byName(List<Seat> seats) {
-    return seats.stream().collect(Collectors.toMap(Seat::name, Function.identity()));
+  private static Map<NodeName, MemberState> byName(List<MemberState> seats) {
+    return seats.stream().collect(Collectors.toMap(MemberState::name, Function.identity()));
   }
 }

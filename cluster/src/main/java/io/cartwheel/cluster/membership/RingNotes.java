@@ -20,7 +20,7 @@ final class RingNotes {
   private final Memory memory;
   private final EventLoop loop;
   private final Executor io;
-  private final Supplier<Recollection> ring;
+  private final Supplier<PersistedRingState> ring;
 
   /** What waits for the next writing. */
   private List<Runnable> waiting = new ArrayList<>();
@@ -32,7 +32,7 @@ final class RingNotes {
    * @param io runs what waits for the disk
    * @param ring what is to be written at the moment of the call
    */
-  RingNotes(Memory memory, EventLoop loop, Executor io, Supplier<Recollection> ring) {
+  RingNotes(Memory memory, EventLoop loop, Executor io, Supplier<PersistedRingState> ring) {
     this.memory = memory;
     this.loop = loop;
     this.io = io;
@@ -40,9 +40,9 @@ final class RingNotes {
   }
 
   /** What an earlier process has written last, or null. */
-  static @Nullable Recollection read(Memory memory) {
+  static @Nullable PersistedRingState read(Memory memory) {
     byte[] remembered = memory.get(MEMORY_NAME);
-    return remembered == null ? null : Recollection.decode(remembered);
+    return remembered == null ? null : PersistedRingState.decode(remembered);
   }
 
   /** Writes the ring down before it returns: for a start, when nothing else is to be done yet. */

@@ -2,10 +2,10 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -14,18 +14,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes each {@link MembershipView} from what {@link Formation} and {@link Reachability} know now,
- * and from the view before it, of which it keeps what has not changed. On the control loop.
+ * Makes each {@link MembershipView} from what {@link ClusterBootstrap} and {@link Reachability}
+ * know now, and from the view before it, of which it keeps what has not changed. On the control
+ * loop.
  */
 final class Views {
   private final NodeName self;
-  private final Formation formation;
+  private final ClusterBootstrap bootstrap;
   private final Reachability reachability;
   private final Clock clock;
 
-  Views(NodeName self, Formation formation, Reachability reachability, Clock clock) {
+  Views(NodeName self, ClusterBootstrap bootstrap, Reachability reachability, Clock clock) {
     this.self = self;
-    this.formation = formation;
+    this.bootstrap = bootstrap;
     this.reachability = reachability;
     this.clock = clock;
   }
@@ -36,11 +37,11 @@ final class Views {
    * @param last the view until now; null at the start
    */
   MembershipView after(@Nullable MembershipView last) {
-    List<Member> all = List.copyOf(formation.members());
-    List<Member> lasting = List.copyOf(formation.lasting());
+    List<Member> all = List.copyOf(bootstrap.members());
+    List<Member> lasting = List.copyOf(bootstrap.lasting());
     NodeNames reachable = new NodeNames(reachableOf(all));
-    List<Seat> seats = formation.seats();
-    PartitionTable table = formation.table();
+    List<MemberState> seats = bootstrap.seats();
+    PartitionTable table = bootstrap.table();
     return new MembershipView(
         seats,
         // The same object while no member has changed, so that whoever computed something from it
@@ -51,7 +52,7 @@ final class Views {
         last != null && last.table() == table && last.seats().equals(seats)
             ? last.digest()
             : RingDigest.of(seats, table, last == null ? RingDigest.NONE : last.digest()),
-        formation.notReadyReason(),
+        bootstrap.notReadyReason(),
         reachable,
         reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(last),
         all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)));
@@ -69,7 +70,7 @@ final class Views {
    */
   private SortedSet<NodeName> reachableOf(List<Member> all) {
     SortedSet<NodeName> reachable = new TreeSet<>(reachability.reachable());
-    if (formation.table() != null) {
+    if (bootstrap.table() != null) {
       reachable.retainAll(namesOf(all));
     }
     return reachable;

@@ -2,9 +2,9 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Load;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public sealed interface Control extends Message {
   record AskAddresses(List<NodeName> members) implements Control {}
 
   /** Those of them to which the sender is connected, as they have introduced themselves there. */
-  record TellAddresses(List<Seat> seats) implements Control {}
+  record TellAddresses(List<MemberState> seats) implements Control {}
 
   /** Asks for the entry of one partition. */
   record AskEntry(int partition) implements Control {}
@@ -34,7 +34,8 @@ public sealed interface Control extends Message {
    * @param seats of some nodes
    * @param entries of some partitions
    */
-  record TellRing(long origin, List<Seat> seats, SortedMap<Integer, PartitionTable.Entry> entries)
+  record TellRing(
+      long origin, List<MemberState> seats, SortedMap<Integer, PartitionTable.Entry> entries)
       implements Control {}
 
   /**
@@ -52,7 +53,7 @@ public sealed interface Control extends Message {
    * @param seats of all nodes that it knows
    * @param table null if it has none
    */
-  record TellTable(long origin, List<Seat> seats, @Nullable PartitionTable table)
+  record TellTable(long origin, List<MemberState> seats, @Nullable PartitionTable table)
       implements Control {}
 
   /**

@@ -6,8 +6,8 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -63,16 +63,16 @@ final class Fields {
     return in.readList(Fields::entry);
   }
 
-  static void place(ByteWriter out, Place place) {
+  static void place(ByteWriter out, StorageKey place) {
     out.writeBytes(place.bytes());
   }
 
-  static Place place(ByteReader in) {
+  static StorageKey place(ByteReader in) {
     byte[] bytes = in.readBytes();
     if (bytes.length < Long.BYTES) {
       throw new MalformedException("a place of " + bytes.length + " bytes");
     }
-    return new Place(bytes);
+    return new StorageKey(bytes);
   }
 
   static void rows(ByteWriter out, List<KeyedRow> rows) {

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
@@ -389,7 +389,7 @@ public sealed interface Message
    *
    * @param limit about how many keys
    */
-  record Scan(long id, int partition, long epoch, Place from, Place to, int limit)
+  record Scan(long id, int partition, long epoch, StorageKey from, StorageKey to, int limit)
       implements Request {}
 
   /**
@@ -397,7 +397,8 @@ public sealed interface Message
    *
    * @param until the page is complete up to here: the end that was asked for, or an earlier place
    */
-  record Scanned(long id, boolean current, List<KeyedRow> rows, Place until) implements Reply {}
+  record Scanned(long id, boolean current, List<KeyedRow> rows, StorageKey until)
+      implements Reply {}
 
   /** Asks what the receiver holds of a key and its elements. */
   record CheckElements(long id, int partition, long epoch, Key key) implements Request {
@@ -505,7 +506,7 @@ public sealed interface Message
    * @param stream drawn by the sending shard at its start
    * @param number greater with each batch of the stream
    */
-  record Notify(long id, long stream, long number, List<Notice> notices) implements Message {}
+  record Notify(long id, long stream, long number, List<ClusterEvent> notices) implements Message {}
 
   /** How many clients each of the notices has reached. */
   record Notified(long id, List<Integer> receivers) implements Reply {}
@@ -554,7 +555,13 @@ public sealed interface Message
    * @param full whether the sender has lost its disk, and so asks for dead rows too
    */
   record CompareRows(
-      long id, int partition, long epoch, Place from, Place to, List<KeyedRow> rows, boolean full)
+      long id,
+      int partition,
+      long epoch,
+      StorageKey from,
+      StorageKey to,
+      List<KeyedRow> rows,
+      boolean full)
       implements Request {}
 
   /**
@@ -569,7 +576,7 @@ public sealed interface Message
   record RowsCompared(
       long id,
       long readTime,
-      Place until,
+      StorageKey until,
       List<KeyedRow> rows,
       List<LargeRow> large,
       List<EntryId> wanted)

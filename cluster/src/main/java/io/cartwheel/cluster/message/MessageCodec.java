@@ -37,7 +37,7 @@ public final class MessageCodec {
               RowFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,
-              NoticeFormats.ALL,
+              ClusterEventFormats.ALL,
               ElementFormats.ALL)
           .flatMap(List::stream)
           .toList();

@@ -22,8 +22,8 @@ import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Load;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -192,7 +192,7 @@ final class NodeFormats {
 
   private static TellRing readTellRing(ByteReader in) {
     long origin = in.readLong();
-    List<Seat> seats = RingCodec.readSeats(in);
+    List<MemberState> seats = RingCodec.readSeats(in);
     List<Integer> partitions = partitions(in);
     List<PartitionTable.Entry> entries = RingCodec.readEntries(in);
     if (partitions.size() != entries.size()) {

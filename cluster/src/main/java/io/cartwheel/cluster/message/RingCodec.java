@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.PartitionTable.Entry;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -101,23 +101,23 @@ public final class RingCodec {
     return List.copyOf(members);
   }
 
-  public static void writeSeats(ByteWriter out, List<Seat> seats) {
+  public static void writeSeats(ByteWriter out, List<MemberState> seats) {
     out.writeVarint(seats.size());
-    for (Seat seat : seats) {
-      writeMember(out, seat.member());
-      writeWord(out, seat);
+    for (MemberState state : seats) {
+      writeMember(out, state.member());
+      writeWord(out, state);
     }
   }
 
   /**
    * @throws MalformedException if the bytes are not seats
    */
-  public static List<Seat> readSeats(ByteReader in) {
+  public static List<MemberState> readSeats(ByteReader in) {
     int count = in.readCount(LEAST_MEMBER_BYTES);
-    List<Seat> seats = new ArrayList<>(count);
+    List<MemberState> seats = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       seats.add(
-          new Seat(
+          new MemberState(
               readMember(in),
               in.readLong(),
               readStatus(in),
@@ -127,9 +127,9 @@ public final class RingCodec {
     return List.copyOf(seats);
   }
 
-  private static Seat.Status readStatus(ByteReader in) {
+  private static MemberState.Status readStatus(ByteReader in) {
     int code = in.readByte();
-    for (Seat.Status status : Seat.Status.values()) {
+    for (MemberState.Status status : MemberState.Status.values()) {
       if (status.code() == code) {
         return status;
       }
@@ -138,11 +138,11 @@ public final class RingCodec {
   }
 
   /** An administrator's word about a node. */
-  public static void writeWord(ByteWriter out, Seat seat) {
-    out.writeLong(seat.version())
-        .writeByte(seat.status().code())
-        .writeByte(seat.planned().code())
-        .writeVarint(seat.plannedWeight());
+  public static void writeWord(ByteWriter out, MemberState state) {
+    out.writeLong(state.version())
+        .writeByte(state.status().code())
+        .writeByte(state.planned().code())
+        .writeVarint(state.plannedWeight());
   }
 
   public static void writeEntry(ByteWriter out, Entry entry) {

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
-import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -66,7 +66,7 @@ public final class Checkpoints {
   }
 
   /** The part of the shard that answers others. */
-  Part part() {
+  ShardService part() {
     return (from, message) -> {
       if (!(message instanceof Message.Checkpoint asked)) {
         return false;

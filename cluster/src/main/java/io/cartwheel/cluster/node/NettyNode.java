@@ -3,8 +3,8 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.transport.Completion;
@@ -89,7 +89,7 @@ public final class NettyNode implements AutoCloseable {
                   settings.peering().bindHosts(),
                   settings.peering().bindPort(),
                   settings.limits().maxValueSizeBytes(),
-                  NodeRooms.ofTransport(settings.limits())),
+                  NodeBudgets.ofTransport(settings.limits())),
               host.random().split(),
               host.metrics());
       List<EventLoop> shards = new ArrayList<>(loops.all());
@@ -236,7 +236,7 @@ public final class NettyNode implements AutoCloseable {
   }
 
   /** As {@link Node#notices}. */
-  public Notices notices() {
+  public ClusterBus notices() {
     return node.notices();
   }
 }

@@ -4,22 +4,22 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.antientropy.AntiEntropy;
 import io.cartwheel.cluster.antientropy.RepairShard;
-import io.cartwheel.cluster.antientropy.ReplicaFreshness;
-import io.cartwheel.cluster.antientropy.ShardFreshness;
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
+import io.cartwheel.cluster.antientropy.ShardSyncState;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
-import io.cartwheel.cluster.handoff.SuccessionShard;
+import io.cartwheel.cluster.handoff.OwnershipShard;
 import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.notice.NodeNotices;
+import io.cartwheel.cluster.notice.NodeBus;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.HashRoots;
@@ -31,16 +31,16 @@ import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.replica.rows.Reclaimer;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Batcher;
-import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
@@ -75,20 +75,20 @@ public final class Node {
 
   private final NodeSettings settings;
   private final NodePorts ports;
-  private final NodeRooms rooms;
+  private final NodeBudgets budgets;
   private final HybridClock clock;
   private final FreeSpace space;
   private final Membership membership;
   private final NodeRing ring;
   private final ReplicaService replica;
   private final OwnLoad load;
-  private final ReplicaFreshness freshness;
+  private final ReplicaSyncState freshness;
   private final Shards shards;
   private final List<CoordinatorShard> coordinators;
   private final Handoff handoff;
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
-  private final NodeNotices notices;
+  private final NodeBus notices;
   private final ServingCoordinator coordinator;
   private final Member self;
   private final List<Batcher> batchers = new ArrayList<>();
@@ -118,7 +118,7 @@ public final class Node {
       Consumer<Throwable> onBroken) {
     this.settings = settings;
     this.ports = ports;
-    this.rooms = NodeRooms.of(settings.limits());
+    this.budgets = NodeBudgets.of(settings.limits());
     this.clock = new HybridClock(ports.clock());
     this.space =
         new FreeSpace(
@@ -166,12 +166,12 @@ public final class Node {
         new OwnLoad(ports.control(), disk, replica, clock.expiry(), membership.heartbeats());
     ShardAssembly assembly = new ShardAssembly(settings, all, replica, freshness, metrics);
     this.notices = assembly.notices();
-    this.coordinators = assembly.coordinators(decoder, rooms, notices, ports.random().split());
+    this.coordinators = assembly.coordinators(decoder, budgets, notices, ports.random().split());
     for (int i = 0; i < all.size(); i++) {
       replica.elements(i).listen(coordinators.get(i)::settleAt);
     }
     List<HandoffShard> handoffs = assembly.handoffs(budget);
-    List<SuccessionShard> successions = assembly.successions(budget);
+    List<OwnershipShard> successions = assembly.successions(budget);
     this.handoff = new Handoff(handoffs, successions, settings.partitions());
     List<ReapShard> reapers = assembly.reapers(isAnyHandingOn(handoff));
     List<ExpiryShard> expiries = assembly.expiries(notices, coordinators);
@@ -192,7 +192,7 @@ public final class Node {
             antiEntropy,
             reclaimer::compact);
     this.checkpoints = new Checkpoints(all.get(0), settings.timeouts().request());
-    List<List<Part>> parts = new ArrayList<>();
+    List<List<ShardService>> parts = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       parts.add(
           List.of(
@@ -267,11 +267,11 @@ public final class Node {
         new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io()));
   }
 
-  private ReplicaFreshness freshness(List<Shard> all, NodeStore store) {
-    return new ReplicaFreshness(
+  private ReplicaSyncState freshness(List<Shard> all, NodeStore store) {
+    return new ReplicaSyncState(
         all,
         membership.heartbeats().reports(),
-        new ShardFreshness.Settings(
+        new ShardSyncState.Settings(
             settings.partitions(),
             settings.timeouts().replica(),
             settings.timeouts().missedAfter(),
@@ -292,9 +292,9 @@ public final class Node {
                 ReplicaService.Settings.DEFAULT_MAX_WAITING,
                 limits.rowCacheBytes() / ports.loops().size(),
                 limits.versionCacheBytes() / ports.loops().size(),
-                rooms.merges(),
-                rooms.loaded(),
-                NodeRooms.ofElements(limits))),
+                budgets.merges(),
+                budgets.loaded(),
+                NodeBudgets.ofElements(limits))),
         disk,
         all,
         freshness,
@@ -360,7 +360,7 @@ public final class Node {
   }
 
   /** What a front end tells and hears; safe for all threads. */
-  public Notices notices() {
+  public ClusterBus notices() {
     return notices;
   }
 
@@ -385,7 +385,7 @@ public final class Node {
   }
 
   /** Which of its replicas are current; for tests, on the loop of the partition's shard. */
-  ReplicaFreshness freshness() {
+  ReplicaSyncState freshness() {
     return freshness;
   }
 

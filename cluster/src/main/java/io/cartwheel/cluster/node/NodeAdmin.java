@@ -5,11 +5,11 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MoveProgress;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 record NodeAdmin(NodeName self, Membership membership, EventLoop control, Clock clock, int copies)
     implements RingAdmin {
   @Override
-  public List<Seat> seats() {
+  public List<MemberState> seats() {
     return membership.view().seats();
   }
 
   @Override
-  public void say(Seat seat, Runnable done) {
-    control.execute(() -> membership.say(seat, done));
+  public void say(MemberState state, Runnable done) {
+    control.execute(() -> membership.say(state, done));
   }
 
   @Override
@@ -48,9 +48,9 @@ record NodeAdmin(NodeName self, Membership membership, EventLoop control, Clock 
     PartitionTable table = membership.view().table();
     List<Member> lasting =
         seats().stream()
-            .map(Seat::commit)
-            .filter(seat -> seat.status() == Seat.Status.MEMBER)
-            .map(Seat::member)
+            .map(MemberState::commit)
+            .filter(state -> state.status() == MemberState.Status.MEMBER)
+            .map(MemberState::member)
             .toList();
     return table == null || lasting.isEmpty()
         ? null

@@ -6,7 +6,7 @@ import static io.cartwheel.cluster.metric.Metric.gauge;
 import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.metric.Metric;
-import io.cartwheel.cluster.notice.NoticeMetrics;
+import io.cartwheel.cluster.notice.BusMetrics;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.rows.StorageMetrics;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
@@ -38,7 +38,7 @@ public final class NodeMetrics {
               StorageMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,
-              NoticeMetrics.ALL,
+              BusMetrics.ALL,
               TransportMetrics.ALL)
           .flatMap(List::stream)
           .toList();

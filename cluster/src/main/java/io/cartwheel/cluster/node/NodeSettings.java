@@ -197,7 +197,7 @@ public record NodeSettings(
    * @param rowCacheBytes about how much of the recently used rows is kept on the heap
    * @param versionCacheBytes as much more for rows without their values
    * @param waitingBytes how much waiting data of peers and writes the node may keep on the heap;
-   *     see {@link NodeRooms}
+   *     see {@link NodeBudgets}
    */
   public record Limits(
       int maxValueSizeBytes,

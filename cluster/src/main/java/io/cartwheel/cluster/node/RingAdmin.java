@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RingAdmin {
   /** All nodes that are known, members or not, in order of their names. */
-  List<Seat> seats();
+  List<MemberState> seats();
 
   /** How many copies the keyspace with the most of them keeps. */
   int copies();
@@ -21,7 +21,7 @@ public interface RingAdmin {
    *
    * @param done run once this node has taken note of it
    */
-  void say(Seat seat, Runnable done);
+  void say(MemberState state, Runnable done);
 
   /**
    * Makes all that is planned so; partitions begin to move.

@@ -5,14 +5,14 @@ import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.antientropy.RepairPorts;
 import io.cartwheel.cluster.antientropy.RepairSettings;
 import io.cartwheel.cluster.antientropy.RepairShard;
-import io.cartwheel.cluster.antientropy.ReplicaFreshness;
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
-import io.cartwheel.cluster.handoff.SuccessionShard;
-import io.cartwheel.cluster.notice.NodeNotices;
+import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.notice.NodeBus;
 import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.reap.ExpiryPorts;
 import io.cartwheel.cluster.reap.ExpiryShard;
@@ -23,7 +23,7 @@ import io.cartwheel.cluster.replica.HintBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.shard.Shard;
-import io.cartwheel.cluster.version.Minter;
+import io.cartwheel.cluster.version.DotAllocator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -34,7 +34,7 @@ record ShardAssembly(
     NodeSettings settings,
     List<Shard> shards,
     ReplicaService replica,
-    ReplicaFreshness freshness,
+    ReplicaSyncState freshness,
     MetricRegistry metrics) {
 
   private <P> List<P> each(Function<Shard, P> part) {
@@ -42,8 +42,8 @@ record ShardAssembly(
   }
 
   List<CoordinatorShard> coordinators(
-      Update.Decoder decoder, NodeRooms rooms, NodeNotices notices, SplittableRandom random) {
-    CoordinatorSettings coordination = coordination(rooms);
+      Update.Decoder decoder, NodeBudgets budgets, NodeBus notices, SplittableRandom random) {
+    CoordinatorSettings coordination = coordination(budgets);
     long process = random.nextLong();
     return each(
         shard ->
@@ -54,7 +54,7 @@ record ShardAssembly(
                     replica.part(shard.index()),
                     replica.elements(shard.index()),
                     freshness,
-                    new Minter(random.split(), process),
+                    new DotAllocator(random.split(), process),
                     random.split(),
                     notices.events(shard.index())),
                 coordination,
@@ -62,7 +62,7 @@ record ShardAssembly(
                 metrics));
   }
 
-  private CoordinatorSettings coordination(NodeRooms rooms) {
+  private CoordinatorSettings coordination(NodeBudgets budgets) {
     NodeSettings.Timeouts timeouts = settings.timeouts();
     return new CoordinatorSettings(
         timeouts.request(),
@@ -74,20 +74,20 @@ record ShardAssembly(
         settings.limits().clockToleranceMillis(),
         settings.repair().maxRowAgeMillis(),
         CoordinatorSettings.Limits.DEFAULTS.with(
-            new CoordinatorSettings.Rooms(
-                rooms.writes(),
-                rooms.lingering(),
-                rooms.answers(),
-                rooms.replies(),
-                rooms.reads())));
+            new CoordinatorSettings.Budgets(
+                budgets.writes(),
+                budgets.lingering(),
+                budgets.answers(),
+                budgets.replies(),
+                budgets.reads())));
   }
 
-  NodeNotices notices() {
-    return new NodeNotices(
-        new NodeNotices.Settings(
+  NodeBus notices() {
+    return new NodeBus(
+        new NodeBus.Settings(
             settings.partitions(),
             settings.timeouts().replica(),
-            NodeRooms.ofNotices(settings.limits())),
+            NodeBudgets.ofNotices(settings.limits())),
         shards,
         replica,
         metrics);
@@ -102,10 +102,10 @@ record ShardAssembly(
                 settings.repair().hintsMaxAgeMillis()));
   }
 
-  List<SuccessionShard> successions(HintBudget budget) {
+  List<OwnershipShard> successions(HintBudget budget) {
     return each(
         shard ->
-            new SuccessionShard(
+            new OwnershipShard(
                 new HandoffPorts(
                     shard, replica.rows(shard.index()), replica.hints(shard.index()), budget),
                 replica.ranges(shard.index())));
@@ -118,7 +118,7 @@ record ShardAssembly(
         settings.repair().reapFloorMillis());
   }
 
-  List<ExpiryShard> expiries(NodeNotices notices, List<CoordinatorShard> coordinators) {
+  List<ExpiryShard> expiries(NodeBus notices, List<CoordinatorShard> coordinators) {
     return each(
         shard -> {
           CoordinatorShard coordinator = coordinators.get(shard.index());

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.notice;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.message.Notice;
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -29,16 +29,16 @@ final class Changes {
   }
 
   private final Shard shard;
-  private final Consumer<Notice.Changed> onChanged;
-  private final Map<Notice.Changed, Told> waiting = new LinkedHashMap<>();
+  private final Consumer<ClusterEvent.Changed> onChanged;
+  private final Map<ClusterEvent.Changed, Told> waiting = new LinkedHashMap<>();
   private long waitingBytes;
 
-  Changes(Shard shard, Consumer<Notice.Changed> onChanged) {
+  Changes(Shard shard, Consumer<ClusterEvent.Changed> onChanged) {
     this.shard = shard;
     this.onChanged = onChanged;
   }
 
-  void onTold(Notice.Changed change) {
+  void onTold(ClusterEvent.Changed change) {
     Told told = waiting.computeIfAbsent(change, any -> new Told());
     waitingBytes += told.owners == 0 ? change.sizeBytes() : 0;
     told.owners++;
@@ -56,7 +56,7 @@ final class Changes {
         : ring.ownersOf(entry).committed().stream().filter(ring::isReachable).count();
   }
 
-  private void passOn(Notice.Changed change, Told told) {
+  private void passOn(ClusterEvent.Changed change, Told told) {
     if (told.timer != null) {
       told.timer.cancel();
     }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.notice;
 
-import io.cartwheel.cluster.message.Notice;
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Lifetimes;
@@ -39,23 +39,23 @@ final class Expiries {
 
   /** All values of the key have expired; may be called more than once. */
   void onExpired(EntryId key) {
-    if (interests.isWanted(Notices.EXPIRED)
+    if (interests.isWanted(ClusterBus.EXPIRED)
         && published.size() < maxPublished
         && published.add(key.hash())
         && shard.ring().heads(key)) {
-      events.tell(key, Notices.EXPIRED);
+      events.tell(key, ClusterBus.EXPIRED);
     }
   }
 
   void onStaged(EntryId id, Row before, Row after) {
-    if (published.isEmpty() && !interests.isWanted(Notices.EXPIRED)) {
+    if (published.isEmpty() && !interests.isWanted(ClusterBus.EXPIRED)) {
       return;
     }
     if (Lifetimes.lastMillis(after) != Lifetimes.lastMillis(before)
         && !published.remove(id.hash())
         && Lifetimes.endsExpired(before, after, shard.hybrid().expiry().nowMillis())
         && shard.ring().heads(id)) {
-      events.tellNow(new Notice.Happened(id, Notices.EXPIRED));
+      events.tellNow(new ClusterEvent.Happened(id, ClusterBus.EXPIRED));
     }
   }
 }

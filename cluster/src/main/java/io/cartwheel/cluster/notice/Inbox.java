@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.notice;
 
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Notice;
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayList;
@@ -26,17 +26,17 @@ final class Inbox {
 
   private final Shard shard;
   private final Interests interests;
-  private final NoticeStreams streams;
+  private final EventStreams streams;
   private final Changes changes;
 
   /** The latest batch of each stream. */
   private final Map<NodeName, Map<Long, Taken>> taken = new TreeMap<>();
 
-  private Notice.Interest own = new Notice.Interest(0, List.of());
+  private ClusterEvent.Interest own = new ClusterEvent.Interest(0, List.of());
   private boolean hasWanted;
-  private volatile Notices.Listener listener = new Notices.Listener() {};
+  private volatile ClusterBus.Listener listener = new ClusterBus.Listener() {};
 
-  Inbox(Shard shard, Interests interests, NoticeStreams streams) {
+  Inbox(Shard shard, Interests interests, EventStreams streams) {
     this.shard = shard;
     this.interests = interests;
     this.streams = streams;
@@ -44,16 +44,16 @@ final class Inbox {
         new Changes(shard, change -> listener.onChanged(change.entry(), change.writer()));
   }
 
-  void listen(Notices.Listener next) {
+  void listen(ClusterBus.Listener next) {
     listener = next;
   }
 
-  Notices.Listener listener() {
+  ClusterBus.Listener listener() {
     return listener;
   }
 
-  /** As {@link Notices#want}. */
-  void want(Notice.Interest interest, Runnable done) {
+  /** As {@link ClusterBus#want}. */
+  void want(ClusterEvent.Interest interest, Runnable done) {
     own = interest;
     hasWanted |= !interest.isEmpty();
     if (hasWanted) {
@@ -92,16 +92,16 @@ final class Inbox {
    * Returns how many clients a message has reached; 1 for an interest, to tell it from one that was
    * dropped.
    */
-  private int take(NodeName from, Notice notice) {
-    if (notice instanceof Notice.Published published) {
+  private int take(NodeName from, ClusterEvent notice) {
+    if (notice instanceof ClusterEvent.Published published) {
       return listener.onPublished(published.channel(), published.payload(), published.sharded());
-    } else if (notice instanceof Notice.Happened happened) {
+    } else if (notice instanceof ClusterEvent.Happened happened) {
       listener.onEvent(happened.entry(), happened.event(), from.equals(shard.self()));
-    } else if (notice instanceof Notice.Changed changed) {
+    } else if (notice instanceof ClusterEvent.Changed changed) {
       changes.onTold(changed);
-    } else if (notice instanceof Notice.Called called) {
+    } else if (notice instanceof ClusterEvent.Called called) {
       listener.onCalled(called.tickets());
-    } else if (notice instanceof Notice.Interest interest) {
+    } else if (notice instanceof ClusterEvent.Interest interest) {
       interests.set(from, interest);
       return 1;
     } else {

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.notice;
 
-import io.cartwheel.cluster.message.Notice;
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What each node, this one too, wants to be told. Changed by one thread, read by all. */
 final class Interests {
-  private volatile SortedMap<NodeName, Notice.Interest> byNode = new TreeMap<>();
+  private volatile SortedMap<NodeName, ClusterEvent.Interest> byNode = new TreeMap<>();
 
   /** What all of them want together: this is asked with every write. */
   private volatile long events;
@@ -23,12 +23,13 @@ final class Interests {
    * @param interest null for none
    * @return whether the node had one before
    */
-  boolean set(NodeName node, Notice.@Nullable Interest interest) {
-    SortedMap<NodeName, Notice.Interest> next = new TreeMap<>(byNode);
-    Notice.Interest before =
+  boolean set(NodeName node, ClusterEvent.@Nullable Interest interest) {
+    SortedMap<NodeName, ClusterEvent.Interest> next = new TreeMap<>(byNode);
+    ClusterEvent.Interest before =
         interest == null || interest.isEmpty() ? next.remove(node) : next.put(node, interest);
     byNode = next;
-    events = next.values().stream().mapToLong(Notice.Interest::events).reduce(0, (a, b) -> a | b);
+    events =
+        next.values().stream().mapToLong(ClusterEvent.Interest::events).reduce(0, (a, b) -> a | b);
     anyPrefix = next.values().stream().anyMatch(one -> !one.prefixes().isEmpty());
     return before != null;
   }

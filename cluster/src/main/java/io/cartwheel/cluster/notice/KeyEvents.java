@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.notice;
 
-import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.message.Notice;
+import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
@@ -20,20 +20,24 @@ import java.util.function.Consumer;
  */
 final class KeyEvents implements RequestEvents {
   private static final class Held {
-    private final List<Notice.Happened> events = new ArrayList<>(2);
+    private final List<ClusterEvent.Happened> events = new ArrayList<>(2);
     private boolean hasEnded;
   }
 
   private final Interests interests;
-  private final NoticeStreams streams;
-  private final Lines lines;
+  private final EventStreams streams;
+  private final BlockingQueues lines;
   private final Consumer<EntryId> invalidate;
   private final Map<Integer, ArrayDeque<Held>> bySlot = new TreeMap<>();
 
   /**
    * @param invalidate has this node's clients drop what they have read of a key
    */
-  KeyEvents(Interests interests, NoticeStreams streams, Lines lines, Consumer<EntryId> invalidate) {
+  KeyEvents(
+      Interests interests,
+      EventStreams streams,
+      BlockingQueues lines,
+      Consumer<EntryId> invalidate) {
     this.lines = lines;
     this.invalidate = invalidate;
     this.interests = interests;
@@ -49,8 +53,9 @@ final class KeyEvents implements RequestEvents {
   public Runnable onStamped(List<? extends EntryId> entries, List<Update.Event> events) {
     Held held = new Held();
     for (Update.Event event : events) {
-      Notice.Happened happened = new Notice.Happened(entries.get(event.key()), event.number());
-      if (interests.isWanted(event.number()) && streams.takeRoom(happened)) {
+      ClusterEvent.Happened happened =
+          new ClusterEvent.Happened(entries.get(event.key()), event.number());
+      if (interests.isWanted(event.number()) && streams.reserve(happened)) {
         held.events.add(happened);
       }
     }
@@ -72,14 +77,14 @@ final class KeyEvents implements RequestEvents {
   }
 
   @Override
-  public Lines lines() {
+  public BlockingQueues lines() {
     return lines;
   }
 
   private void release(int slot, ArrayDeque<Held> queue) {
     while (!queue.isEmpty() && queue.element().hasEnded) {
-      for (Notice.Happened happened : queue.remove().events) {
-        streams.giveRoomBack(happened);
+      for (ClusterEvent.Happened happened : queue.remove().events) {
+        streams.releaseBudget(happened);
         tellNow(happened);
       }
     }
@@ -94,7 +99,7 @@ final class KeyEvents implements RequestEvents {
   }
 
   /** Tells of an event before those of the writes that have not ended. */
-  void tellNow(Notice.Happened happened) {
+  void tellNow(ClusterEvent.Happened happened) {
     interests.inEvent(happened.event(), node -> streams.tell(node, happened));
   }
 }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.notice;
 
+import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Notice;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -40,7 +40,7 @@ final class TrackedKeys {
   private final Shard shard;
   private final RowStore rows;
   private final Interests interests;
-  private final NoticeStreams streams;
+  private final EventStreams streams;
   private final Alarms alarms;
 
   /** The oldest first. */
@@ -53,13 +53,13 @@ final class TrackedKeys {
   private boolean reviewComes;
 
   TrackedKeys(
-      Shard shard, RowStore rows, Interests interests, NoticeStreams streams, long roomBytes) {
+      Shard shard, RowStore rows, Interests interests, EventStreams streams, long budgetBytes) {
     this.shard = shard;
     this.rows = rows;
     this.interests = interests;
     this.streams = streams;
     this.alarms = new Alarms(shard, alarm -> tell(alarm.entry(), alarm.atMillis(), null));
-    this.freeBytes = roomBytes;
+    this.freeBytes = budgetBytes;
   }
 
   void onTrack(NodeName from, Message.Track asked) {
@@ -182,7 +182,7 @@ final class TrackedKeys {
       nodes.addAll(readers.nodes);
       cancelAlarm(readers);
     }
-    Notice changed = new Notice.Changed(id, time, writer);
+    ClusterEvent changed = new ClusterEvent.Changed(id, time, writer);
     nodes.forEach(node -> streams.tell(node, changed));
   }
 

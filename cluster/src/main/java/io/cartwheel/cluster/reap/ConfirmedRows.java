@@ -5,7 +5,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import java.util.Arrays;
 import java.util.List;
@@ -23,9 +23,9 @@ final class ConfirmedRows {
   private static final RowWalk.Limits SLICE = new RowWalk.Limits(2_048, 512 << 10);
 
   private final long[] fingerprints;
-  private final Place to;
+  private final StorageKey to;
   private final long sizeBytes;
-  private Place from;
+  private StorageKey from;
 
   /**
    * @param rows at least one, in storage order
@@ -33,9 +33,9 @@ final class ConfirmedRows {
   ConfirmedRows(List<KeyedRow> rows) {
     this.fingerprints =
         rows.stream().mapToLong(row -> fingerprint(row.entry(), row.row())).sorted().toArray();
-    this.from = Place.of(rows.get(0).entry());
-    byte[] last = Place.bytesOf(rows.get(rows.size() - 1).entry());
-    this.to = new Place(Arrays.copyOf(last, last.length + 1));
+    this.from = StorageKey.of(rows.get(0).entry());
+    byte[] last = StorageKey.bytesOf(rows.get(rows.size() - 1).entry());
+    this.to = new StorageKey(Arrays.copyOf(last, last.length + 1));
     this.sizeBytes =
         OVERHEAD_BYTES + (long) Long.BYTES * rows.size() + from.bytes().length + last.length;
   }
@@ -69,7 +69,7 @@ final class ConfirmedRows {
         SLICE,
         stored -> ReapableRows.isBare(stored.row()),
         slice -> {
-          Place next = slice.next();
+          StorageKey next = slice.next();
           from = next == null ? to : next;
           ReapableRows unchanged = new ReapableRows();
           for (RowWalk.Found found : slice.found()) {

@@ -8,8 +8,8 @@ import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -31,7 +31,7 @@ import java.util.Queue;
  * number of expiring keys written since the last one. So expiry is not background work that yields:
  * under load it takes the share of the loop that it needs, and writers slow down.
  */
-public final class ExpiryShard implements Part, RowStore.Listener {
+public final class ExpiryShard implements ShardService, RowStore.Listener {
   /** The expiry clock may jump, so it is polled rather than trusted to a timer. */
   private static final int TICK_MILLIS = 50;
 

@@ -2,12 +2,12 @@ package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.ShardService;
 
 /**
  * Clears dead rows away in one shard: a {@link Sweeper} finds them, a {@link Reaper} removes them.
  */
-public final class ReapShard implements Part {
+public final class ReapShard implements ShardService {
   private final Sweeper sweeper;
   private final Reaper reaper;
 

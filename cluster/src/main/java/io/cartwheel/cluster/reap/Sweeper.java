@@ -7,7 +7,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -49,7 +49,7 @@ final class Sweeper implements RowStore.Listener {
   /** A pause lasts at least this many times what the slice before it has taken, up to a bound. */
   private static final int YIELD = 50;
 
-  private static final long MOST_PAUSE_MILLIS = 500;
+  private static final long MAX_PAUSE_MILLIS = 500;
 
   /**
    * The first owner reaps a row; each further owner tries this many floors later, in case the first
@@ -79,7 +79,7 @@ final class Sweeper implements RowStore.Listener {
   private long passBegunNanos;
   private long sliceBegunNanos;
   private int partition;
-  private @Nullable Place from;
+  private @Nullable StorageKey from;
   private long deadThisPass;
   private long deadLastPass;
 
@@ -209,7 +209,7 @@ final class Sweeper implements RowStore.Listener {
   private static long pauseMillis(RowWalk.Slice slice, long tookNanos) {
     long byRows = PAUSE_MILLIS * Math.min(slice.rows(), SLICE.rows()) / SLICE.rows();
     long byBytes = PAUSE_MILLIS * Math.min(slice.bytes(), SLICE.bytes()) / SLICE.bytes();
-    long byTime = Math.min(MOST_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
+    long byTime = Math.min(MAX_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
     return Math.max(1 + Math.max(byRows, byBytes), byTime);
   }
 
@@ -235,7 +235,7 @@ final class Sweeper implements RowStore.Listener {
     elements.isAllLive(
         collection,
         isAllLive -> {
-          from = isAllLive ? Place.afterKeyOf(collection) : from;
+          from = isAllLive ? StorageKey.afterKeyOf(collection) : from;
           onChanged();
         });
   }

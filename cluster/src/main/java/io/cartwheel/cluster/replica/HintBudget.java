@@ -41,7 +41,7 @@ public final class HintBudget {
     this.quietUntilNanos = new AtomicLong(clock.monotonicNanos());
   }
 
-  boolean hasRoom(long more) {
+  boolean hasCapacity(long more) {
     return bytes.getCount() + more <= maxBytes;
   }
 

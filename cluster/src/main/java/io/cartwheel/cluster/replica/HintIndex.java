@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -35,7 +35,7 @@ final class HintIndex {
     }
   }
 
-  private final PlaceMap hints = new PlaceMap(Kept.BYTES);
+  private final StorageKeyMap hints = new StorageKeyMap(Kept.BYTES);
 
   private final Share share;
   private final int partitions;
@@ -63,14 +63,14 @@ final class HintIndex {
   }
 
   @Nullable Kept get(EntryId id) {
-    byte[] kept = has(id.partition(partitions)) ? hints.get(Place.of(id)) : null;
+    byte[] kept = has(id.partition(partitions)) ? hints.get(StorageKey.of(id)) : null;
     return kept == null ? null : Kept.decode(kept);
   }
 
   /** As {@link HintTable#next}. */
   @Nullable EntryId next(@Nullable EntryId last) {
-    Place next = hints.next(last == null ? null : Place.of(last));
-    return next == null ? null : Place.entryAt(next.bytes());
+    StorageKey next = hints.next(last == null ? null : StorageKey.of(last));
+    return next == null ? null : StorageKey.entryAt(next.bytes());
   }
 
   /** When the oldest hint was made; looks at every one. */
@@ -83,10 +83,12 @@ final class HintIndex {
 
   /** Shows the hints of a partition in their order; they must not change meanwhile. */
   void forEachIn(int partition, BiConsumer<EntryId, Kept> reader) {
-    Place end = Place.endOf(partition, partitions);
-    Place place = hints.next(Place.startOf(partition, partitions));
-    for (; place != null && place.compareTo(end) < 0; place = hints.next(place)) {
-      EntryId id = Objects.requireNonNull(Place.entryAt(place.bytes()));
+    StorageKey end = StorageKey.endOf(partition, partitions);
+    StorageKey storageKey = hints.next(StorageKey.startOf(partition, partitions));
+    for (;
+        storageKey != null && storageKey.compareTo(end) < 0;
+        storageKey = hints.next(storageKey)) {
+      EntryId id = Objects.requireNonNull(StorageKey.entryAt(storageKey.bytes()));
       reader.accept(id, Objects.requireNonNull(get(id)));
     }
   }
@@ -97,7 +99,7 @@ final class HintIndex {
    * @param before as {@link #get} has returned it
    */
   void put(EntryId id, @Nullable Kept before, Kept after) {
-    hints.put(Place.of(id), after.encode());
+    hints.put(StorageKey.of(id), after.encode());
     // In this order: another thread must not see a partition without hints in between.
     count(id, after, 1);
     if (before != null) {
@@ -115,7 +117,7 @@ final class HintIndex {
 
   /** Removes a hint; returns null if there was none. */
   HintKey.@Nullable Hint remove(EntryId id) {
-    byte[] removed = hints.remove(Place.of(id));
+    byte[] removed = hints.remove(StorageKey.of(id));
     if (removed == null) {
       return null;
     }

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +11,8 @@ import java.util.Arrays;
 
 /**
  * How a hint is stored. The key is the length of its target's name (1 byte), the name, and the
- * entry's {@link Place}. The value is the time when the hint was made (8 bytes) and about how many
- * bytes it takes (4 bytes).
+ * entry's {@link StorageKey}. The value is the time when the hint was made (8 bytes) and about how
+ * many bytes it takes (4 bytes).
  */
 final class HintKey {
   /**
@@ -27,7 +27,7 @@ final class HintKey {
 
   static byte[] of(NodeName target, EntryId id) {
     byte[] name = target.value().getBytes(StandardCharsets.US_ASCII);
-    byte[] row = Place.bytesOf(id);
+    byte[] row = StorageKey.bytesOf(id);
     return ByteBuffer.allocate(1 + name.length + row.length)
         .put((byte) name.length)
         .put(name)

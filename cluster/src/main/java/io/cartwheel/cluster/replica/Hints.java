@@ -28,7 +28,7 @@ public final class Hints implements RowStore.Listener {
   private Consumer<NodeName> onAdded = target -> {};
 
   /** The partition that this shard is giving away now, or null. */
-  private @Nullable Departure departure;
+  private @Nullable OutgoingMove move;
 
   Hints(Shard shard, int partitions, RowStore rows, Disk disk, HintBudget budget) {
     this.shard = shard;
@@ -43,13 +43,13 @@ public final class Hints implements RowStore.Listener {
   }
 
   /** From now on each row of the partition that changes goes to the taker, too. */
-  public Departure depart(int partition, NodeName taker) {
-    departure =
-        new Departure(
+  public OutgoingMove depart(int partition, NodeName taker) {
+    move =
+        new OutgoingMove(
             partition,
             taker,
             shard.loop(),
-            new Departure.Pending() {
+            new OutgoingMove.Pending() {
               @Override
               public Map<EntryId, Long> all() {
                 return table.notBrought(taker, partition);
@@ -62,34 +62,34 @@ public final class Hints implements RowStore.Listener {
 
               @Override
               public void onEnded() {
-                departure = null;
+                move = null;
               }
             });
-    return departure;
+    return move;
   }
 
   /** Whether nothing more is to be stamped in a partition. */
   boolean isSealed(int partition) {
-    return departure != null && departure.isSealed() && departure.partition() == partition;
+    return move != null && move.isSealed() && move.partition() == partition;
   }
 
   /** Runs the task at once, or when the taker of a closing departure has these rows. */
   public void whenTaken(List<? extends EntryId> ids, Runnable task) {
-    if (departure == null || !isDeparting(ids.get(0))) {
+    if (move == null || !isDeparting(ids.get(0))) {
       task.run();
     } else {
-      departure.whenTaken(ids, task);
+      move.whenTaken(ids, task);
     }
   }
 
   /** Whether this node is giving the entry's partition away. */
   public boolean isDeparting(EntryId id) {
-    return departure != null && id.partition(partitions) == departure.partition();
+    return move != null && id.partition(partitions) == move.partition();
   }
 
   /** Whether a partition is being given to this node. */
   public boolean isDepartingTo(NodeName target) {
-    return departure != null && departure.taker().equals(target);
+    return move != null && move.taker().equals(target);
   }
 
   /** Keeps a row that others own, and that nobody would hand on, for each of them. */
@@ -103,8 +103,8 @@ public final class Hints implements RowStore.Listener {
   }
 
   /** Whether this node may take in another row that it would keep only for others. */
-  boolean hasRoom() {
-    return budget.hasRoom(HintTable.ENTRY_BYTES);
+  boolean hasCapacity() {
+    return budget.hasCapacity(HintTable.ENTRY_BYTES);
   }
 
   /** A foreign row has come, and there is no room for it. */
@@ -114,8 +114,8 @@ public final class Hints implements RowStore.Listener {
 
   /**
    * Notes, with what this turn commits, that a row is kept for a node. The caller stores the row
-   * itself. A row that others own is kept whatever the limits, because {@link #hasRoom} is asked
-   * before it is taken in.
+   * itself. A row that others own is kept whatever the limits, because {@link #hasCapacity} is
+   * asked before it is taken in.
    *
    * @return false if there is no room
    */
@@ -128,7 +128,7 @@ public final class Hints implements RowStore.Listener {
       addForOwners(id, row, null);
       return true;
     }
-    if (!budget.hasRoom(HintTable.sizeOf(id, row))
+    if (!budget.hasCapacity(HintTable.sizeOf(id, row))
         && !shard.ring().isForeign(id)
         && !table.contains(target, id)) {
       budget.onRefused();
@@ -177,8 +177,8 @@ public final class Hints implements RowStore.Listener {
   }
 
   private void onTaken(NodeName target, EntryId id, long addition) {
-    if (departure != null && departure.taker().equals(target)) {
-      departure.onTaken(id, addition);
+    if (move != null && move.taker().equals(target)) {
+      move.onTaken(id, addition);
     }
   }
 
@@ -227,8 +227,8 @@ public final class Hints implements RowStore.Listener {
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    if (departure != null && !after.isAbsent() && isDeparting(id)) {
-      addAnyway(departure.taker(), id, after.row());
+    if (move != null && !after.isAbsent() && isDeparting(id)) {
+      addAnyway(move.taker(), id, after.row());
     }
     if (!after.isAbsent() && shard.ring().isForeign(id) && !table.isHeld(id)) {
       addForOwners(id, after.row(), null);

@@ -8,8 +8,8 @@ import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Part;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -45,11 +45,11 @@ final class LiveKeys {
    *
    * @param random draws keys
    */
-  Part part(Shard shard, SplittableRandom random) {
+  ShardService part(Shard shard, SplittableRandom random) {
     return new Answering(shard, random);
   }
 
-  private final class Answering implements Part {
+  private final class Answering implements ShardService {
     private final Shard shard;
     private final SplittableRandom random;
 

@@ -2,8 +2,8 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.KeyIterator;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Deadlines;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -40,16 +40,16 @@ final class LiveSearch {
     int first = wanted.get(begin);
     long place = random.nextLong();
     long within = place - Position.firstOf(Position.partition(place, partitions), partitions);
-    Place from = Place.startOf(Position.firstOf(first, partitions) + within);
-    byte[] key = between(from, Place.endOf(first, partitions));
+    StorageKey from = StorageKey.startOf(Position.firstOf(first, partitions) + within);
+    byte[] key = between(from, StorageKey.endOf(first, partitions));
     for (int i = 1; key == null && i < wanted.size(); i++) {
       int next = wanted.get((begin + i) % wanted.size());
-      key = between(Place.startOf(next, partitions), Place.endOf(next, partitions));
+      key = between(StorageKey.startOf(next, partitions), StorageKey.endOf(next, partitions));
     }
-    return key != null ? key : between(Place.startOf(first, partitions), from);
+    return key != null ? key : between(StorageKey.startOf(first, partitions), from);
   }
 
-  private byte @Nullable [] between(Place from, Place to) {
+  private byte @Nullable [] between(StorageKey from, StorageKey to) {
     if (rowsLeft == 0) {
       return null;
     }

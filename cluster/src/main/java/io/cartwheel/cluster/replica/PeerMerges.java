@@ -8,7 +8,7 @@ import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Freshness;
+import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
@@ -28,7 +28,7 @@ final class PeerMerges {
   private final Disk disk;
   private final PeerUpdates updates;
   private final Hints hints;
-  private final Freshness freshness;
+  private final InSyncState inSync;
   private final long oldestMergeMillis;
 
   /**
@@ -39,14 +39,14 @@ final class PeerMerges {
       Disk disk,
       RowStore rows,
       Hints hints,
-      Freshness freshness,
+      InSyncState inSync,
       long oldestMergeMillis) {
     this.shard = shard;
     this.ring = shard.ring();
     this.disk = disk;
     this.updates = new PeerUpdates(rows);
     this.hints = hints;
-    this.freshness = freshness;
+    this.inSync = inSync;
     this.oldestMergeMillis = oldestMergeMillis;
   }
 
@@ -64,9 +64,9 @@ final class PeerMerges {
       return false;
     }
     if (asked.passesOver()) {
-      freshness.onPassedOver(from, asked.partition());
+      inSync.onPassedOver(from, asked.partition());
     }
-    if ((!hints.hasRoom() || ring.isToGo(ring.self()))
+    if ((!hints.hasCapacity() || ring.isToGo(ring.self()))
         && asked.rows().stream().anyMatch(row -> ring.isForeign(row.entry()))) {
       // A node that cannot store a hint does not take in another's row, nor does one that may be
       // gone before it could hand the row off.
@@ -161,13 +161,13 @@ final class PeerMerges {
 
     private void acknowledge() {
       if (asked.passesOver()) {
-        freshness.onPassedOverStored(from, asked.partition());
+        inSync.onPassedOverStored(from, asked.partition());
       }
       shard.send(
           from,
           new Merged(
               asked.id(),
-              freshness.isCurrent(asked.partition()),
+              inSync.isCurrent(asked.partition()),
               !ring.isForeign(asked.entry()),
               asked.toDisk() ? hints.table().lacking(asked.entry()) : List.of(),
               heldMore,

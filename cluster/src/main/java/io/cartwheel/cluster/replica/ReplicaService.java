@@ -17,9 +17,9 @@ import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.Syncer;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.VectorLimit;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.function.LongConsumer;
  */
 public final class ReplicaService {
   private final List<ShardRows> shards = new ArrayList<>();
-  private final List<Part> liveKeys = new ArrayList<>();
+  private final List<ShardService> liveKeys = new ArrayList<>();
   private final Syncer syncer;
   private final HashRoots roots;
 
@@ -77,7 +77,7 @@ public final class ReplicaService {
 
   /**
    * @param of this node's shards
-   * @param freshness of its replicas
+   * @param inSync of its replicas
    * @param budget for what is kept for other nodes
    * @param random draws random keys
    */
@@ -85,14 +85,14 @@ public final class ReplicaService {
       Settings settings,
       Disk disk,
       List<Shard> of,
-      Freshness freshness,
+      InSyncState inSync,
       HintBudget budget,
       SplittableRandom random) {
     HybridClock clock = of.get(0).hybrid();
     this.syncer = new Syncer(of.get(0).loop(), disk);
     this.roots = new HashRoots(settings.partitions(), settings.keyspaces());
     ContextLimit contextLimit = new ContextLimit(settings.vectorLimit(), clock, disk.metrics());
-    ByteBudget elementRoom = settings.limitsPerShard().fetched();
+    ByteBudget elementBudget = settings.limitsPerShard().fetched();
     for (Shard shard : of) {
       EventLoop loop = shard.loop();
       RowStore rows =
@@ -117,7 +117,7 @@ public final class ReplicaService {
       ElementShard elements =
           new ElementShard(
               new ElementPorts(
-                  shard, rows, disk, hints::whenTaken, elementRoom, settings.oldestMergeMillis()),
+                  shard, rows, disk, hints::whenTaken, elementBudget, settings.oldestMergeMillis()),
               settings.partitions(),
               limits.indexBytes());
       rows.listen(elements);
@@ -129,7 +129,7 @@ public final class ReplicaService {
           new ShardRows(
               loop,
               rows,
-              new ReplicaShard(shard, disk, rows, hints, freshness, settings.oldestMergeMillis()),
+              new ReplicaShard(shard, disk, rows, hints, inSync, settings.oldestMergeMillis()),
               survey,
               ids,
               shortRows,
@@ -201,7 +201,7 @@ public final class ReplicaService {
   }
 
   /** The part of a shard that answers for the live keys of the whole node. */
-  public Part liveKeys(int shard) {
+  public ShardService liveKeys(int shard) {
     return liveKeys.get(shard);
   }
 

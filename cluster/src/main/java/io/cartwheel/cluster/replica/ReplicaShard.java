@@ -15,13 +15,13 @@ import io.cartwheel.cluster.replica.rows.KeyIterator;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Place;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.OwnRows;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
  * This node as a replica: it reads, merges and lists the rows of one shard's partitions for
  * coordinators. They ask by messages, and are answered at once or later; never if the disk breaks.
  * This node's own coordinator also uses the rows directly. On the shard's loop only, except for
- * {@link #glance}.
+ * {@link #tryLocalRead}.
  *
  * <p>It also serves what this node does not own, because there may be rows that have not been
  * handed on yet.
  */
-public final class ReplicaShard implements Part, OwnRows {
+public final class ReplicaShard implements ShardService, LocalRows {
   /** The most pages at once; more would only wait for each other on the I/O threads. */
   static final int MAX_SCANS = 64;
 
@@ -56,7 +56,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private final Disk disk;
   private final RowStore rows;
   private final Hints hints;
-  private final Freshness freshness;
+  private final InSyncState inSync;
 
   private final PeerMerges merges;
   private int scans;
@@ -70,34 +70,34 @@ public final class ReplicaShard implements Part, OwnRows {
       Disk disk,
       RowStore rows,
       Hints hints,
-      Freshness freshness,
+      InSyncState inSync,
       long oldestMergeMillis) {
     this.shard = shard;
     this.ring = shard.ring();
     this.disk = disk;
     this.rows = rows;
     this.hints = hints;
-    this.freshness = freshness;
+    this.inSync = inSync;
 
-    this.merges = new PeerMerges(shard, disk, rows, hints, freshness, oldestMergeMillis);
+    this.merges = new PeerMerges(shard, disk, rows, hints, inSync, oldestMergeMillis);
   }
 
   @Override
   public void read(EntryId id, Consumer<StoredRow> reader) {
-    if (!rows.isCrowded() || rows.atHand(id) != null) {
+    if (!rows.isCrowded() || rows.ifResident(id) != null) {
       // As for a peer: nobody may see what a crash could still undo.
       rows.read(id, row -> rows.whenCommitted(id, () -> reader.accept(row)));
     }
   }
 
   @Override
-  public @Nullable StoredRow atHand(EntryId id) {
-    return rows.atHand(id);
+  public @Nullable StoredRow ifResident(EntryId id) {
+    return rows.ifResident(id);
   }
 
   @Override
-  public @Nullable StoredRow glance(EntryId id) {
-    return rows.glance(id);
+  public @Nullable StoredRow tryLocalRead(EntryId id) {
+    return rows.tryLocalRead(id);
   }
 
   @Override
@@ -161,8 +161,8 @@ public final class ReplicaShard implements Part, OwnRows {
   }
 
   @Override
-  public boolean hasRoomForOthers() {
-    return hints.hasRoom();
+  public boolean hasSpaceForOthers() {
+    return hints.hasCapacity();
   }
 
   @Override
@@ -213,7 +213,7 @@ public final class ReplicaShard implements Part, OwnRows {
               id,
               () ->
                   shard.send(
-                      from, new RowRead(asked.id(), freshness.isCurrent(asked.partition()), row)));
+                      from, new RowRead(asked.id(), inSync.isCurrent(asked.partition()), row)));
         };
     boolean accepted =
         asked.versionsOnly() ? rows.tryReadVersions(id, reader) : rows.tryRead(id, reader);
@@ -239,7 +239,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private RowChecked checked(CheckRow asked, StoredRow ours) {
     return new RowChecked(
         asked.id(),
-        freshness.isCurrent(asked.partition()),
+        inSync.isCurrent(asked.partition()),
         ours.row().holdsOnly(asked.actor(), asked.counter()));
   }
 
@@ -278,7 +278,7 @@ public final class ReplicaShard implements Part, OwnRows {
   private void onPassedOver(NodeName from, PassedOver told) {
     // At another epoch, its exchanges have begun again.
     if (ring.refusal(from, told) == null) {
-      freshness.onMissed(told.partition());
+      inSync.onMissed(told.partition());
     }
   }
 
@@ -293,9 +293,10 @@ public final class ReplicaShard implements Part, OwnRows {
       return;
     }
     int partitions = ring.requireTable().partitions();
-    Place first = Place.startOf(asked.partition(), partitions);
-    Place begin = asked.from().compareTo(first) > 0 ? asked.from() : first;
-    Place end = Place.earlier(asked.to(), Place.endOf(asked.partition(), partitions));
+    StorageKey first = StorageKey.startOf(asked.partition(), partitions);
+    StorageKey begin = asked.from().compareTo(first) > 0 ? asked.from() : first;
+    StorageKey end =
+        StorageKey.earlier(asked.to(), StorageKey.endOf(asked.partition(), partitions));
     if (begin.compareTo(end) >= 0) {
       shard.send(from, scanned(asked, new RowPage(List.of(), asked.to())));
       return;
@@ -320,8 +321,7 @@ public final class ReplicaShard implements Part, OwnRows {
   }
 
   private Scanned scanned(Scan asked, RowPage page) {
-    return new Scanned(
-        asked.id(), freshness.isCurrent(asked.partition()), page.rows(), page.until());
+    return new Scanned(asked.id(), inSync.isCurrent(asked.partition()), page.rows(), page.until());
   }
 
   /**

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.LargeRow;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param until everything before this place was compared
  */
 public record RowComparison(
-    List<KeyedRow> rows, List<LargeRow> large, List<EntryId> wanted, Place until) {
+    List<KeyedRow> rows, List<LargeRow> large, List<EntryId> wanted, StorageKey until) {
   /** A comparison ends once it has found this much. */
   static final int MAX_BYTES = 256 << 10;
 
@@ -65,7 +65,7 @@ public record RowComparison(
         EntryId id = Disk.entryAt(own.key());
         if (bytes >= MAX_BYTES || rows.size() + large.size() >= MAX_ROWS) {
           takeTheirsBefore(id);
-          return new RowComparison(rows, large, wanted, Place.of(id));
+          return new RowComparison(rows, large, wanted, StorageKey.of(id));
         }
         if (counts.test(id.key())) {
           takeTheirsBefore(id);

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.KeyIterator;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param until all keys before this place are here
  */
-record RowPage(List<KeyedRow> rows, Place until) {
+record RowPage(List<KeyedRow> rows, StorageKey until) {
   /** A greater limit is lowered to this. */
   static final int MAX_ROWS = 10_000;
 
@@ -21,13 +21,13 @@ record RowPage(List<KeyedRow> rows, Place until) {
   /**
    * @param to where the range ends
    */
-  static RowPage read(KeyIterator keys, Place to, int limit) {
+  static RowPage read(KeyIterator keys, StorageKey to, int limit) {
     int maxRows = Math.max(1, Math.min(limit, MAX_ROWS));
     List<KeyedRow> rows = new ArrayList<>();
     long bytes = 0;
     while (keys.next()) {
       if (rows.size() >= maxRows || bytes >= MAX_BYTES) {
-        return new RowPage(rows, Place.of(keys.key()));
+        return new RowPage(rows, StorageKey.of(keys.key()));
       }
       KeyedRow versions = new KeyedRow(keys.key(), keys.row().row().versionsOnly());
       rows.add(versions);

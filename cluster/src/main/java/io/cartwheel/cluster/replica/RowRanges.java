@@ -6,7 +6,7 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class RowRanges {
    *
    * @param until all entries before this place that count are here
    */
-  public record Page(List<KeyedRow> rows, Place until) {}
+  public record Page(List<KeyedRow> rows, StorageKey until) {}
 
   /**
    * Reads a page.
@@ -46,7 +46,8 @@ public final class RowRanges {
    * @param to exclusive
    * @param counts which keys to include
    */
-  public void versions(Place from, Place to, Predicate<byte[]> counts, Consumer<Page> then) {
+  public void versions(
+      StorageKey from, StorageKey to, Predicate<byte[]> counts, Consumer<Page> then) {
     rows.atBoundary(
         () -> disk.walk(from, to, range -> page(range, to, counts), loop, onceCommitted(then)));
   }
@@ -73,12 +74,12 @@ public final class RowRanges {
     return found -> rows.whenAllCommitted(() -> then.accept(found));
   }
 
-  private static Page page(StorageIterator range, Place to, Predicate<byte[]> counts) {
+  private static Page page(StorageIterator range, StorageKey to, Predicate<byte[]> counts) {
     List<KeyedRow> page = new ArrayList<>();
     long bytes = 0;
     while (range.next()) {
       if (page.size() >= MAX_ROWS || bytes >= MAX_BYTES) {
-        return new Page(page, new Place(range.key()));
+        return new Page(page, new StorageKey(range.key()));
       }
       EntryId id = Disk.entryAt(range.key());
       if (counts.test(id.key())) {

@@ -5,7 +5,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
@@ -169,9 +169,9 @@ public interface Coordinator {
    * @param to exclusive
    * @param only the key if it is a single one, else null
    */
-  record Span(Place from, Place to, int n, @Nullable Key only) {
+  record Span(StorageKey from, StorageKey to, int n, @Nullable Key only) {
     public static Span of(Key key, int n) {
-      return new Span(Place.of(key), Place.afterKeyOf(key), n, key);
+      return new Span(StorageKey.of(key), StorageKey.afterKeyOf(key), n, key);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.request;
 
-import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.List;
 
@@ -26,7 +26,7 @@ public interface RequestEvents {
   default void onReadWithoutOwners(EntryId entry) {}
 
   /** Who waits for the keys of this shard. */
-  default Lines lines() {
-    return Lines.NONE;
+  default BlockingQueues lines() {
+    return BlockingQueues.NONE;
   }
 }

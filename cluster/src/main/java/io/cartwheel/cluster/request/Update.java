@@ -81,7 +81,7 @@ public interface Update<R> {
    * Something that has happened to a key, for keyspace notifications.
    *
    * @param key its index in the {@link WorkingSet}
-   * @param number as {@link Notices} counts them
+   * @param number as {@link ClusterBus} counts them
    */
   record Event(int key, int number) {}
 

@@ -8,8 +8,8 @@ import java.util.Arrays;
  * all, and one for each element, named by an {@link ElementId}. They share the key's position and
  * follow each other.
  *
- * <p>The natural order is that of {@link Place}. Immutable; arrays are not copied and must not be
- * changed.
+ * <p>The natural order is that of {@link StorageKey}. Immutable; arrays are not copied and must not
+ * be changed.
  */
 public abstract class EntryId implements Comparable<EntryId> {
   private final byte[] key;

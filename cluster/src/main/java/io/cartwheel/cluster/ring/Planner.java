@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Turns a {@link Claim} into a partition table: who holds each partition, and which owners it is to
- * have by its {@link PreferenceList}. Pure functions, so that all nodes come to the same result.
+ * Turns a {@link Placement} into a partition table: who holds each partition, and which owners it
+ * is to have by its {@link PreferenceList}. Pure functions, so that all nodes come to the same
+ * result.
  */
 public final class Planner {
   private Planner() {}
@@ -18,7 +19,7 @@ public final class Planner {
    * nothing moves. Every member computes the same table.
    */
   public static PartitionTable firstTable(List<Member> members, int n, int partitions) {
-    List<NodeName> holders = Claim.holders(members, n, partitions, List.of());
+    List<NodeName> holders = Placement.holders(members, n, partitions, List.of());
     List<PartitionTable.Entry> entries = new ArrayList<>(partitions);
     List<List<NodeName>> owners = owners(holders, members, n);
     for (int p = 0; p < partitions; p++) {
@@ -35,7 +36,7 @@ public final class Planner {
    */
   public static PartitionTable plan(List<Member> members, int n, PartitionTable table) {
     int partitions = table.partitions();
-    List<NodeName> holders = Claim.holders(members, n, partitions, table.holders());
+    List<NodeName> holders = Placement.holders(members, n, partitions, table.holders());
     long plan = 1 + table.entries().stream().mapToLong(e -> e.placing().plan()).max().orElse(0);
     List<List<NodeName>> owners = owners(holders, members, n);
     Map<Integer, PartitionTable.Entry> changed = new TreeMap<>();

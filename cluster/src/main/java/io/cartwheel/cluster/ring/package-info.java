@@ -9,7 +9,7 @@
  *
  * <p>A key names a row. Rows are stored and sent in entries, each with its {@link
  * io.cartwheel.cluster.ring.EntryId}, and ranges of entries lie between two {@link
- * io.cartwheel.cluster.ring.Place}s.
+ * io.cartwheel.cluster.ring.StorageKey}s.
  *
  * <p>May import {@code environment} and nothing else of Cartwheel. Start with {@link
  * io.cartwheel.cluster.ring.Position}, then {@link io.cartwheel.cluster.ring.Owners}.

@@ -32,7 +32,7 @@ public final class Shard {
   private final StepClock time;
   private final Calls calls;
   private final long incarnation;
-  private final Admission admission;
+  private final BackgroundThrottle admission;
 
   /**
    * @param random drawn at every start of the process
@@ -43,14 +43,14 @@ public final class Shard {
     this.node = node;
     this.incarnation = random;
     this.time = new StepClock(loop, node.clock);
-    this.admission = new Admission(time::nanos);
+    this.admission = new BackgroundThrottle(time::nanos);
     this.calls =
         new Calls(
             node.ring.self(), share.shard(), node.sender, random >>> FIRST_CALL_SHIFT, time::nanos);
   }
 
   /** Slows background work down for the sake of clients. */
-  public Admission admission() {
+  public BackgroundThrottle admission() {
     return admission;
   }
 

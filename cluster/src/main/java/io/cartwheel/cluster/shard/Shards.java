@@ -12,11 +12,11 @@ import java.util.function.Consumer;
  * @param shards in order of their indices
  * @param parts of each shard, in the order in which they are offered its messages
  */
-public record Shards(List<Shard> shards, List<List<Part>> parts) {
+public record Shards(List<Shard> shards, List<List<ShardService>> parts) {
 
   /** Starts all parts; from any thread, once. */
   public void start() {
-    onEach(Part::start);
+    onEach(ShardService::start);
   }
 
   /** A message has come for a shard; on its loop. */
@@ -30,7 +30,7 @@ public record Shards(List<Shard> shards, List<List<Part>> parts) {
       shards.get(shard).calls().onReply(from, reply);
       return;
     }
-    for (Part part : parts.get(shard)) {
+    for (ShardService part : parts.get(shard)) {
       if (part.onMessage(from, message)) {
         return;
       }
@@ -45,17 +45,17 @@ public record Shards(List<Shard> shards, List<List<Part>> parts) {
     }
   }
 
-  /** As {@link Part#onHadUsDown}; from any thread. */
+  /** As {@link ShardService#onHadUsDown}; from any thread. */
   public void onHadUsDown(NodeName peer) {
     onEach(part -> part.onHadUsDown(peer));
   }
 
-  /** As {@link Part#onRing}; from any thread. */
+  /** As {@link ShardService#onRing}; from any thread. */
   public void onRing() {
-    onEach(Part::onRing);
+    onEach(ShardService::onRing);
   }
 
-  private void onEach(Consumer<Part> action) {
+  private void onEach(Consumer<ShardService> action) {
     for (Shard shard : shards) {
       shard.loop().execute(() -> parts.get(shard.index()).forEach(action));
     }

@@ -1,12 +1,13 @@
 /**
  * What the protocols of a shard share. A node has one {@link io.cartwheel.cluster.shard.Shard} for
- * each of its loops, and each shard has the same {@link io.cartwheel.cluster.shard.Part}s:
+ * each of its loops, and each shard has the same {@link io.cartwheel.cluster.shard.ShardService}s:
  * coordination, the replica, the count of keys, hinted handoff, anti-entropy, reaping. {@link
  * io.cartwheel.cluster.shard.Shards} hands each message to the part that takes it. The parts learn
  * who owns what from {@link io.cartwheel.cluster.shard.Ring}, and ask their peers through {@link
  * io.cartwheel.cluster.shard.Calls}. {@link io.cartwheel.cluster.shard.Batcher} joins what a turn
  * has for one peer into one message.
  *
- * <p>May import {@code message} and the floor below. Start with {@code Shard}, then {@code Part}.
+ * <p>May import {@code message} and the floor below. Start with {@code Shard}, then {@code
+ * ShardService}.
  */
 package io.cartwheel.cluster.shard;

@@ -45,7 +45,7 @@ final class Lane implements PeerChannel.Conversation {
     int revision();
 
     /** The share of all the link's lanes in the room for what is received; from any thread. */
-    ReceivedRoom.Share share();
+    ReceiveBudget.Share share();
   }
 
   /**
@@ -58,7 +58,7 @@ final class Lane implements PeerChannel.Conversation {
 
     private final int bytes;
     private final boolean isLong;
-    private boolean hasRoom;
+    private boolean hasCapacity;
     private boolean waits;
 
     private Arrival(Message message, int bytes, boolean isLong) {
@@ -66,7 +66,7 @@ final class Lane implements PeerChannel.Conversation {
 
       this.bytes = bytes;
       this.isLong = isLong;
-      this.hasRoom = isLong;
+      this.hasCapacity = isLong;
     }
 
     Message message() {
@@ -81,8 +81,8 @@ final class Lane implements PeerChannel.Conversation {
     /** It has to wait for another loop. */
     void onHandedOver() {
       waits = true;
-      hasRoom = hasRoom || rooms.received().takeShort(bytes);
-      if (!hasRoom) {
+      hasCapacity = hasCapacity || budgets.received().takeShort(bytes);
+      if (!hasCapacity) {
         heldUp++;
         channel.pause();
       }
@@ -91,11 +91,11 @@ final class Lane implements PeerChannel.Conversation {
     /** It has been taken; from any thread. */
     void onTaken() {
       if (isLong) {
-        rooms.received().giveBack(owner.share(), bytes);
-      } else if (hasRoom) {
-        rooms.received().giveBackShort(bytes);
+        budgets.received().giveBack(owner.share(), bytes);
+      } else if (hasCapacity) {
+        budgets.received().giveBackShort(bytes);
       } else if (waits) {
-        loop.execute(Lane.this::onRoom);
+        loop.execute(Lane.this::onCapacity);
       }
     }
   }
@@ -106,7 +106,7 @@ final class Lane implements PeerChannel.Conversation {
    * @param sent for messages that wait to leave
    * @param received for messages that wait for their rest, or for their loop
    */
-  record Rooms(ByteBudget sent, ReceivedRoom received) {}
+  record Budgets(ByteBudget sent, ReceiveBudget received) {}
 
   /** Longer than it takes to read what a socket holds. */
   private static final long DRAIN_MILLIS = 1_000;
@@ -116,7 +116,7 @@ final class Lane implements PeerChannel.Conversation {
   private final Owner owner;
   private final HybridClock clock;
   private final TransportMetrics metrics;
-  private final Rooms rooms;
+  private final Budgets budgets;
   private final LaneOutput output;
   private final Reassembly reassembly;
   private boolean open;
@@ -138,13 +138,13 @@ final class Lane implements PeerChannel.Conversation {
       HybridClock clock,
       TransportMetrics metrics,
       TransportSettings settings,
-      Rooms rooms) {
+      Budgets budgets) {
     this.channel = channel;
     this.loop = channel.loop();
     this.owner = owner;
     this.clock = clock;
     this.metrics = metrics;
-    this.rooms = rooms;
+    this.budgets = budgets;
     this.output =
         new LaneOutput(
             channel,
@@ -152,11 +152,15 @@ final class Lane implements PeerChannel.Conversation {
             new Outbox(
                 channel.channel().alloc(),
                 new ByteBudget(settings.maxQueueBytes()),
-                rooms.sent(),
+                budgets.sent(),
                 clock::now));
     this.reassembly =
         new Reassembly(
-            settings.maxMessageBytes(), rooms.received(), owner.share(), loop::execute, new Told());
+            settings.maxMessageBytes(),
+            budgets.received(),
+            owner.share(),
+            loop::execute,
+            new Told());
     channel.settle();
     channel.pause();
     channel.converse(this);
@@ -256,8 +260,9 @@ final class Lane implements PeerChannel.Conversation {
     metrics.messagesReceived(1);
     List<Message> parts = Transport.split(message, owner.shards());
     for (int i = 0; i < parts.size(); i++) {
-      boolean hasRoom = isLong && i == parts.size() - 1;
-      owner.onMessage(new Arrival(parts.get(i), hasRoom ? bytes : bytes / parts.size(), hasRoom));
+      boolean hasCapacity = isLong && i == parts.size() - 1;
+      owner.onMessage(
+          new Arrival(parts.get(i), hasCapacity ? bytes : bytes / parts.size(), hasCapacity));
     }
   }
 
@@ -313,7 +318,7 @@ final class Lane implements PeerChannel.Conversation {
       message = MessageCodec.read(new ByteReader(whole), owner.revision());
     } finally {
       if (message == null) {
-        rooms.received().giveBack(owner.share(), whole.length);
+        budgets.received().giveBack(owner.share(), whole.length);
       }
     }
     if (message != null) {
@@ -326,7 +331,7 @@ final class Lane implements PeerChannel.Conversation {
     /** Tells whoever waits for the message, or for an answer to it. */
     @Override
     public void onRefused(ByteReader head) {
-      metrics.refusedForRoom();
+      metrics.refusedForBudget();
       Refusal refusal = Refusal.of(head);
       if (refusal == null) {
         return;
@@ -352,7 +357,7 @@ final class Lane implements PeerChannel.Conversation {
   }
 
   /** A message for which there was no room has been taken. */
-  private void onRoom() {
+  private void onCapacity() {
     heldUp--;
     if (heldUp == 0) {
       channel.resume();

@@ -139,7 +139,7 @@ final class LaneOutput {
           break;
         }
         metrics.sent(piece.buffer().readableBytes());
-        netty.write(piece.buffer()).addListener(done -> outbox.onLeft(piece.room()));
+        netty.write(piece.buffer()).addListener(done -> outbox.onLeft(piece.budget()));
         more = true;
       }
       if (more) {

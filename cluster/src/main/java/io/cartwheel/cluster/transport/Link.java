@@ -50,7 +50,7 @@ final class Link implements Lane.Owner {
   private final Lane[] lanes;
   private final Listener listener;
   private final Clock clock;
-  private final ReceivedRoom.Share share = new ReceivedRoom.Share();
+  private final ReceiveBudget.Share share = new ReceiveBudget.Share();
   private int standing;
   private volatile State state = State.FORMING;
   private volatile long heardNanos;
@@ -186,7 +186,7 @@ final class Link implements Lane.Owner {
   }
 
   @Override
-  public ReceivedRoom.Share share() {
+  public ReceiveBudget.Share share() {
     return share;
   }
 

@@ -84,7 +84,7 @@ final class NettyTransport implements Network.Links {
   private final NettyEventLoop control;
   private final HybridClock clock;
   private final TransportSettings settings;
-  private final Lane.Rooms rooms;
+  private final Lane.Budgets budgets;
   private final TransportMetrics metrics;
   private final RepeatedWarnings warnings;
   private final Handshake handshake;
@@ -110,9 +110,10 @@ final class NettyTransport implements Network.Links {
     this.clock = hybridClock;
     this.settings = environment.settings();
     this.addresses = new Addresses(environment.resolver());
-    this.rooms =
-        new Lane.Rooms(
-            new ByteBudget(settings.maxSentBytes()), new ReceivedRoom(settings.maxReceivedBytes()));
+    this.budgets =
+        new Lane.Budgets(
+            new ByteBudget(settings.maxSentBytes()),
+            new ReceiveBudget(settings.maxReceivedBytes()));
     this.metrics = new TransportMetrics(environment.metrics());
     this.warnings = new RepeatedWarnings(machine, settings.warnIntervalMillis(), LOG::warn);
     this.handshake =
@@ -237,7 +238,7 @@ final class NettyTransport implements Network.Links {
 
   /** Bytes of messages that wait to leave, to be completed or to be taken. */
   long bytesKept() {
-    return rooms.sent().bytes() + rooms.received().bytes();
+    return budgets.sent().bytes() + budgets.received().bytes();
   }
 
   /** How many sockets to peers are open, during the handshake or after it. */
@@ -373,7 +374,7 @@ final class NettyTransport implements Network.Links {
 
   /** On the channel's loop. */
   private void attach(Link link, int index, PeerChannel channel) {
-    Lane lane = new Lane(channel, link, clock, metrics, settings, rooms);
+    Lane lane = new Lane(channel, link, clock, metrics, settings, budgets);
     control.execute(() -> table.attach(link, index, lane));
   }
 

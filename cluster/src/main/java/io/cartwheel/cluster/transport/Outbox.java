@@ -40,7 +40,7 @@ final class Outbox {
     private final ByteBuf frame;
 
     /** What was taken for them. */
-    private long room;
+    private long budget;
 
     Batch(ByteBuf frame) {
       this.frame = frame;
@@ -90,10 +90,10 @@ final class Outbox {
   /**
    * What is to be written next.
    *
-   * @param room of the messages that leave with it, to be given back then. A long message gives
+   * @param budget of the messages that leave with it, to be given back then. A long message gives
    *     back its room with its last chunk; a kept one perhaps only when the receiver has room
    */
-  record Piece(ByteBuf buffer, long room) {}
+  record Piece(ByteBuf buffer, long budget) {}
 
   /**
    * @param own room for what waits here, frames' headers included
@@ -172,14 +172,14 @@ final class Outbox {
       return;
     }
     Batch batch = batches.peekLast();
-    if (batch == null || batch.room + wireBytes(size) > Frames.CHUNK_BYTES) {
+    if (batch == null || batch.budget + wireBytes(size) > Frames.CHUNK_BYTES) {
       int alone = LENGTH + HEADER + LENGTH + size;
       batch = new Batch(allocator.directBuffer(Math.max(alone, LEAST_BATCH_BYTES)));
       batch.frame.writeZero(LENGTH + HEADER);
       batches.add(batch);
     }
     batch.frame.writeInt(size).writeBytes(bytes, 0, size);
-    batch.room += wireBytes(size);
+    batch.budget += wireBytes(size);
   }
 
   /**
@@ -204,7 +204,7 @@ final class Outbox {
     frame.setByte(LENGTH, Frames.MESSAGE);
     // Taken now, so that it is not earlier than any time in the messages.
     frame.setLong(LENGTH + 1, hybridTime.getAsLong());
-    return new Piece(frame, batch.room);
+    return new Piece(frame, batch.budget);
   }
 
   private Piece nextChunk() {
@@ -271,10 +271,10 @@ final class Outbox {
   }
 
   /** What was polled has left, or never will: its room is free again; from any thread. */
-  void onLeft(long room) {
-    if (room > 0) {
-      own.giveBack(room);
-      all.giveBack(room);
+  void onLeft(long budget) {
+    if (budget > 0) {
+      own.giveBack(budget);
+      all.giveBack(budget);
     }
   }
 
@@ -282,7 +282,7 @@ final class Outbox {
   void close() {
     closed = true;
     for (Batch batch : batches) {
-      onLeft(batch.room);
+      onLeft(batch.budget);
       batch.frame.release();
     }
     batches.clear();

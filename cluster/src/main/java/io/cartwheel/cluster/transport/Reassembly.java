@@ -49,14 +49,14 @@ final class Reassembly {
       this.rest = total;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
       return chunks != null || beginsAgain;
     }
   }
 
   private final int maxMessageBytes;
-  private final ReceivedRoom room;
-  private final ReceivedRoom.Share share;
+  private final ReceiveBudget budget;
+  private final ReceiveBudget.Share share;
   private final Executor loop;
   private final Verdicts verdicts;
   private final Map<Integer, Partial> partials = new HashMap<>();
@@ -64,18 +64,18 @@ final class Reassembly {
   /**
    * @param maxMessageBytes there is never room for a longer message, such as one from a peer with a
    *     higher limit
-   * @param room for the messages of all connections
+   * @param budget for the messages of all connections
    * @param share of that room which the connection's link has
    * @param loop of this connection
    */
   Reassembly(
       int maxMessageBytes,
-      ReceivedRoom room,
-      ReceivedRoom.Share share,
+      ReceiveBudget budget,
+      ReceiveBudget.Share share,
       Executor loop,
       Verdicts verdicts) {
     this.maxMessageBytes = maxMessageBytes;
-    this.room = room;
+    this.budget = budget;
     this.share = share;
     this.loop = loop;
     this.verdicts = verdicts;
@@ -136,13 +136,13 @@ final class Reassembly {
       throw new MalformedException("more than " + Frames.MAX_STREAMS + " messages in chunks");
     }
     boolean mayFit = total <= maxMessageBytes;
-    boolean isTaken = mayFit && room.take(share, total);
+    boolean isTaken = mayFit && budget.take(share, total);
     Partial partial = new Partial(total, isKept && mayFit);
     partials.put(stream, partial);
     if (isTaken) {
       partial.chunks = new ArrayDeque<>();
     } else if (partial.isKept) {
-      room.await(share, total, () -> loop.execute(() -> onRoom(stream, partial)));
+      budget.await(share, total, () -> loop.execute(() -> onCapacity(stream, partial)));
     } else {
       verdicts.onRefused(in);
     }
@@ -152,9 +152,9 @@ final class Reassembly {
     return partial;
   }
 
-  private void onRoom(int stream, Partial partial) {
+  private void onCapacity(int stream, Partial partial) {
     if (partials.get(stream) != partial) {
-      room.giveBack(share, partial.total);
+      budget.giveBack(share, partial.total);
       return;
     }
     partial.beginsAgain = true;
@@ -164,8 +164,8 @@ final class Reassembly {
   /** Forgets incomplete messages, whose rest will not come. */
   void close() {
     for (Partial partial : partials.values()) {
-      if (partial.hasRoom()) {
-        room.giveBack(share, partial.total);
+      if (partial.hasCapacity()) {
+        budget.giveBack(share, partial.total);
       }
     }
     partials.clear();

@@ -56,13 +56,13 @@ public record TransportSettings(
   /**
    * @param maxValueBytes the largest value of a client; a row with four of them travels however
    *     little room there is
-   * @param roomBytes room for the messages of all connections, half for each direction; the largest
-   *     row that travels is one and a half times this size
+   * @param budgetBytes room for the messages of all connections, half for each direction; the
+   *     largest row that travels is one and a half times this size
    */
   public static TransportSettings of(
-      List<String> bindHosts, int bindPort, int maxValueBytes, long roomBytes) {
-    long maxMessageBytes = Math.max(roomBytes + roomBytes / 2, 4L * maxValueBytes + MEGABYTE);
-    long oneWay = Math.max(MEGABYTE, roomBytes / 2);
+      List<String> bindHosts, int bindPort, int maxValueBytes, long budgetBytes) {
+    long maxMessageBytes = Math.max(budgetBytes + budgetBytes / 2, 4L * maxValueBytes + MEGABYTE);
+    long oneWay = Math.max(MEGABYTE, budgetBytes / 2);
     return new TransportSettings(
         bindHosts,
         bindPort,

@@ -21,7 +21,7 @@
  *     the answer to a write, which {@code PeerReplies} keeps</td></tr>
  * <tr><td>long messages until their last chunk: {@code Reassembly}</td>
  *     <td>{@code maxReceivedBytes} in total, and a fair share of it for each link: {@code
- *     ReceivedRoom}</td>
+ *     ReceiveBudget}</td>
  *     <td>dropped, and a {@code Refusal} goes to whoever waits; the answer to a write stays with
  *     its sender, and comes when there is room</td></tr>
  * <tr><td>messages until another loop takes them: {@code Lane.Arrival}</td>

@@ -23,7 +23,7 @@ public final class Deadlines {
    * A setting forgets those of more actors. It then counts as concurrent with them, which shortens
    * no life.
    */
-  private static final int MOST_ACTORS = 10;
+  private static final int MAX_ACTORS = 10;
 
   private Deadlines() {}
 
@@ -37,7 +37,7 @@ public final class Deadlines {
     for (int i = 0; i < row.count(); i++) {
       known = row.sibling(i).isCollection() ? known.join(settingsOf(row.sibling(i))) : known;
     }
-    boolean knows = !known.isEmpty() && !(sets && known.actorCount() > MOST_ACTORS);
+    boolean knows = !known.isEmpty() && !(sets && known.actorCount() > MAX_ACTORS);
     out.writeByte((sets ? SETS : 0) | (knows ? KNOWS : 0));
     if (knows) {
       known.write(out);

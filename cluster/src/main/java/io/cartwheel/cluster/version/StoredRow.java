@@ -13,7 +13,7 @@ public record StoredRow(Row row, @Nullable Mint mint) {
   public static final StoredRow ABSENT = new StoredRow(Row.EMPTY, null);
 
   /**
-   * The right to extend an actor. Only the process that wrote it uses it; see {@link Minter}.
+   * The right to extend an actor. Only the process that wrote it uses it; see {@link DotAllocator}.
    *
    * @param actor under which this node last minted
    * @param counter the last counter it handed out

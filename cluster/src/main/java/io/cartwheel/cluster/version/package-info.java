@@ -6,6 +6,6 @@
  * rule in {@code Count}.
  *
  * <p>May import {@code environment}. Start with {@link io.cartwheel.cluster.version.Row}, then
- * {@link io.cartwheel.cluster.version.Minter}.
+ * {@link io.cartwheel.cluster.version.DotAllocator}.
  */
 package io.cartwheel.cluster.version;

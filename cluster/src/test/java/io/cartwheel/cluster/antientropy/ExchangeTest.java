@@ -50,13 +50,13 @@ class ExchangeTest {
   private boolean canSend = true;
   private final Shard part = shard.in(ring, (index, to, message) -> canSend && sent.add(message));
   private final ReplicaService replica = shard.service(part, new FakeFreshness());
-  private final ReplicaFreshness replicas =
-      new ReplicaFreshness(
+  private final ReplicaSyncState replicas =
+      new ReplicaSyncState(
           List.of(part),
           new PeerReports(),
-          new ShardFreshness.Settings(1, 150, 800, false),
+          new ShardSyncState.Settings(1, 150, 800, false),
           () -> {});
-  private final ShardFreshness freshness = replicas.ofShard(0);
+  private final ShardSyncState freshness = replicas.ofShard(0);
   private final Conversation conversation =
       new Conversation(
           new RepairPorts(part, replica, replicas, shard.time.newRandom()),

@@ -20,7 +20,7 @@ class PassedOwnersTest {
 
   private final SimulatedTime time = new SimulatedTime(1);
   private final List<String> sent = new ArrayList<>();
-  private boolean hasRoom = true;
+  private boolean hasCapacity = true;
   private final Shard.Node node =
       new Shard.Node(
           time,
@@ -36,10 +36,10 @@ class PassedOwnersTest {
   private boolean send(int shard, NodeName to, Message message) {
     Message.PassedOver told = (Message.PassedOver) message;
     assertEquals(told.partition() % 2, shard);
-    if (hasRoom) {
+    if (hasCapacity) {
       sent.add(to + " of " + told.partition() + " at " + told.epoch());
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   private void tell(int partition, NodeName owner, long epoch) {
@@ -90,10 +90,10 @@ class PassedOwnersTest {
 
   @Test
   void whatFindsNoRoom_isSentInAMoment() {
-    hasRoom = false;
+    hasCapacity = false;
     tell(3, FIRST, 1);
     time.advanceMillis(500);
-    hasRoom = true;
+    hasCapacity = true;
     tell(3, FIRST, 1);
     assertEquals(List.of(), sent);
     time.advanceMillis(50);
@@ -104,12 +104,12 @@ class PassedOwnersTest {
 
   @Test
   void whatIsOwed_isForgottenWhereItsOwnerComparesOrIsGone() {
-    hasRoom = false;
+    hasCapacity = false;
     tell(3, FIRST, 1);
     tell(4, SECOND, 1);
     passed.onCompares(3, FIRST);
     passed.onUnreachable(SECOND);
-    hasRoom = true;
+    hasCapacity = true;
     time.advanceMillis(500);
     assertEquals(List.of(), sent);
   }

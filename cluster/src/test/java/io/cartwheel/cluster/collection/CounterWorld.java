@@ -11,8 +11,8 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
@@ -108,7 +108,7 @@ final class CounterWorld implements Clock {
 
   private final Subject subject;
   private final State[] states;
-  private final Occasion.Coordinator[] processes;
+  private final ExecutionContext.Coordinator[] processes;
   private final SplittableRandom random = new SplittableRandom(1);
 
   /** For each value that was set, the increments that its writer was shown; 0 is never set. */
@@ -122,7 +122,7 @@ final class CounterWorld implements Clock {
   CounterWorld(Subject subject, int replicas) {
     this.subject = subject;
     this.states = new State[replicas];
-    this.processes = new Occasion.Coordinator[replicas];
+    this.processes = new ExecutionContext.Coordinator[replicas];
     for (int at = 0; at < replicas; at++) {
       restart(at, State.EMPTY);
     }
@@ -145,8 +145,11 @@ final class CounterWorld implements Clock {
   void restart(int at, State disk) {
     states[at] = disk;
     processes[at] =
-        new Occasion.Coordinator(
-            new Minter(random.split(), random.nextLong()), new HybridClock(this), at, 1 << 20);
+        new ExecutionContext.Coordinator(
+            new DotAllocator(random.split(), random.nextLong()),
+            new HybridClock(this),
+            at,
+            1 << 20);
   }
 
   void deliver(int to, State message) {
@@ -242,7 +245,7 @@ final class CounterWorld implements Clock {
     return new Draft(
         states[at],
         KEYSPACE,
-        new Occasion(processes[at], new RequestId(random.nextLong(), 1), nowMillis));
+        new ExecutionContext(processes[at], new RequestId(random.nextLong(), 1), nowMillis));
   }
 
   /** What a reader gets, checked. */

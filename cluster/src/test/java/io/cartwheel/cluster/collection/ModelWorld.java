@@ -10,8 +10,8 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ final class ModelWorld implements Clock {
   private final Keyspace keyspace;
   private final int fields;
   private final ModelReplica[] replicas;
-  private final Minter[] minters;
+  private final DotAllocator[] minters;
   private final Map<Integer, List<Tagged>> synced = new HashMap<>();
   private final List<Write> writes = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom(1);
@@ -77,7 +77,7 @@ final class ModelWorld implements Clock {
     this.keyspace = new Keyspace("", nodes, 1, 1, conflicts, 0, Keyspace.Fsync.NO);
     this.fields = fields;
     this.replicas = new ModelReplica[nodes];
-    this.minters = new Minter[nodes];
+    this.minters = new DotAllocator[nodes];
     IntStream.range(0, nodes).forEach(this::crash);
   }
 
@@ -100,10 +100,12 @@ final class ModelWorld implements Clock {
   }
 
   private Draft draft(int node) {
-    Occasion.Coordinator at =
-        new Occasion.Coordinator(minters[node], clock, node, Integer.MAX_VALUE);
+    ExecutionContext.Coordinator at =
+        new ExecutionContext.Coordinator(minters[node], clock, node, Integer.MAX_VALUE);
     return new Draft(
-        replicas[node], keyspace, new Occasion(at, new RequestId(1, writes.size()), nowMillis));
+        replicas[node],
+        keyspace,
+        new ExecutionContext(at, new RequestId(1, writes.size()), nowMillis));
   }
 
   private static long shown(Draft draft, int field) {
@@ -254,7 +256,7 @@ final class ModelWorld implements Clock {
 
   /** A new process begins on what was synced. */
   boolean crash(int node) {
-    minters[node] = new Minter(random.split(), random.nextLong());
+    minters[node] = new DotAllocator(random.split(), random.nextLong());
     replicas[node] = new ModelReplica();
     synced.getOrDefault(node, List.of()).forEach(row -> replicas[node].store(row.stored(), row));
     return !writes.isEmpty();

@@ -14,8 +14,8 @@ import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +66,7 @@ public final class CoordinatorNode extends FakeRing {
     this.hybrid = new HybridClock(clock);
     this.rows = new FakeRows(this, disk);
     long process = random.nextLong();
-    Minter minter = new Minter(random.split(), process);
+    DotAllocator dots = new DotAllocator(random.split(), process);
     this.floor =
         new Shard(
             new Share(0, 1),
@@ -83,7 +83,7 @@ public final class CoordinatorNode extends FakeRing {
                   throw new AssertionError("there are only strings here");
                 },
                 freshness,
-                minter,
+                dots,
                 random.split(),
                 new NoEvents()),
             cluster.settings,

@@ -1,12 +1,12 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Freshness;
+import io.cartwheel.cluster.shard.InSyncState;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Replicas that are current as long as the test says so, and nothing has been missed. */
-public final class FakeFreshness implements Freshness {
+public final class FakeFreshness implements InSyncState {
   public boolean current;
 
   /** Partitions of which a write may have been missed. */

@@ -2,10 +2,10 @@ package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public class FakeRing implements Ring {
   public boolean isDiskLow;
 
   /** That of this node; all others are members. */
-  public Seat.Status ownStatus = Seat.Status.MEMBER;
+  public MemberState.Status ownStatus = MemberState.Status.MEMBER;
 
   /** Whom it has asked for a later table. */
   public final List<NodeName> asked = new ArrayList<>();
@@ -117,17 +117,17 @@ public class FakeRing implements Ring {
 
   @Override
   public final boolean isWaiting(NodeName node) {
-    return node.equals(self) && ownStatus == Seat.Status.WAITING;
+    return node.equals(self) && ownStatus == MemberState.Status.WAITING;
   }
 
   @Override
   public final boolean isToGo(NodeName node) {
-    return isGone(node) || (node.equals(self) && ownStatus == Seat.Status.LEAVING);
+    return isGone(node) || (node.equals(self) && ownStatus == MemberState.Status.LEAVING);
   }
 
   @Override
   public final boolean isGone(NodeName node) {
-    return isWaiting(node) || (node.equals(self) && ownStatus == Seat.Status.GONE);
+    return isWaiting(node) || (node.equals(self) && ownStatus == MemberState.Status.GONE);
   }
 
   @Override

@@ -7,8 +7,8 @@ import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Place;
-import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** The rows of one test node, in a map that outlives the node, and its answers to its peers. */
-public final class FakeRows implements OwnRows {
+public final class FakeRows implements LocalRows {
   private final CoordinatorNode node;
   private final Map<EntryId, StoredRow> disk;
 
@@ -42,7 +42,7 @@ public final class FakeRows implements OwnRows {
   public boolean stalled;
 
   /** Whether it takes in what others own. */
-  boolean hasRoomForOthers = true;
+  boolean hasSpaceForOthers = true;
 
   /** Its pages have no more, whatever it is asked for. */
   public int rowsPerPage = Integer.MAX_VALUE;
@@ -71,13 +71,13 @@ public final class FakeRows implements OwnRows {
   }
 
   @Override
-  public StoredRow atHand(EntryId key) {
+  public StoredRow ifResident(EntryId key) {
     return coldMillis > 0 || staged.containsKey(key) ? null : get(key);
   }
 
   @Override
-  public StoredRow glance(EntryId key) {
-    return atHand(key);
+  public StoredRow tryLocalRead(EntryId key) {
+    return ifResident(key);
   }
 
   @Override
@@ -155,8 +155,8 @@ public final class FakeRows implements OwnRows {
   }
 
   @Override
-  public boolean hasRoomForOthers() {
-    return hasRoomForOthers;
+  public boolean hasSpaceForOthers() {
+    return hasSpaceForOthers;
   }
 
   private void stage(EntryId key, StoredRow row) {
@@ -250,7 +250,7 @@ public final class FakeRows implements OwnRows {
                     held[0])));
   }
 
-  private Scanned page(int partition, Place from, Place to, int limit) {
+  private Scanned page(int partition, StorageKey from, StorageKey to, int limit) {
     List<KeyedRow> rows = new ArrayList<>();
     for (Map.Entry<EntryId, StoredRow> entry : disk.entrySet()) {
       EntryId key = entry.getKey();
@@ -260,7 +260,7 @@ public final class FakeRows implements OwnRows {
         continue;
       }
       if (rows.size() >= Math.min(limit, rowsPerPage)) {
-        return new Scanned(0, node.freshness.current, rows, Place.of(key));
+        return new Scanned(0, node.freshness.current, rows, StorageKey.of(key));
       }
       rows.add(new KeyedRow(key, entry.getValue().row().versionsOnly()));
     }

@@ -14,14 +14,14 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Share;
-import io.cartwheel.cluster.shard.Freshness;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Sender;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -53,7 +53,7 @@ public final class OneShard {
   public final MetricRegistry metrics = new MetricRegistry();
   public final List<StorageException> broken = new ArrayList<>();
   public final HybridClock clock;
-  private final Minter minter;
+  private final DotAllocator dots;
   public final Disk disk;
   public final RowStore rows;
 
@@ -98,7 +98,7 @@ public final class OneShard {
     this.engine = engine;
     this.loop = time.newLoop();
     this.clock = new HybridClock(time);
-    this.minter = new Minter(time.newRandom(), time.newRandom().nextLong());
+    this.dots = new DotAllocator(time.newRandom(), time.newRandom().nextLong());
     this.disk = newDisk(engine, io == null ? time.newExecutor(1, 5) : io);
     this.rows = new RowStore(loop, disk, KEYSPACES, vectorLimit, limits);
   }
@@ -109,7 +109,7 @@ public final class OneShard {
   }
 
   /** All that a node with this shard has on the same disk; it does not see {@link #rows}. */
-  public ReplicaService service(Shard shard, Freshness freshness) {
+  public ReplicaService service(Shard shard, InSyncState inSync) {
     return new ReplicaService(
         new ReplicaService.Settings(
             shard.ring().table().partitions(),
@@ -119,7 +119,7 @@ public final class OneShard {
             new RowLimits(100, 0)),
         disk,
         List.of(shard),
-        freshness,
+        inSync,
         new HintBudget(1 << 20, time, metrics),
         time.newRandom());
   }
@@ -161,12 +161,12 @@ public final class OneShard {
    * @param value null for a tombstone
    */
   public StoredRow overwritten(StoredRow row, String value, long expiryMillis) {
-    return minter.stamp(row, row.row().context(), newValue(value, expiryMillis), clock);
+    return dots.stamp(row, row.row().context(), newValue(value, expiryMillis), clock);
   }
 
-  private Minter.NewValue newValue(String value, long expiryMillis) {
+  private DotAllocator.NewValue newValue(String value, long expiryMillis) {
     byte[] bytes = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
-    return new Minter.NewValue(
+    return new DotAllocator.NewValue(
         bytes, Sibling.STRING, expiryMillis, new RequestId(1, ++requests), false);
   }
 
@@ -190,7 +190,7 @@ public final class OneShard {
 
   /** Makes the row of a key cold. */
   public void evict(Key key) {
-    engine.evict(Place.bytesOf(key));
+    engine.evict(StorageKey.bytesOf(key));
   }
 
   /** How often the disk was synced. */
@@ -200,7 +200,7 @@ public final class OneShard {
 
   /** What the engine holds for the key. */
   public StoredRow onDisk(Key key) {
-    return Disk.decode(engine.get(NodeStore.ROWS, Place.bytesOf(key)));
+    return Disk.decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(key)));
   }
 
   /** Updates a row as a peer would; returns false if that is refused. */

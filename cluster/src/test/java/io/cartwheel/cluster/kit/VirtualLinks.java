@@ -30,7 +30,7 @@ final class VirtualLinks implements Network.Links {
     final Map<String, Long> lastArrival = new TreeMap<>();
 
     /** By the sender's address. */
-    final Map<String, ByteBudget> rooms = new TreeMap<>();
+    final Map<String, ByteBudget> budgets = new TreeMap<>();
 
     /** What each end has told in the handshake. */
     final Map<NodeName, ClusterIdentity> identities = new TreeMap<>();
@@ -258,11 +258,11 @@ final class VirtualLinks implements Network.Links {
       return Load.NONE;
     }
     long bytes = network.pipe.sizeBytes().applyAsLong(message);
-    ByteBudget room =
-        link.rooms.computeIfAbsent(
-            self.peerAddress(), from -> new ByteBudget(network.pipe.roomBytes()));
-    return bytes <= network.pipe.maxMessageBytes() && room.take(bytes)
-        ? new Load(bytes, network.pipe.nanos(bytes), () -> room.giveBack(bytes))
+    ByteBudget budget =
+        link.budgets.computeIfAbsent(
+            self.peerAddress(), from -> new ByteBudget(network.pipe.budgetBytes()));
+    return bytes <= network.pipe.maxMessageBytes() && budget.take(bytes)
+        ? new Load(bytes, network.pipe.nanos(bytes), () -> budget.giveBack(bytes))
         : null;
   }
 

@@ -54,11 +54,14 @@ public final class VirtualNetwork {
    * travels in chunks, which short ones pass, and there is so much room for those under way.
    *
    * @param sizeBytes of a message
-   * @param roomBytes for what is on its way from one node to another
+   * @param budgetBytes for what is on its way from one node to another
    * @param maxMessageBytes a longer one never finds room
    */
   public record Pipe(
-      ToLongFunction<Message> sizeBytes, long bytesPerMilli, long roomBytes, long maxMessageBytes) {
+      ToLongFunction<Message> sizeBytes,
+      long bytesPerMilli,
+      long budgetBytes,
+      long maxMessageBytes) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     long nanos(long bytes) {

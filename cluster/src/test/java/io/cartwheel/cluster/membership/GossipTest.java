@@ -9,11 +9,11 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class GossipTest {
   private static final int NODES = 1_000;
   private static final int PARTITIONS = 16_384;
   private static final int COPIES = 3;
-  private static final int MOST_ROUNDS = 15;
+  private static final int MAX_ROUNDS = 15;
 
   /** One message in this many is lost. */
   private static final int LOST_ONE_IN = 20;
@@ -52,23 +52,23 @@ class GossipTest {
       members.add(member(i));
     }
     PartitionTable table = Planner.firstTable(members, COPIES, PARTITIONS);
-    List<Seat> seats = new ArrayList<>();
-    members.forEach(member -> seats.add(Seat.of(member, Seat.Status.MEMBER)));
-    Seat newcomer = Seat.of(member(NODES), Seat.Status.WAITING);
+    List<MemberState> seats = new ArrayList<>();
+    members.forEach(member -> seats.add(MemberState.of(member, MemberState.Status.MEMBER)));
+    MemberState newcomer = MemberState.of(member(NODES), MemberState.Status.WAITING);
     seats.add(newcomer);
     RingDigest digest = RingDigest.of(seats, table, RingDigest.NONE);
-    Recollection known = new Recollection(List.of(), new TreeMap<>(), 1, seats, table);
+    PersistedRingState known = new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table);
     members.forEach(member -> nodes.put(member.name(), new Node(member, known, digest)));
     names.addAll(nodes.keySet());
 
     Node asked = nodes.get(members.get(17).name());
-    asked.gossip.say(newcomer.plan(Seat.Status.MEMBER, 1), () -> {});
+    asked.gossip.say(newcomer.plan(MemberState.Status.MEMBER, 1), () -> {});
     asked.gossip.commit(() -> {});
     int rounds = 0;
     long most = 0;
     long all = 0;
     do {
-      assertTrue(rounds < MOST_ROUNDS, "no agreement after " + rounds + " rounds");
+      assertTrue(rounds < MAX_ROUNDS, "no agreement after " + rounds + " rounds");
       rounds++;
       nodes.values().forEach(node -> node.sentBytes = 0);
       heartbeats();
@@ -81,7 +81,7 @@ class GossipTest {
     System.out.printf(
         "%,d nodes agree after %d rounds; %,d bytes per node and round, %,d at most%n",
         NODES, rounds, all / rounds / NODES, most);
-    assertEquals(Seat.Status.MEMBER, statusEverywhere(newcomer.name()));
+    assertEquals(MemberState.Status.MEMBER, statusEverywhere(newcomer.name()));
   }
 
   private static Member member(int number) {
@@ -90,8 +90,8 @@ class GossipTest {
     return new Member(new NodeName(name), number, address, address, address, "", 1);
   }
 
-  private Seat.Status statusEverywhere(NodeName name) {
-    SortedSet<Seat.Status> all = new TreeSet<>();
+  private MemberState.Status statusEverywhere(NodeName name) {
+    SortedSet<MemberState.Status> all = new TreeSet<>();
     for (Node node : nodes.values()) {
       node.formation.seats().stream()
           .filter(seat -> seat.name().equals(name))
@@ -126,14 +126,14 @@ class GossipTest {
 
   private final class Node implements RingGossip.Host {
     private final Member self;
-    private final Formation formation;
+    private final ClusterBootstrap formation;
     private final RingGossip gossip;
     private MembershipView view;
     private long sentBytes;
 
-    Node(Member self, Recollection known, RingDigest digest) {
+    Node(Member self, PersistedRingState known, RingDigest digest) {
       this.self = self;
-      this.formation = new Formation(self, List.of(), PARTITIONS, COPIES);
+      this.formation = new ClusterBootstrap(self, List.of(), PARTITIONS, COPIES);
       formation.recall(known, 0);
       this.view = view(digest);
       this.gossip =

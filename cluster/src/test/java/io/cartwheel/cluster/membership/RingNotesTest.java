@@ -35,7 +35,7 @@ class RingNotesTest {
   @Test
   void onAFullDiskTheRingIsWrittenOnceThereIsRoom() {
     SimulatedTime time = new SimulatedTime(1);
-    Recollection ring = RecollectionTest.sample();
+    PersistedRingState ring = PersistedRingStateTest.sample();
     RingNotes notes = new RingNotes(memory, time.newLoop(), time.newExecutor(1, 2), () -> ring);
     AtomicBoolean isWritten = new AtomicBoolean();
 

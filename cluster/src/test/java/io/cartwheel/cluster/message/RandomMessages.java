@@ -6,7 +6,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
@@ -133,8 +133,8 @@ final class RandomMessages {
     } else if (type == EntryId.class) {
       byte[] key = bytes(random.nextInt(300));
       return random.nextBoolean() ? new Key(key) : new ElementId(key, bytes(1 + random.nextInt(3)));
-    } else if (type == Place.class) {
-      return new Place(bytes(Long.BYTES + random.nextInt(30)));
+    } else if (type == StorageKey.class) {
+      return new StorageKey(bytes(Long.BYTES + random.nextInt(30)));
     } else if (type == Row.class) {
       Row row = row();
       Frontier written =

@@ -55,7 +55,8 @@ class ColdElementsTest extends OneCollection {
     start(3, CACHE_BYTES, AMPLE_BYTES);
     write(
         key ->
-            fields(key).put(new Element(name(0), new byte[1], key.occasion().nowMillis() + 9_000)));
+            fields(key)
+                .put(new Element(name(0), new byte[1], key.execution().nowMillis() + 9_000)));
     put(1, FIELDS, 1);
 
     put(0, 1, 1);
@@ -81,7 +82,7 @@ class ColdElementsTest extends OneCollection {
     put(0, FIELDS, 2);
 
     assertEquals(
-        List.of(1), show(0, key -> values(key.ofSnapshot(snapshot, key.occasion().nowMillis()))));
+        List.of(1), show(0, key -> values(key.ofSnapshot(snapshot, key.execution().nowMillis()))));
   }
 
   @Test

@@ -116,7 +116,7 @@ class CollectionExpiryTest extends OneCollection {
     start(4, 3, 2);
     write(0, key -> add(key, "old"));
     cutBefore(2);
-    write(0, key -> key.expireAt(key.occasion().nowMillis() + lifeMillis));
+    write(0, key -> key.expireAt(key.execution().nowMillis() + lifeMillis));
     write(2, key -> add(key, "meanwhile"));
   }
 
@@ -141,7 +141,7 @@ class CollectionExpiryTest extends OneCollection {
 
   private static void addExpiring(Draft key, long lifeMillis) {
     add(key, "old");
-    key.expireAt(key.occasion().nowMillis() + lifeMillis);
+    key.expireAt(key.execution().nowMillis() + lifeMillis);
   }
 
   private static String shown(Draft key) {

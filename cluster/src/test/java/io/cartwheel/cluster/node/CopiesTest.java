@@ -11,7 +11,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
 import io.cartwheel.cluster.request.Result;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CopiesTest {
   private static final Coordinator.Span KEY = Coordinator.Span.of(TestUpdates.key("k"), 3);
   private static final Coordinator.Span ALL =
-      new Coordinator.Span(Place.startOf(0), Place.END, 3, null);
+      new Coordinator.Span(StorageKey.startOf(0), StorageKey.END, 3, null);
 
   @TempDir Path directory;
   private SimulatedCluster cluster;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Far more fields expire at once than one step removes. */
 class ExpiredFieldsTest extends OneCollection {
-  private static final int FIELDS = 18 * Occasion.MAX_EXPIRED;
+  private static final int FIELDS = 18 * ExecutionContext.MAX_EXPIRED;
   private static final byte[] SEVEN = {'7'};
 
   @Test
@@ -48,7 +48,7 @@ class ExpiredFieldsTest extends OneCollection {
     write(
         key -> {
           fields(key).put(new Element(name(0), SEVEN));
-          key.expireAt(key.occasion().nowMillis() + 60_000);
+          key.expireAt(key.execution().nowMillis() + 60_000);
         });
     expireMany();
 
@@ -85,11 +85,11 @@ class ExpiredFieldsTest extends OneCollection {
   /** Returns at the moment when they expire. */
   private void expireMany() {
     long millis = cluster.time.wallMillis() + 5_000;
-    for (int next = 0; next < FIELDS; next += Occasion.MAX_EXPIRED) {
+    for (int next = 0; next < FIELDS; next += ExecutionContext.MAX_EXPIRED) {
       int first = next;
       write(
           key -> {
-            for (int i = first; i < first + Occasion.MAX_EXPIRED; i++) {
+            for (int i = first; i < first + ExecutionContext.MAX_EXPIRED; i++) {
               fields(key).put(new Element(name(i), SEVEN, millis));
             }
           });

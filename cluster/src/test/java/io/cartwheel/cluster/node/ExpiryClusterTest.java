@@ -9,9 +9,9 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.KeyCount;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -249,9 +249,9 @@ class ExpiryClusterTest {
   }
 
   private void subscribe() {
-    Notices notices = node.node.notices();
+    ClusterBus notices = node.node.notices();
     notices.listen(
-        new Notices.Listener() {
+        new ClusterBus.Listener() {
           @Override
           public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
             return 0;
@@ -266,7 +266,7 @@ class ExpiryClusterTest {
           public void onChanged(EntryId key, RequestId writer) {}
         });
     cluster.call(
-        done -> notices.want(1L << Notices.EXPIRED, List.of(), () -> done.accept(true)),
+        done -> notices.want(1L << ClusterBus.EXPIRED, List.of(), () -> done.accept(true)),
         "interest");
   }
 

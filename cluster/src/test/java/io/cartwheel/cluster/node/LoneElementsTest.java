@@ -13,15 +13,15 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.RequestId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ class LoneElementsTest {
   private record Where(int place) implements TestUpdate.OfElements {
     @Override
     public byte[] run(List<Draft> keys, List<Event> events) {
-      return new byte[] {(byte) keys.get(0).occasion().coordinator().place()};
+      return new byte[] {(byte) keys.get(0).execution().coordinator().place()};
     }
 
     @Override
@@ -125,7 +125,8 @@ class LoneElementsTest {
   void ownerThatLacksAnElement_isNotCountedAsACopy() {
     List<Coordinator.Span> spans =
         List.of(
-            Coordinator.Span.of(KEY, 3), new Coordinator.Span(Place.of(KEY), Place.END, 3, null));
+            Coordinator.Span.of(KEY, 3),
+            new Coordinator.Span(StorageKey.of(KEY), StorageKey.END, 3, null));
     leaveAGap();
     spans.forEach(span -> assertEquals(2, copies(span)));
     closeTheGap();
@@ -135,9 +136,9 @@ class LoneElementsTest {
   @Test
   void writeIsToldOnce_andAnElementThatComesAloneOnceMore() {
     List<EntryId> changed = new ArrayList<>();
-    Notices notices = nodes.get(1).node.notices();
+    ClusterBus notices = nodes.get(1).node.notices();
     notices.listen(
-        new Notices.Listener() {
+        new ClusterBus.Listener() {
           @Override
           public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
             return 0;

@@ -6,9 +6,9 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.cluster.version.VersionVector;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class MovesTest {
       Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 100 : 1);
 
   /** Of nodes that have ever been there. */
-  private static final int MOST_NODES = 8;
+  private static final int MAX_NODES = 8;
 
   @TempDir Path directory;
 
@@ -99,7 +99,7 @@ class MovesTest {
     return serving;
   }
 
-  private static Seat seat(SimulatedCluster.Machine at, SimulatedCluster.Machine of) {
+  private static MemberState seat(SimulatedCluster.Machine at, SimulatedCluster.Machine of) {
     return at.node.ring().admin().seats().stream()
         .filter(seat -> seat.name().equals(of.name()))
         .findFirst()
@@ -116,16 +116,16 @@ class MovesTest {
     SimulatedCluster.Machine asked = members.get(random.nextInt(members.size()));
     SimulatedCluster.Machine changed = members.get(random.nextInt(members.size()));
     int what = random.nextInt(members.size() < 3 ? 1 : 4);
-    Seat plan;
-    if (what <= 1 && cluster.size() < MOST_NODES) {
+    MemberState plan;
+    if (what <= 1 && cluster.size() < MAX_NODES) {
       SimulatedCluster.Machine newcomer = cluster.add();
       newcomer.start();
       cluster.await(() -> seat(asked, newcomer) != null, "newcomer");
-      plan = seat(asked, newcomer).plan(Seat.Status.MEMBER, 1 + random.nextInt(2));
+      plan = seat(asked, newcomer).plan(MemberState.Status.MEMBER, 1 + random.nextInt(2));
     } else if (what == 2 && changed.index != 0 && members.size() >= least) {
-      plan = seat(asked, changed).plan(Seat.Status.LEAVING, 1);
+      plan = seat(asked, changed).plan(MemberState.Status.LEAVING, 1);
     } else {
-      plan = seat(asked, changed).plan(Seat.Status.MEMBER, 1 + random.nextInt(4));
+      plan = seat(asked, changed).plan(MemberState.Status.MEMBER, 1 + random.nextInt(4));
     }
     asked.node.ring().admin().say(plan, () -> {});
     cluster.time.advanceMillis(500);
@@ -149,7 +149,7 @@ class MovesTest {
     for (int i = 0; i < cluster.size(); i++) {
       RingView ring = cluster.machine(i).node.ring();
       Ownership ownership = ring.ownership();
-      if (ring.admin().seats().stream().anyMatch(s -> s.status() == Seat.Status.LEAVING)
+      if (ring.admin().seats().stream().anyMatch(s -> s.status() == MemberState.Status.LEAVING)
           || (ownership != null
               && !ownership.all().allMatch(o -> o.committed().equals(o.wanted())))) {
         return false;

@@ -11,7 +11,7 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
@@ -35,7 +35,7 @@ class NoticesTest {
   /** What the first node has heard. */
   private final List<String> heard = new ArrayList<>();
 
-  private final class Ear implements Notices.Listener {
+  private final class Ear implements ClusterBus.Listener {
     @Override
     public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
       heard.add(text(payload));
@@ -71,7 +71,7 @@ class NoticesTest {
     cluster.close();
   }
 
-  private Notices at(int node) {
+  private ClusterBus at(int node) {
     return cluster.machine(node).node.notices();
   }
 
@@ -163,7 +163,7 @@ class NoticesTest {
   void expiry_isToldOnceAndAtOnce_alsoIfTheKeyIsOlderThanTheInterest() {
     start();
     setFor("old", 700);
-    want(1L << Notices.EXPIRED);
+    want(1L << ClusterBus.EXPIRED);
     setFor("new", 1_000);
     setFor("saved", 1_000);
     write("saved", TestUpdates.set("for good"));

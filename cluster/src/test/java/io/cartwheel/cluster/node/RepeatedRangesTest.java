@@ -135,7 +135,7 @@ class RepeatedRangesTest {
   /** Each element counts once in the index, and once more if its row is read. */
   private int rowsRead() {
     return Integer.parseInt(
-        query(0, key -> -ranking(key).view(0, FIELDS).size() + key.occasion().work()));
+        query(0, key -> -ranking(key).view(0, FIELDS).size() + key.execution().work()));
   }
 
   private static Object fill(Draft key, String value) {

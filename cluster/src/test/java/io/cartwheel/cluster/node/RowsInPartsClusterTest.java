@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many entries of one position travel between replicas as many entries of many do. */
 class RowsInPartsClusterTest {
   /** What one answer to a comparison may bring, and one entry more. */
-  private static final int MOST_BYTES = (256 << 10) + (64 << 10);
+  private static final int MAX_BYTES = (256 << 10) + (64 << 10);
 
   @TempDir Path directory;
 
@@ -109,7 +109,7 @@ class RowsInPartsClusterTest {
       cluster.onMessage =
           message -> {
             int bytes = Wire.bytes(message).length;
-            assertTrue(bytes <= MOST_BYTES, bytes + " bytes of " + message.getClass());
+            assertTrue(bytes <= MAX_BYTES, bytes + " bytes of " + message.getClass());
             if (message instanceof CompareRows) {
               comparisons.add(message);
             }

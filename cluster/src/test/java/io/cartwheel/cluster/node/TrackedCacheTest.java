@@ -3,12 +3,12 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspaces;
-import io.cartwheel.cluster.ring.Seat;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class TrackedCacheTest {
    * Reads again at once what is invalidated, from one replica: so it finds old values if anybody
    * can.
    */
-  private static final class Cache implements Notices.Listener {
+  private static final class Cache implements ClusterBus.Listener {
     private final SimulatedCluster cluster;
     private final Node node;
     private final boolean byPrefix;
@@ -173,7 +173,7 @@ class TrackedCacheTest {
       default -> {
         RingAdmin admin = other.node.ring().admin();
         admin.say(
-            admin.seats().get(other.index).plan(Seat.Status.MEMBER, 1 + random.nextInt(4)),
+            admin.seats().get(other.index).plan(MemberState.Status.MEMBER, 1 + random.nextInt(4)),
             () -> admin.commit(() -> {}));
       }
     }

@@ -28,12 +28,12 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.PartitionTable.Entry;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -66,13 +66,13 @@ final class ReplicaNode {
   final List<Message> replies = new ArrayList<>();
 
   private final List<FakeEventLoop> loops = new ArrayList<>();
-  private final Minter minter;
+  private final DotAllocator dots;
   private long sequence;
 
   ReplicaNode(long seed, StorageEngine engine) {
     time = new SimulatedTime(seed);
     clock = new HybridClock(time);
-    minter = new Minter(time.newRandom(), seed);
+    dots = new DotAllocator(time.newRandom(), seed);
     for (int i = 0; i < SHARDS; i++) {
       loops.add(time.newLoop());
     }
@@ -170,10 +170,10 @@ final class ReplicaNode {
 
   private Row stamped(StoredRow stored, String value, long expiryMillis) {
     byte[] bytes = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
-    Minter.NewValue fresh =
-        new Minter.NewValue(
+    DotAllocator.NewValue fresh =
+        new DotAllocator.NewValue(
             bytes, Sibling.STRING, expiryMillis, new RequestId(1, ++sequence), false);
-    return minter.stamp(stored, stored.row().context(), fresh, clock).row();
+    return dots.stamp(stored, stored.row().context(), fresh, clock).row();
   }
 
   long count(List<Integer> partitions) {
@@ -190,7 +190,8 @@ final class ReplicaNode {
   }
 
   Scanned scan(int partition, int limit) {
-    return (Scanned) answer(new Scan(1, partition, 1, Place.startOf(0), Place.END, limit));
+    return (Scanned)
+        answer(new Scan(1, partition, 1, StorageKey.startOf(0), StorageKey.END, limit));
   }
 
   private Message answer(Message question) {

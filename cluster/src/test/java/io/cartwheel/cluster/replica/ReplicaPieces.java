@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.shard.Freshness;
+import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Sender;
 import io.cartwheel.cluster.shard.Shard;
@@ -19,15 +19,15 @@ public final class ReplicaPieces {
    * @param sender gets the answers
    */
   public static ReplicaShard replica(
-      OneShard on, Ring ring, Sender sender, Freshness freshness, long oldestMergeMillis) {
-    return replica(on, on.in(ring, sender), freshness, oldestMergeMillis);
+      OneShard on, Ring ring, Sender sender, InSyncState inSync, long oldestMergeMillis) {
+    return replica(on, on.in(ring, sender), inSync, oldestMergeMillis);
   }
 
   /** The same on a given shard. */
   public static ReplicaShard replica(
-      OneShard on, Shard shard, Freshness freshness, long oldestMergeMillis) {
+      OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
-    return new ReplicaShard(shard, on.disk, on.rows, hints, freshness, oldestMergeMillis);
+    return new ReplicaShard(shard, on.disk, on.rows, hints, inSync, oldestMergeMillis);
   }
 
   /** The shard's rows, by ranges of the ring. */

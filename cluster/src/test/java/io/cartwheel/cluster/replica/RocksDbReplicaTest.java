@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.replica.rows.NodeStore;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
@@ -61,7 +61,7 @@ class RocksDbReplicaTest {
     TreeSet<String> keys = new TreeSet<>();
     for (int partition : ReplicaNode.ALL) {
       Scanned page = node.scan(partition, KEYS);
-      assertEquals(Place.END, page.until());
+      assertEquals(StorageKey.END, page.until());
       page.rows().forEach(row -> keys.add(new String(row.entry().key(), StandardCharsets.UTF_8)));
     }
     return keys.size();

@@ -9,7 +9,7 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class RowComparisonTest {
   private static final long NOW = 1_000_000;
-  private static final Place START = Place.startOf(0);
+  private static final StorageKey START = StorageKey.startOf(0);
 
   /** Entries in their order. */
   private static TreeMap<EntryId, Row> side() {
@@ -78,7 +78,7 @@ class RowComparisonTest {
     assertEquals(expectedRows, names(found.rows()), "seed " + seed);
     assertEquals(
         expectedWanted, found.wanted().stream().map(EntryId::toString).toList(), "seed " + seed);
-    assertEquals(Place.END, found.until());
+    assertEquals(StorageKey.END, found.until());
     for (KeyedRow row : found.rows()) {
       assertEquals(ours.get(row.entry()), row.row(), "rows are sent whole");
     }
@@ -103,7 +103,7 @@ class RowComparisonTest {
     }
     List<String> rows = new ArrayList<>();
     List<String> wanted = new ArrayList<>();
-    Place from = START;
+    StorageKey from = START;
     int pages = 0;
     do {
       RowComparison page =
@@ -114,7 +114,7 @@ class RowComparisonTest {
       page.wanted().forEach(id -> wanted.add(id.toString()));
       from = page.until();
       pages++;
-    } while (!from.equals(Place.END));
+    } while (!from.equals(StorageKey.END));
 
     assertTrue(pages > 1);
     assertEquals(keys(ours), rows);
@@ -141,16 +141,16 @@ class RowComparisonTest {
     return i % 2 == 0 ? new Key(name) : new ElementId(new byte[] {'h'}, name);
   }
 
-  private static Map<EntryId, Row> from(TreeMap<EntryId, Row> rows, Place from) {
+  private static Map<EntryId, Row> from(TreeMap<EntryId, Row> rows, StorageKey from) {
     TreeMap<EntryId, Row> rest = new TreeMap<>(rows);
     rest.keySet().removeIf(from::isAfter);
     return rest;
   }
 
-  private static CompareRows asked(Map<EntryId, Row> rows, Place from, boolean full) {
+  private static CompareRows asked(Map<EntryId, Row> rows, StorageKey from, boolean full) {
     List<KeyedRow> told = new ArrayList<>();
     rows.forEach((id, row) -> told.add(new KeyedRow(id, row.versionsOnly())));
-    return new CompareRows(1, 0, 1, from, Place.END, told, full);
+    return new CompareRows(1, 0, 1, from, StorageKey.END, told, full);
   }
 
   private static List<String> keys(Map<EntryId, Row> rows) {
@@ -178,7 +178,7 @@ class RowComparisonTest {
 
       @Override
       public byte[] key() {
-        return Place.bytesOf(present.getKey());
+        return StorageKey.bytesOf(present.getKey());
       }
 
       @Override

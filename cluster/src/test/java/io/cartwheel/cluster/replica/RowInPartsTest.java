@@ -11,7 +11,7 @@ import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -47,7 +47,7 @@ class RowInPartsTest {
   private void store(List<? extends EntryId> entries) {
     byte[] row = RowCodec.encode(shard.overwritten(StoredRow.ABSENT, "v"));
     try (WriteBatch batch = engine.newBatch()) {
-      entries.forEach(id -> batch.put(NodeStore.ROWS, Place.bytesOf(id), row));
+      entries.forEach(id -> batch.put(NodeStore.ROWS, StorageKey.bytesOf(id), row));
       engine.write(batch, Durability.BUFFERED);
     }
   }
@@ -94,7 +94,7 @@ class RowInPartsTest {
     Scanned page = node.scan(HASH.partition(ReplicaNode.PARTITIONS), 10);
 
     assertEquals(1, page.rows().size());
-    assertEquals(Place.END, page.until());
+    assertEquals(StorageKey.END, page.until());
     assertTrue(engine.walked < 300, engine.walked + " entries were read");
   }
 
@@ -104,12 +104,12 @@ class RowInPartsTest {
     store(entries);
     RowRanges ranges = new RowRanges(shard.rows, shard.disk, shard.loop);
     List<EntryId> told = new ArrayList<>();
-    Place from = Place.startOf(0);
+    StorageKey from = StorageKey.startOf(0);
     int pages = 0;
-    while (!from.equals(Place.END)) {
+    while (!from.equals(StorageKey.END)) {
       List<RowRanges.Page> answer = new ArrayList<>();
-      Place begin = from;
-      shard.loop.execute(() -> ranges.versions(begin, Place.END, key -> true, answer::add));
+      StorageKey begin = from;
+      shard.loop.execute(() -> ranges.versions(begin, StorageKey.END, key -> true, answer::add));
       shard.time.advanceMillis(20);
       assertTrue(answer.get(0).rows().size() <= RowRanges.MAX_ROWS);
       answer.get(0).rows().forEach(row -> told.add(row.entry()));

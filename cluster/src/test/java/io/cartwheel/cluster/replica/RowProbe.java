@@ -4,7 +4,7 @@ import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Table;
 
@@ -23,7 +23,7 @@ public final class RowProbe {
 
   /** Where an entry is stored. */
   public static byte[] rowKey(EntryId entry) {
-    return Place.bytesOf(entry);
+    return StorageKey.bytesOf(entry);
   }
 
   /** A stored hint in words. */

@@ -19,7 +19,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.PartitionTable.Entry;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class ScanTest {
   private static final NodeName SELF = new NodeName("self");
   private static final int PARTITIONS = 4;
-  private static final Place START = Place.startOf(0);
+  private static final StorageKey START = StorageKey.startOf(0);
 
   private static final PartitionTable TABLE =
       new PartitionTable(
@@ -75,11 +75,11 @@ class ScanTest {
   @Test
   void page_showsVersionsAndNoValues() {
     storeKeys(1);
-    Scanned page = scan(key("k0").partition(PARTITIONS), START, Place.END, 10);
+    Scanned page = scan(key("k0").partition(PARTITIONS), START, StorageKey.END, 10);
 
     Sibling sibling = page.rows().get(0).row().siblings().get(0);
     assertEquals(Sibling.Form.OMITTED, sibling.form());
-    assertEquals(Place.END, page.until());
+    assertEquals(StorageKey.END, page.until());
   }
 
   @Test
@@ -87,7 +87,7 @@ class ScanTest {
     OneShard fast = new OneShard(new SimulatedTime(1), new FakeEngine(), row -> row, Runnable::run);
     ReplicaShard reader = replica(fast);
     Key staged = key("k");
-    Scan all = new Scan(1, staged.partition(PARTITIONS), 1, START, Place.END, 10);
+    Scan all = new Scan(1, staged.partition(PARTITIONS), 1, START, StorageKey.END, 10);
     fast.loop.execute(
         () -> {
           fast.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
@@ -101,7 +101,7 @@ class ScanTest {
   @Test
   void page_isNotShownBeforeItsRowsAreOnTheDisk() {
     Key synced = key("always:k");
-    Scan all = new Scan(1, synced.partition(PARTITIONS), 1, START, Place.END, 10);
+    Scan all = new Scan(1, synced.partition(PARTITIONS), 1, START, StorageKey.END, 10);
     List<Integer> shownBefore = new ArrayList<>();
     shard.loop.execute(
         () -> {
@@ -123,17 +123,17 @@ class ScanTest {
     int partition = first.partition(PARTITIONS);
     List<Key> wanted = new ArrayList<>(keys.subList(100, 110));
     wanted.removeIf(k -> k.partition(PARTITIONS) != partition);
-    Place begin = Place.of(first);
-    Place end = Place.of(wanted.get(wanted.size() - 1));
+    StorageKey begin = StorageKey.of(first);
+    StorageKey end = StorageKey.of(wanted.get(wanted.size() - 1));
 
     Scanned page = scan(partition, begin, end, 1_000);
 
     assertEquals(wanted.size() - 1, page.rows().size(), "the end is exclusive");
     assertEquals(end, page.until());
     assertEquals(List.of(), scan(partition, end, begin, 10).rows());
-    Scanned beyond = scan(0, Place.of(keys.get(199)), Place.END, 10);
+    Scanned beyond = scan(0, StorageKey.of(keys.get(199)), StorageKey.END, 10);
     assertEquals(List.of(), beyond.rows(), "a range after the partition");
-    assertEquals(Place.END, beyond.until());
+    assertEquals(StorageKey.END, beyond.until());
   }
 
   @Test
@@ -141,7 +141,7 @@ class ScanTest {
     List<Key> keys = SharedPosition.keys();
     try (WriteBatch batch = shard.engine.newBatch()) {
       byte[] row = RowCodec.encode(shard.overwritten(StoredRow.ABSENT, "v"));
-      keys.forEach(key -> batch.put(NodeStore.ROWS, Place.bytesOf(key), row));
+      keys.forEach(key -> batch.put(NodeStore.ROWS, StorageKey.bytesOf(key), row));
       shard.engine.write(batch, Durability.BUFFERED);
     }
     for (int limit : new int[] {1, 3, 10, 11}) {
@@ -162,7 +162,7 @@ class ScanTest {
       shard.engine.write(batch, Durability.BUFFERED);
     }
 
-    assertEquals(3, scan(0, START, Place.END, 1_000).rows().size());
+    assertEquals(3, scan(0, START, StorageKey.END, 1_000).rows().size());
   }
 
   /** The stored form of a key that takes a third of a page. */
@@ -179,7 +179,7 @@ class ScanTest {
     shard.loop.execute(
         () -> {
           for (int i = 0; i <= ReplicaShard.MAX_SCANS; i++) {
-            ask(new Scan(i, 0, 1, START, Place.END, 10));
+            ask(new Scan(i, 0, 1, START, StorageKey.END, 10));
           }
         });
     shard.time.settle();
@@ -188,13 +188,13 @@ class ScanTest {
     shard.time.advanceMillis(10);
     assertEquals(ReplicaShard.MAX_SCANS + 1, replies.size());
     assertEquals(0, shard.engine.openIterators);
-    assertEquals(Place.END, scan(0, START, Place.END, 10).until(), "there is room again");
+    assertEquals(StorageKey.END, scan(0, START, StorageKey.END, 10).until(), "there is room again");
   }
 
   @Test
   void failedWalk_breaksTheDisk() {
     shard.engine.failsReads = true;
-    shard.loop.execute(() -> ask(new Scan(1, 0, 1, START, Place.END, 10)));
+    shard.loop.execute(() -> ask(new Scan(1, 0, 1, START, StorageKey.END, 10)));
     shard.time.advanceMillis(10);
 
     assertEquals(1, shard.broken.size());
@@ -225,9 +225,9 @@ class ScanTest {
   /** All keys of a partition, page by page. */
   private List<String> walk(int partition, int limit) {
     List<String> found = new ArrayList<>();
-    Place from = START;
-    while (!from.equals(Place.END)) {
-      Scanned page = scan(partition, from, Place.END, limit);
+    StorageKey from = START;
+    while (!from.equals(StorageKey.END)) {
+      Scanned page = scan(partition, from, StorageKey.END, limit);
       assertTrue(page.rows().size() <= limit);
       page.rows().forEach(row -> found.add(row.entry().toString()));
       from = page.until();
@@ -235,7 +235,7 @@ class ScanTest {
     return found;
   }
 
-  private Scanned scan(int partition, Place from, Place to, int limit) {
+  private Scanned scan(int partition, StorageKey from, StorageKey to, int limit) {
     replies.clear();
     shard.loop.execute(() -> ask(new Scan(1, partition, 1, from, to, limit)));
     shard.time.advanceMillis(10);

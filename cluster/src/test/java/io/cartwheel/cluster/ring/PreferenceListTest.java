@@ -146,7 +146,7 @@ class PreferenceListTest {
     for (int racks = 0; racks < 6; racks++) {
       for (int count = 1; count < 12; count++) {
         List<Member> members = Members.inRacks(count, racks);
-        List<NodeName> holders = Claim.holders(members, 3, 64, List.of());
+        List<NodeName> holders = Placement.holders(members, 3, 64, List.of());
         for (int p = 0; p < 64; p++) {
           for (int n = 1; n <= Math.min(4, count); n++) {
             assertEquals(

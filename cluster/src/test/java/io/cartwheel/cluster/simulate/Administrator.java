@@ -2,8 +2,8 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.ring.Seat;
-import io.cartwheel.cluster.ring.Seat.Status;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.MemberState.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Whoever has left is taken away, and its machine may come back as a new node.
  */
 final class Administrator {
-  private static final int MOST_WEIGHT = 4;
+  private static final int MAX_WEIGHT = 4;
   private static final long MILLI = 1_000_000;
   private static final long LOOK_MILLIS = 200;
 
@@ -65,7 +65,7 @@ final class Administrator {
     if (random.nextBoolean()) {
       candidates.removeIf(
           machine -> {
-            Seat known = seat(asked, machine);
+            MemberState known = seat(asked, machine);
             return known == null || known.status() != Status.WAITING;
           });
     }
@@ -73,12 +73,12 @@ final class Administrator {
       candidates.addAll(machines);
     }
     Machine changed = candidates.get(random.nextInt(candidates.size()));
-    Seat seat = seat(asked, changed);
+    MemberState seat = seat(asked, changed);
     if (seat == null) {
       return false;
     }
     RingAdmin admin = asked.node.ring().admin();
-    int weight = random.nextInt(1, MOST_WEIGHT + 1);
+    int weight = random.nextInt(1, MAX_WEIGHT + 1);
     if (seat.status() == Status.WAITING) {
       if (lasting.size() >= plan.partitions()) {
         return false;
@@ -98,7 +98,7 @@ final class Administrator {
     return true;
   }
 
-  private static Seat seat(Machine asked, Machine of) {
+  private static MemberState seat(Machine asked, Machine of) {
     return asked.node.ring().admin().seats().stream()
         .filter(seat -> seat.name().value().equals(of.toString()))
         .findFirst()
@@ -121,7 +121,7 @@ final class Administrator {
   /** At times the newcomer takes the place of another node. */
   private void replace(RingAdmin admin, Machine asked) {
     Machine old = machines.get(random.nextInt(machines.size()));
-    Seat seat = seat(asked, old);
+    MemberState seat = seat(asked, old);
     if (random.nextInt(3) == 0
         && seat != null
         && mayGo(admin, old)
@@ -130,7 +130,7 @@ final class Administrator {
     }
   }
 
-  private void letGo(RingAdmin admin, Seat seat, Machine machine) {
+  private void letGo(RingAdmin admin, MemberState seat, Machine machine) {
     lasting.remove(machine);
     if (plan.has(Fault.REMOVED) && random.nextBoolean()) {
       counts.add(Fault.REMOVED);

@@ -16,7 +16,7 @@ final class Ambush implements FaultInjector.Watcher {
   private static final long WAKING_LOOK_NANOS = 20_000;
 
   /** Within it what the one write has sent by other links is there when the next one comes. */
-  private static final long MOST_PAUSE_NANOS = 50_000_000;
+  private static final long MAX_PAUSE_NANOS = 50_000_000;
 
   private final Plan plan;
   private final SimulatedTime time;
@@ -85,7 +85,7 @@ final class Ambush implements FaultInjector.Watcher {
 
   private void setAfterwards(Machine at, String key) {
     if (plan.isMild()) {
-      long pauseNanos = random.nextLong(MOST_PAUSE_NANOS);
+      long pauseNanos = random.nextLong(MAX_PAUSE_NANOS);
       time.after(pauseNanos, () -> setIfRunning(at, key));
     } else {
       setIfRunning(at, key);

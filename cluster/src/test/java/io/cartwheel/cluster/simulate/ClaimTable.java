@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.message.RingCodec;
-import io.cartwheel.cluster.ring.Claim;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Placement;
 import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * How evenly the load lies on the nodes, by the way the ring is cut up and given out: the table of
- * DeCandia et al., "Dynamo", 2007, section 6.2 (figure 8), with {@link Claim} beside it. Efficiency
- * is the mean load of a node over that of the busiest one.
+ * DeCandia et al., "Dynamo", 2007, section 6.2 (figure 8), with {@link Placement} beside it.
+ * Efficiency is the mean load of a node over that of the busiest one.
  */
 final class ClaimTable {
   static final int NODES = 30;

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 final class ElementOracle {
   /** Wrong clocks are no further apart. */
-  private static final long MOST_APART_MILLIS = 60_000;
+  private static final long MAX_APART_MILLIS = 60_000;
 
   final ElementHistory history;
   final ElementCopies copies;
@@ -42,7 +42,7 @@ final class ElementOracle {
 
   private long latestMillis() {
     latestMillis = Math.max(latestMillis, run.nowMillis());
-    return latestMillis + (run.plan().clocksAreRight() ? 0 : MOST_APART_MILLIS);
+    return latestMillis + (run.plan().clocksAreRight() ? 0 : MAX_APART_MILLIS);
   }
 
   private Keyspace keyspaceOf(String key) {

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Head;
 import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
@@ -125,7 +125,7 @@ final class ElementRemains {
       ElementIndex anew = emptyIndex();
       rows.forEach(
           (id, row) -> anew.tryFollow(List.of(new RowChange(id.element(), Row.EMPTY, row))));
-      if (!Head.agrees(head, anew, run.nowMillis())) {
+      if (!CollectionMetadata.agrees(head, anew, run.nowMillis())) {
         return "a head at odds with its elements";
       }
       if (anew.nextExpiryMillis() <= run.nowMillis()) {

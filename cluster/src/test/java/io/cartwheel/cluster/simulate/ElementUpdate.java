@@ -26,7 +26,7 @@ final class ElementUpdate implements TestUpdate {
   private static final int SOME_NAMES = 14;
   private static final int MANY_NAMES = 60;
   private static final String PADDING = "_".repeat(150);
-  private static final int MOST_AT_ONCE = 24;
+  private static final int MAX_AT_ONCE = 24;
   private static final long LONGEST_LIFE_MILLIS = 4_000;
   private static final long BEYOND_THE_RUN_MILLIS = 3_600_000;
 
@@ -102,7 +102,7 @@ final class ElementUpdate implements TestUpdate {
     for (Draft draft : drafts) {
       Visit visit =
           oracle.history.begin(
-              request, History.text(draft.key().bytes()), place, draft.occasion().nowMillis());
+              request, History.text(draft.key().bytes()), place, draft.execution().nowMillis());
       keys.add(new WatchedDraft(draft, visit, oracle.history));
     }
     if (readsAll) {
@@ -113,7 +113,7 @@ final class ElementUpdate implements TestUpdate {
       key.delete();
     }
     if (keys.stream().allMatch(one -> one.takes(request.elements))) {
-      int count = 1 + random.nextInt(isLarge && random.nextInt(4) == 0 ? MOST_AT_ONCE : 3);
+      int count = 1 + random.nextInt(isLarge && random.nextInt(4) == 0 ? MAX_AT_ONCE : 3);
       switch (request.kind) {
         case ADD, REPLACE -> add(key, count, random);
         case REMOVE -> remove(key, count, random);
@@ -152,7 +152,7 @@ final class ElementUpdate implements TestUpdate {
     long rank = isAtTheOtherEnd(random) ? 0 : items.size();
     byte[] left = rank == 0 ? null : items.at(rank - 1).name();
     byte[] right = rank == items.size() ? null : items.at(rank).name();
-    return ListPosition.between(left, right, key.occasion().request(), 0, count);
+    return ListPosition.between(left, right, key.execution().request(), 0, count);
   }
 
   private List<ElementValue> remove(WatchedDraft key, int count, SplittableRandom random) {

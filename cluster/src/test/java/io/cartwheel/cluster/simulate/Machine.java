@@ -14,8 +14,8 @@ import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,15 +115,15 @@ final class Machine {
 
   /** Whether it is in the ring, as far as it knows. */
   boolean isMember() {
-    return takesRequests() && node.ring().ownership() != null && isNow(Seat::isMember);
+    return takesRequests() && node.ring().ownership() != null && isNow(MemberState::isMember);
   }
 
   /** Whether it runs, and knows that it is in the ring no more. */
   boolean hasLeft() {
-    return takesRequests() && isNow(seat -> seat.status() == Seat.Status.GONE);
+    return takesRequests() && isNow(seat -> seat.status() == MemberState.Status.GONE);
   }
 
-  private boolean isNow(Predicate<Seat> such) {
+  private boolean isNow(Predicate<MemberState> such) {
     return node.ring().admin().seats().stream()
         .anyMatch(seat -> seat.name().value().equals(toString()) && such.test(seat));
   }

@@ -2,10 +2,10 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -118,9 +118,9 @@ final class ObservedRing {
   }
 
   private boolean hasSettled(Machine machine) {
-    List<Seat> seats = machine.node.ring().admin().seats();
+    List<MemberState> seats = machine.node.ring().admin().seats();
     Ownership ownership = machine.node.ring().ownership();
-    return seats.stream().noneMatch(seat -> seat.status() == Seat.Status.LEAVING)
+    return seats.stream().noneMatch(state -> state.status() == MemberState.Status.LEAVING)
         && Shares.areFair(ownership, seats, plan.keyspaces().greatestN())
         && ownership
             .all()
@@ -135,7 +135,7 @@ final class ObservedRing {
     if (!plan.has(Fault.MOVED)) {
       return machines;
     }
-    Map<String, Seat> latestSeats = new HashMap<>();
+    Map<String, MemberState> latestSeats = new HashMap<>();
     for (Machine machine : machines) {
       if (machine.isRunning() && machine.node.ring().ownership() != null) {
         machine
@@ -143,13 +143,13 @@ final class ObservedRing {
             .ring()
             .admin()
             .seats()
-            .forEach(seat -> latestSeats.merge(seat.name().value(), seat, Seat::merge));
+            .forEach(state -> latestSeats.merge(state.name().value(), state, MemberState::merge));
       }
     }
     List<Machine> members = new ArrayList<>();
     for (Machine machine : machines) {
-      Seat seat = latestSeats.get(machine.toString());
-      if (seat == null ? machine.index < plan.nodes() : seat.isMember()) {
+      MemberState state = latestSeats.get(machine.toString());
+      if (state == null ? machine.index < plan.nodes() : state.isMember()) {
         members.add(machine);
       }
     }

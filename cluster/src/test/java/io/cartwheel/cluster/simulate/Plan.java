@@ -146,7 +146,7 @@ record Plan(
   private static final int COLLECTIONS_ONE_IN = 5;
   private static final int COUNTERS_ONE_IN = 10;
   private static final int PIPELINES_ONE_IN = 5;
-  private static final int MOST_SPARES = 2;
+  private static final int MAX_SPARES = 2;
   private static final int REMOVES_ONE_IN = 2;
   private static final int NEVER_SYNCS_ONE_IN = 3;
   private static final int MISSES_DELETES_ONE_IN = 3;
@@ -266,7 +266,7 @@ record Plan(
         faults.clear();
       }
       faults.add(Fault.MOVED);
-      spares = moving.nextInt(MOST_SPARES + 1);
+      spares = moving.nextInt(MAX_SPARES + 1);
       boolean removes = moving.nextInt(REMOVES_ONE_IN) == 0 || given.moves;
       if (spares > 0 && faults.size() > 1 && removes) {
         faults.add(Fault.REMOVED);

@@ -40,7 +40,7 @@ final class Requests {
   private static final double CLOCK_RATE_SLACK = 1.03;
 
   /** This many request timeouts a request may take while nobody is missing. */
-  private static final int MOST_TIMEOUTS = 12;
+  private static final int MAX_TIMEOUTS = 12;
 
   private static final int SCAN_BITS = 50;
 
@@ -256,7 +256,7 @@ final class Requests {
       if (isTooLong(took - held)) {
         oracle.excuses().excuse(Excuse.BUSY);
       }
-      if (isTooLong((took - held) / MOST_TIMEOUTS)) {
+      if (isTooLong((took - held) / MAX_TIMEOUTS)) {
         throw new Violation(
             request
                 + " "

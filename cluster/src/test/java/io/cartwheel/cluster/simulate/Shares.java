@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -15,11 +15,11 @@ final class Shares {
    * Whether each partition is to have all its copies, at members that are to stay, and each of
    * those the share of partitions that its weight gives it.
    */
-  static boolean areFair(Ownership ownership, List<Seat> seats, int copies) {
+  static boolean areFair(Ownership ownership, List<MemberState> seats, int copies) {
     TreeMap<NodeName, Integer> weights = new TreeMap<>();
-    for (Seat seat : seats) {
-      if (seat.status() == Seat.Status.MEMBER) {
-        weights.put(seat.name(), seat.member().weight());
+    for (MemberState state : seats) {
+      if (state.status() == MemberState.Status.MEMBER) {
+        weights.put(state.name(), state.member().weight());
       }
     }
     int wanted = Math.min(copies, weights.size());

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.Score;
 import io.cartwheel.cluster.version.Sibling;
@@ -48,8 +48,8 @@ final class WatchedDraft {
     return draft.elements(ElementKind.SCORE).byValue();
   }
 
-  Occasion occasion() {
-    return draft.occasion();
+  ExecutionContext execution() {
+    return draft.execution();
   }
 
   /** Also the elements that a greater type hides. */

@@ -72,7 +72,7 @@ class OutboxTest {
   private static List<Frame> drain(Outbox outbox) {
     List<Frame> frames = new ArrayList<>();
     for (Outbox.Piece piece = outbox.poll(); piece != null; piece = outbox.poll()) {
-      outbox.onLeft(piece.room());
+      outbox.onLeft(piece.budget());
       frames.addAll(frames(piece.buffer()));
     }
     return frames;
@@ -182,9 +182,10 @@ class OutboxTest {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 20; round++) {
       Outbox outbox = outbox(64 << 20);
-      ReceivedRoom room = new ReceivedRoom(160L * CHUNK);
-      ReceivedRoom.Share share = new ReceivedRoom.Share();
-      Reassembly reassembly = new Reassembly(8 * CHUNK, room, share, Runnable::run, new Verdicts());
+      ReceiveBudget budget = new ReceiveBudget(160L * CHUNK);
+      ReceiveBudget.Share share = new ReceiveBudget.Share();
+      Reassembly reassembly =
+          new Reassembly(8 * CHUNK, budget, share, Runnable::run, new Verdicts());
       int count = 1 + random.nextInt(10);
       boolean[] there = new boolean[count];
       int[] sizes = new int[count];
@@ -195,7 +196,7 @@ class OutboxTest {
       for (Frame frame : drain(outbox)) {
         byte[] whole = reassembly.add(frame.body(), false);
         if (whole != null) {
-          room.giveBack(share, whole.length);
+          budget.giveBack(share, whole.length);
           int i = whole[0];
           assertFalse(there[i], "seed " + seed);
           there[i] = true;
@@ -205,7 +206,7 @@ class OutboxTest {
       for (boolean whole : there) {
         assertTrue(whole, "seed " + seed);
       }
-      assertEquals(0, room.bytes());
+      assertEquals(0, budget.bytes());
     }
   }
 
@@ -236,8 +237,8 @@ class OutboxTest {
   private static Reassembly reassembly(int maxMessageBytes) {
     return new Reassembly(
         maxMessageBytes,
-        new ReceivedRoom(Long.MAX_VALUE),
-        new ReceivedRoom.Share(),
+        new ReceiveBudget(Long.MAX_VALUE),
+        new ReceiveBudget.Share(),
         Runnable::run,
         new Verdicts());
   }
@@ -272,23 +273,23 @@ class OutboxTest {
 
   @Test
   void reassembly_dropsWhatItHasNoRoomForAndTakesWhatComesBesideAndAfter() {
-    ReceivedRoom room = new ReceivedRoom(10L * CHUNK);
-    ReceivedRoom.Share share = new ReceivedRoom.Share();
+    ReceiveBudget budget = new ReceiveBudget(10L * CHUNK);
+    ReceiveBudget.Share share = new ReceiveBudget.Share();
     Verdicts refused = new Verdicts();
-    Reassembly reassembly = new Reassembly(20 * CHUNK, room, share, Runnable::run, refused);
+    Reassembly reassembly = new Reassembly(20 * CHUNK, budget, share, Runnable::run, refused);
     assertNull(reassembly.add(chunk(1, 4 * CHUNK, CHUNK), false));
     assertNull(reassembly.add(chunk(2, 4 * CHUNK, CHUNK), false));
     assertEquals(1, refused.size(), "the second finds no room");
     assertNull(reassembly.add(chunk(3, Integer.MAX_VALUE, CHUNK), false));
     assertEquals(2, refused.size(), "nor does what is longer than any message");
-    assertEquals(5L * CHUNK, room.bytes());
+    assertEquals(5L * CHUNK, budget.bytes());
     assertNull(reassembly.add(chunk(2, 0, 4 * CHUNK), false), "dropped to its end");
     assertEquals(5 * CHUNK, reassembly.add(chunk(1, 0, 4 * CHUNK), false).length);
-    room.giveBack(share, 5L * CHUNK);
+    budget.giveBack(share, 5L * CHUNK);
     assertNull(reassembly.add(chunk(4, 4 * CHUNK, CHUNK), false));
     assertEquals(2, refused.size());
     reassembly.close();
-    assertEquals(0, room.bytes());
+    assertEquals(0, budget.bytes());
   }
 
   @Test
@@ -296,19 +297,19 @@ class OutboxTest {
     for (boolean early : new boolean[] {false, true}) {
       ByteBudget own = new ByteBudget(64L * CHUNK);
       Outbox outbox = new Outbox(UnpooledByteBufAllocator.DEFAULT, own, own, () -> 77);
-      ReceivedRoom room = new ReceivedRoom(10L * CHUNK);
-      ReceivedRoom.Share other = new ReceivedRoom.Share();
-      assertTrue(room.take(other, 5L * CHUNK));
+      ReceiveBudget budget = new ReceiveBudget(10L * CHUNK);
+      ReceiveBudget.Share other = new ReceiveBudget.Share();
+      assertTrue(budget.take(other, 5L * CHUNK));
       Verdicts told = new Verdicts();
-      ReceivedRoom.Share share = new ReceivedRoom.Share();
-      Reassembly reassembly = new Reassembly(20 * CHUNK, room, share, Runnable::run, told);
+      ReceiveBudget.Share share = new ReceiveBudget.Share();
+      Reassembly reassembly = new Reassembly(20 * CHUNK, budget, share, Runnable::run, told);
       assertTrue(outbox.reserve(4 * CHUNK + 1));
       outbox.add(message(4 * CHUNK + 1, 3), 4 * CHUNK + 1, true);
       for (int i = 0; i < (early ? 2 : 5); i++) {
         assertNull(reassembly.add(frames(outbox.poll().buffer()).get(0).body(), true));
       }
       assertEquals(List.of(), told);
-      room.giveBack(other, 5L * CHUNK);
+      budget.giveBack(other, 5L * CHUNK);
       assertEquals(List.of("again 1"), told);
       assertFalse(outbox.isEmpty());
       // What was under way when the word came is dropped, too.
@@ -322,8 +323,8 @@ class OutboxTest {
         whole = reassembly.add(frame.body(), true);
       }
       assertArrayEquals(message(4 * CHUNK + 1, 3), whole);
-      room.giveBack(share, whole.length);
-      assertEquals(0, room.bytes());
+      budget.giveBack(share, whole.length);
+      assertEquals(0, budget.bytes());
       assertEquals(0, own.bytes());
       assertTrue(outbox.isEmpty());
     }
@@ -390,7 +391,7 @@ class OutboxTest {
       assertEquals(Outbox.wireBytes(3 * CHUNK), all.bytes());
       Outbox.Piece piece = outbox.poll();
       piece.buffer().release();
-      outbox.onLeft(piece.room());
+      outbox.onLeft(piece.budget());
     }
     assertEquals(0, all.bytes());
   }

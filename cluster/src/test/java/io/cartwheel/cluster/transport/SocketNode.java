@@ -134,7 +134,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
       return this;
     }
 
-    Builder rooms(long sentBytes, long receivedBytes) {
+    Builder budgets(long sentBytes, long receivedBytes) {
       maxSentBytes = sentBytes;
       maxReceivedBytes = receivedBytes;
       return this;

@@ -27,10 +27,10 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RowBenchmark {
   private static final String TEXT = "x".repeat(100);
 
-  private final Minter minter = new Minter(new SplittableRandom(1), 1);
+  private final DotAllocator dots = new DotAllocator(new SplittableRandom(1), 1);
   private final HybridClock clock = new HybridClock(new SystemClock());
-  private final Minter.NewValue written =
-      new Minter.NewValue(
+  private final DotAllocator.NewValue written =
+      new DotAllocator.NewValue(
           TEXT.getBytes(java.nio.charset.StandardCharsets.US_ASCII),
           Sibling.STRING,
           Sibling.NO_EXPIRY,
@@ -45,7 +45,7 @@ public class RowBenchmark {
 
   @Benchmark
   public StoredRow stamp() {
-    stored = minter.stamp(stored, stored.row().context(), written, clock);
+    stored = dots.stamp(stored, stored.row().context(), written, clock);
     return stored;
   }
 

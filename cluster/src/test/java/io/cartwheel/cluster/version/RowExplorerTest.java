@@ -26,9 +26,9 @@ class RowExplorerTest {
   /** The usual scheme: the actor is the process, and the row's context tells the next counter. */
   private static final LongFunction<Stamper> WITHOUT_LOCAL_FIELD =
       process -> {
-        Minter minter = new Minter(new SplittableRandom(process), process);
+        DotAllocator dots = new DotAllocator(new SplittableRandom(process), process);
         return RowWorld.with(
-            minter,
+            dots,
             (stored, past) -> {
               long known = stored.row().context().join(past).counterOf(process + 1);
               return new StoredRow(stored.row(), new StoredRow.Mint(process + 1, known, process));
@@ -38,11 +38,10 @@ class RowExplorerTest {
   /** The counter of a process runs on, whatever becomes of the row. */
   private static final LongFunction<Stamper> COUNTER_RUNS_ON =
       process -> {
-        Minter minter = new Minter(new SplittableRandom(process), process);
+        DotAllocator dots = new DotAllocator(new SplittableRandom(process), process);
         StoredRow.Mint[] last = {null};
         return (stored, past, value, clock) -> {
-          StoredRow stamped =
-              minter.stamp(new StoredRow(stored.row(), last[0]), past, value, clock);
+          StoredRow stamped = dots.stamp(new StoredRow(stored.row(), last[0]), past, value, clock);
           last[0] = stamped.mint();
           return stamped;
         };
@@ -52,7 +51,7 @@ class RowExplorerTest {
   private static final LongFunction<Stamper> WITHOUT_PROCESS_RULE =
       process ->
           RowWorld.with(
-              new Minter(new SplittableRandom(process), process),
+              new DotAllocator(new SplittableRandom(process), process),
               (stored, past) ->
                   stored.mint() == null
                       ? stored

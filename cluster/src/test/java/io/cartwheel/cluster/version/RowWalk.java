@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 /** Long random histories of a {@link RowWorld}; a supply of rows that can really arise. */
 public final class RowWalk {
   static final LongFunction<Stamper> REAL =
-      process -> new Minter(new SplittableRandom(process), process)::stamp;
+      process -> new DotAllocator(new SplittableRandom(process), process)::stamp;
 
   private RowWalk() {}
 

@@ -31,9 +31,10 @@ final class RowWorld {
 
   private record Running(Stamper stamper, HybridClock clock) {}
 
-  /** How a process stamps; the real one is a {@link Minter}. */
+  /** How a process stamps; the real one is a {@link DotAllocator}. */
   interface Stamper {
-    StoredRow stamp(StoredRow stored, VersionVector past, Minter.NewValue value, HybridClock clock);
+    StoredRow stamp(
+        StoredRow stored, VersionVector past, DotAllocator.NewValue value, HybridClock clock);
   }
 
   /** The invariant does not hold. */
@@ -131,7 +132,7 @@ final class RowWorld {
         process.stamper.stamp(
             before.stored,
             past.row.context(),
-            new Minter.NewValue(
+            new DotAllocator.NewValue(
                 new byte[] {(byte) id},
                 Sibling.STRING,
                 Sibling.NO_EXPIRY,
@@ -250,8 +251,8 @@ final class RowWorld {
   }
 
   /** A stamper that changes what the real one is given. */
-  static Stamper with(Minter minter, BiFunction<StoredRow, VersionVector, StoredRow> before) {
+  static Stamper with(DotAllocator dots, BiFunction<StoredRow, VersionVector, StoredRow> before) {
     return (stored, past, value, clock) ->
-        minter.stamp(before.apply(stored, past), past, value, clock);
+        dots.stamp(before.apply(stored, past), past, value, clock);
   }
 }

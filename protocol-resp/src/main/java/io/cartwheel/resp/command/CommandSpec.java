@@ -165,7 +165,7 @@ public record CommandSpec(
   /** The subcommand of this name, in any case, without the command's own; or null. */
   public @Nullable CommandSpec subcommand(byte[] word) {
     for (CommandSpec candidate : subcommands) {
-      if (Words.equal(word, candidate.name, name.length() + 1)) {
+      if (Args.equal(word, candidate.name, name.length() + 1)) {
         return candidate;
       }
     }

@@ -41,7 +41,7 @@ public final class CommandTable {
     CommandSpec[] candidates = buckets[bucketOf(name)];
     if (candidates != null) {
       for (CommandSpec candidate : candidates) {
-        if (Words.is(name, candidate.name())) {
+        if (Args.is(name, candidate.name())) {
           return candidate;
         }
       }
@@ -71,7 +71,7 @@ public final class CommandTable {
   private int bucketOf(byte[] name) {
     int hash = 0;
     for (byte b : name) {
-      hash = hash * 31 + Words.lower(b);
+      hash = hash * 31 + Args.lower(b);
     }
     return (hash ^ (hash >>> 10)) & (buckets.length - 1);
   }

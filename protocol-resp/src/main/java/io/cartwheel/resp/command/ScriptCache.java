@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command;
 
-import io.cartwheel.resp.push.Switchboard;
+import io.cartwheel.resp.push.PushRouter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,16 +30,16 @@ public final class ScriptCache {
   private final RecentlyUsed<byte[]> evaluated =
       new RecentlyUsed<>(EVALUATED_BYTES, body -> body.length);
 
-  private final Switchboard switchboard;
+  private final PushRouter router;
 
-  private ScriptCache(Switchboard switchboard) {
-    this.switchboard = switchboard;
+  private ScriptCache(PushRouter router) {
+    this.router = router;
   }
 
   /** An empty one that listens to the other nodes. */
-  public static ScriptCache at(Switchboard switchboard) {
-    ScriptCache cache = new ScriptCache(switchboard);
-    switchboard.listenToNodes(cache::onTold);
+  public static ScriptCache at(PushRouter router) {
+    ScriptCache cache = new ScriptCache(router);
+    router.listenToNodes(cache::onTold);
     return cache;
   }
 
@@ -78,7 +78,7 @@ public final class ScriptCache {
 
   private void tell(byte[] payload, Runnable done) {
     onTold(payload); // At once, for the connection's next command.
-    switchboard.tellNodes(payload, done);
+    router.tellNodes(payload, done);
   }
 
   private void onTold(byte[] payload) {

@@ -8,7 +8,7 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.metrics.FrontMetrics;
-import io.cartwheel.resp.push.Switchboard;
+import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public interface Services {
   PartitionSet scope();
 
   /** What clients are told without having asked. */
-  Switchboard switchboard();
+  PushRouter switchboard();
 
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Allowance {
   /** Below the default attempt timeout: writes that wait longer go to another coordinator. */
-  private static final long MOST_NANOS = 200_000_000;
+  private static final long MAX_NANOS = 200_000_000;
 
   /** Short scripts run whatever others have done. */
   private static final long LEAST_NANOS = 2_000_000;
@@ -33,7 +33,7 @@ final class Allowance {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final ThreadLocal<Allowance> OWN = ThreadLocal.withInitial(Allowance::new);
 
-  private long leftNanos = MOST_NANOS;
+  private long leftNanos = MAX_NANOS;
   private long endedNanos = System.nanoTime();
   private long begunNanos;
   private long begunProcessorNanos;
@@ -53,7 +53,7 @@ final class Allowance {
     own.leftNanos =
         Math.max(
             isForgiving ? LEAST_NANOS : -OVERDRAFT_NANOS,
-            Math.min(MOST_NANOS, own.leftNanos + earnedNanos));
+            Math.min(MAX_NANOS, own.leftNanos + earnedNanos));
     return own;
   }
 
@@ -65,8 +65,8 @@ final class Allowance {
     // The first clock is the cheaper one.
     if (System.nanoTime() - begunNanos > mostNanos
         && processorNanos() - begunProcessorNanos > mostNanos) {
-      throw leftNanos == MOST_NANOS
-          ? Halt.beyond(TimeUnit.NANOSECONDS.toMillis(MOST_NANOS) + " ms of processor time")
+      throw leftNanos == MAX_NANOS
+          ? Halt.beyond(TimeUnit.NANOSECONDS.toMillis(MAX_NANOS) + " ms of processor time")
           : new Halt("BUSY scripts have used up their share of the time; nothing was written");
     }
   }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 /** A growing array that replies are written to. For one thread. */
 public final class ReplySink {
   private static final int FIRST_BYTES = 256;
-  private static final int MOST_USUAL_BYTES = 64 << 10;
+  private static final int MAX_USUAL_BYTES = 64 << 10;
   private static final byte[] NOTHING = {};
   private static final byte[] MIN_LONG =
       Long.toString(Long.MIN_VALUE).getBytes(StandardCharsets.US_ASCII);
@@ -35,7 +35,7 @@ public final class ReplySink {
     int used = size;
     size = 0;
     if (bytes.length > Math.max(keepBytes, FIRST_BYTES)) {
-      usualBytes = Math.min(used, MOST_USUAL_BYTES);
+      usualBytes = Math.min(used, MAX_USUAL_BYTES);
       bytes = NOTHING;
     }
   }

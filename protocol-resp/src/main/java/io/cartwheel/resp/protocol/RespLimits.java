@@ -53,16 +53,16 @@ public record RespLimits(int words, LongSupplier bulkBytes, long wordBytes, long
   /**
    * The usual limits, given how long one value may be.
    *
-   * @param roomBytes how much a command with more than one value may take
+   * @param budgetBytes how much a command with more than one value may take
    */
   public static RespLimits of(
-      long maxValueSizeBytes, LongSupplier protoMaxBulkLenBytes, long roomBytes) {
+      long maxValueSizeBytes, LongSupplier protoMaxBulkLenBytes, long budgetBytes) {
     long wordBytes = Math.min(maxValueSizeBytes, 1 << 30);
     long usual = Math.max(FULL_WORDS * wordBytes, (long) SMALL_WORDS * WORD_OVERHEAD_BYTES);
     return new RespLimits(
         WORDS,
         protoMaxBulkLenBytes,
         wordBytes,
-        Math.max(Math.min(usual, roomBytes), wordBytes + BESIDE_VALUE_BYTES));
+        Math.max(Math.min(usual, budgetBytes), wordBytes + BESIDE_VALUE_BYTES));
   }
 }

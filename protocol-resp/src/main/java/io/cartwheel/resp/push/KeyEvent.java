@@ -1,15 +1,15 @@
 package io.cartwheel.resp.push;
 
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Update;
 import java.util.Locale;
 
 /** What happens to keys, under the names and in the classes of Redis's keyspace notifications. */
 public enum KeyEvent {
-  EXPIRED(Notices.EXPIRED, 'x'),
+  EXPIRED(ClusterBus.EXPIRED, 'x'),
   NEW(1, 'n'),
   KEYMISS(2, 'm'),
-  DEL(Notices.DELETED, 'g'),
+  DEL(ClusterBus.DELETED, 'g'),
   EXPIRE(4, 'g'),
   PERSIST(5, 'g'),
   RENAME_FROM(6, 'g'),
@@ -23,7 +23,7 @@ public enum KeyEvent {
   INCRBYFLOAT(14, '$'),
   SETBIT(15, '$'),
   PFADD(16, '$'),
-  HEXPIRED(Notices.ELEMENTS_EXPIRED, 'h'),
+  HEXPIRED(ClusterBus.ELEMENTS_EXPIRED, 'h'),
   HSET(18, 'h'),
   HDEL(19, 'h'),
   HINCRBY(20, 'h'),

@@ -18,7 +18,7 @@ public final class Tracker {
   /** What a prefix takes besides its bytes. */
   private static final int PREFIX_OVERHEAD_BYTES = 64;
 
-  private final Switchboard board;
+  private final PushRouter board;
   private final Receiver own;
   private final Trackers.Cache cache = this::invalidate;
   private volatile @Nullable TrackingMode mode;
@@ -26,7 +26,7 @@ public final class Tracker {
   private boolean hasOpted;
   private long sizeBytes;
 
-  public Tracker(Switchboard board, Receiver own) {
+  public Tracker(PushRouter board, Receiver own) {
     this.board = board;
     this.own = own;
   }

@@ -97,7 +97,7 @@ public final class Trackers {
     }
   }
 
-  /** As {@link io.cartwheel.cluster.request.Notices.Listener#onChanged}. */
+  /** As {@link io.cartwheel.cluster.request.ClusterBus.Listener#onChanged}. */
   void onChanged(EntryId key, @Nullable RequestId writer) {
     List<Cache> told;
     synchronized (this) {

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.push;
 
-import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.NodeName;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The blocked clients of this node, in one queue for each line that they wait in. A queue holds one
- * place in its {@linkplain Lines line} at the key's coordinator, and gives each call to its oldest
- * idle client. So calls for different keys are served in parallel, and a client joins and leaves
- * without a message as long as others keep the place: what a job costs does not depend on the
- * number of keys that its worker waits for.
+ * place in its {@linkplain BlockingQueues line} at the key's coordinator, and gives each call to
+ * its oldest idle client. So calls for different keys are served in parallel, and a client joins
+ * and leaves without a message as long as others keep the place: what a job costs does not depend
+ * on the number of keys that its worker waits for.
  *
  * <p>Safe for use by all threads.
  */
@@ -32,7 +32,7 @@ public final class WaitQueues {
   /**
    * A little less than the period of renewal, so that a lone client renews at each of its ticks.
    */
-  private static final long FRESH_MICROS = Lines.RENEWAL_MILLIS * 900L;
+  private static final long FRESH_MICROS = BlockingQueues.RENEWAL_MILLIS * 900L;
 
   /** The weight of a client that waits for one key; every number up to 16 divides it. */
   private static final long WHOLE_CLIENT = 720_720;
@@ -43,7 +43,7 @@ public final class WaitQueues {
    * @param keys indexes into the lines that it has joined, ascending; all of one slot
    * @param claims one for each of the keys
    */
-  public record Attempt(List<Integer> keys, List<Lines.Claim> claims) {}
+  public record Attempt(List<Integer> keys, List<BlockingQueues.Claim> claims) {}
 
   /** How a command relates to others that wait for the same keys. */
   public enum Sharing {
@@ -59,8 +59,8 @@ public final class WaitQueues {
   }
 
   private static final class Queue {
-    private final Lines.Line line;
-    private final Lines.Place place;
+    private final BlockingQueues.Line line;
+    private final BlockingQueues.Place place;
     private final boolean isShared;
     private final NavigableSet<Member> idle =
         new TreeSet<>(Comparator.comparingLong(member -> member.arrivalMicros));
@@ -91,7 +91,7 @@ public final class WaitQueues {
 
     private final List<Runnable> followers = new ArrayList<>(0);
 
-    Queue(Lines.Line line, Lines.Place place, boolean isShared) {
+    Queue(BlockingQueues.Line line, BlockingQueues.Place place, boolean isShared) {
       this.line = line;
       this.place = place;
       this.isShared = isShared;
@@ -115,7 +115,7 @@ public final class WaitQueues {
   }
 
   private final InstantSource clock;
-  private final Map<Lines.Line, Queue> joinable = new HashMap<>();
+  private final Map<BlockingQueues.Line, Queue> joinable = new HashMap<>();
   private final Map<Long, Queue> byTicket = new LinkedHashMap<>();
   private long lastTicket;
   private long lastArrivalMicros;
@@ -131,13 +131,13 @@ public final class WaitQueues {
    * @param wake gets the attempt for a call while the member is idle; must only hand it to a loop
    */
   public synchronized Member join(
-      NodeName self, List<Lines.Line> lines, Sharing sharing, Consumer<Attempt> wake) {
+      NodeName self, List<BlockingQueues.Line> lines, Sharing sharing, Consumer<Attempt> wake) {
     boolean isShared = sharing != Sharing.NONE;
     List<Queue> queues = new ArrayList<>(lines.size());
-    for (Lines.Line line : lines) {
+    for (BlockingQueues.Line line : lines) {
       Queue queue = isShared ? joinable.get(line) : null;
       if (queue == null) {
-        queue = new Queue(line, new Lines.Place(self, ++lastTicket), isShared);
+        queue = new Queue(line, new BlockingQueues.Place(self, ++lastTicket), isShared);
         byTicket.put(lastTicket, queue);
         offer(queue);
       }
@@ -284,11 +284,11 @@ public final class WaitQueues {
         attempt = null;
         for (int i = 0; i < ended.keys.size(); i++) {
           Queue queue = queues.get(ended.keys.get(i));
-          Lines.Claim claim = ended.claims.get(i);
+          BlockingQueues.Claim claim = ended.claims.get(i);
           queue.isOpen = open.get(i);
           queue.hasServed = !waits;
           queue.onRequestEnded();
-          if (waits || (claim.isCalled() && claim.nextMicros() != Lines.Claim.NOBODY)) {
+          if (waits || (claim.isCalled() && claim.nextMicros() != BlockingQueues.Claim.NOBODY)) {
             queue.mayHavePlace = true;
             queue.confirmedMicros = nowMicros();
             offer(queue);
@@ -320,7 +320,7 @@ public final class WaitQueues {
      *
      * @return the places that are to be released, by the indexes of their keys
      */
-    public Map<Integer, Lines.Place> leave() {
+    public Map<Integer, BlockingQueues.Place> leave() {
       synchronized (WaitQueues.this) {
         for (int i = 0; attempt != null && i < attempt.keys.size(); i++) {
           Queue queue = queues.get(attempt.keys.get(i));
@@ -328,7 +328,7 @@ public final class WaitQueues {
           queue.isCalled |= attempt.claims.get(i).isCalled();
           queue.onRequestEnded();
         }
-        Map<Integer, Lines.Place> released = new LinkedHashMap<>(0);
+        Map<Integer, BlockingQueues.Place> released = new LinkedHashMap<>(0);
         for (int key = 0; key < queues.size(); key++) {
           Queue queue = queues.get(key);
           queue.setIdle(this, false);
@@ -363,18 +363,18 @@ public final class WaitQueues {
       return attempt;
     }
 
-    private Lines.Claim claim(Queue queue) {
+    private BlockingQueues.Claim claim(Queue queue) {
       boolean isCalled = queue.isCalled;
       queue.isCalled = false;
       queue.requests++;
       long nextMicros = queue.idle.isEmpty() ? nowMicros() : queue.idle.first().arrivalMicros;
       if (isCalled && queue.members == 1) {
         // The request gives the place up if it is served, so nobody may join meanwhile.
-        nextMicros = Lines.Claim.NOBODY;
+        nextMicros = BlockingQueues.Claim.NOBODY;
         joinable.remove(queue.line, queue);
       }
       int others = (int) (queue.idleWeight / WHOLE_CLIENT);
-      return new Lines.Claim(queue.place, arrivalMicros, isCalled, nextMicros, others);
+      return new BlockingQueues.Claim(queue.place, arrivalMicros, isCalled, nextMicros, others);
     }
 
     /** A client needs one element from all its keys together, not one from each. */

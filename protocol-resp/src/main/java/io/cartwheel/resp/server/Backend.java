@@ -3,8 +3,8 @@ package io.cartwheel.resp.server;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Notices;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
@@ -23,7 +23,7 @@ import io.cartwheel.resp.command.ServerFacts;
  */
 public record Backend(
     Coordinator coordinator,
-    Notices notices,
+    ClusterBus notices,
     RingView ring,
     ServerConfig config,
     ServerFacts facts,

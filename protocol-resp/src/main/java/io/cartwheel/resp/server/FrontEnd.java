@@ -7,7 +7,7 @@ import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
-import io.cartwheel.resp.push.Switchboard;
+import io.cartwheel.resp.push.PushRouter;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class FrontEnd {
   private final SessionRegistry registry;
   private final NodeServices services;
   private final NodeServices clusterServices;
-  private final List<LoopShare> shares = new ArrayList<>();
+  private final List<SessionScheduler> shares = new ArrayList<>();
   private volatile boolean closed;
 
   public FrontEnd(
@@ -44,18 +44,18 @@ public final class FrontEnd {
       List<? extends ChannelLoop> loops,
       ServerLimits limits) {
     this.limits = limits;
-    ClientRoom room = new ClientRoom(backend.config()::clientsMaxMemoryBytes);
+    ClientBudget budget = new ClientBudget(backend.config()::clientsMaxMemoryBytes);
     Pause pause = new Pause(backend.clock());
-    this.registry = new SessionRegistry(room, pause);
+    this.registry = new SessionRegistry(budget, pause);
     ServerConfig config = backend.config();
-    Switchboard switchboard =
-        new Switchboard(
+    PushRouter router =
+        new PushRouter(
             backend.notices(),
             config::keyspaceEvents,
-            () -> room.maxBytes() / TRACKED_SHARE,
+            () -> budget.maxBytes() / TRACKED_SHARE,
             registry::client);
-    ScriptCache scripts = ScriptCache.at(switchboard);
-    switchboard.start();
+    ScriptCache scripts = ScriptCache.at(router);
+    router.start();
     this.services =
         new NodeServices(
             backend.coordinator(),
@@ -70,15 +70,16 @@ public final class FrontEnd {
             backend.clock(),
             pause,
             new Monitors(backend.clock()),
-            switchboard,
+            router,
             scripts,
             false);
     this.clusterServices = services.asClusterFace();
     for (ChannelLoop loop : loops) {
-      Window window = new Window(limits.window(), backend.clock().monotonicNanos());
-      LoopShare share = new LoopShare(loop, backend.clock(), room, window);
-      shares.add(share);
-      sweepLater(share);
+      ConcurrencyLimiter window =
+          new ConcurrencyLimiter(limits.window(), backend.clock().monotonicNanos());
+      SessionScheduler scheduler = new SessionScheduler(loop, backend.clock(), budget, window);
+      shares.add(scheduler);
+      sweepLater(scheduler);
     }
     measureLater(shares.get(0), backend.clock());
   }
@@ -99,17 +100,17 @@ public final class FrontEnd {
     if (!registry.enter(services.config().maxClients())) {
       return false;
     }
-    LoopShare share = shares.get(loop);
+    SessionScheduler scheduler = shares.get(loop);
     ClientState.Identity identity =
         new ClientState.Identity(
             registry.nextId(),
             text((InetSocketAddress) channel.remoteAddress()),
             text((InetSocketAddress) channel.localAddress()));
     Session session =
-        new Session(channel, share, clusterFace ? clusterServices : services, limits, identity);
+        new Session(channel, scheduler, clusterFace ? clusterServices : services, limits, identity);
     registry.add(session);
-    share.add(session);
-    channel.pipeline().addLast(new SessionHandler(session, share, registry));
+    scheduler.add(session);
+    channel.pipeline().addLast(new SessionHandler(session, scheduler, registry));
     return true;
   }
 
@@ -119,25 +120,25 @@ public final class FrontEnd {
     return (ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip) + ":" + address.getPort();
   }
 
-  private void sweepLater(LoopShare share) {
-    share.loop.schedule(
+  private void sweepLater(SessionScheduler scheduler) {
+    scheduler.loop.schedule(
         SWEEP_MILLIS,
         () -> {
           if (!closed) {
-            share.onSecond(SLOW_MILLIS);
-            sweepLater(share);
+            scheduler.onSecond(SLOW_MILLIS);
+            sweepLater(scheduler);
           }
         });
   }
 
-  private void measureLater(LoopShare share, Clock clock) {
-    share.loop.schedule(
+  private void measureLater(SessionScheduler scheduler, Clock clock) {
+    scheduler.loop.schedule(
         SWEEP_MILLIS,
         () -> {
           if (!closed) {
             services.frontMetrics().onSecond(clock.monotonicNanos());
             registry.onSecond();
-            measureLater(share, clock);
+            measureLater(scheduler, clock);
           }
         });
   }

@@ -42,7 +42,7 @@ final class Monitors {
     if (!watching.isEmpty()
         && !command.has("admin")
         && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT)) {
-      String line = line(ShownWords.of(command.name(), argv), address);
+      String line = line(RedactedArgs.of(command.name(), argv), address);
       watching.forEach(one -> one.accept(line));
     }
   }

@@ -12,7 +12,7 @@ import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
-import io.cartwheel.resp.push.Switchboard;
+import io.cartwheel.resp.push.PushRouter;
 
 /**
  * The parts of a running node, for its commands.
@@ -34,7 +34,7 @@ record NodeServices(
     Clock clock,
     Pause pause,
     Monitors monitors,
-    Switchboard switchboard,
+    PushRouter switchboard,
     ScriptCache scripts,
     boolean clusterFace)
     implements Services {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One command of a session, from its last byte to its reply. */
 final class PendingCall extends CommandOrder.Ticket
-    implements Call, Transaction.Command, Recipient, ClientRoom.Taker {
+    implements Call, Transaction.Command, Recipient, ClientBudget.Taker {
   private static final int LONG_BYTES = 64 * 1024;
 
   /** What a command costs besides its words. */
@@ -91,10 +91,10 @@ final class PendingCall extends CommandOrder.Ticket
   @Nullable ReplyItems partOf;
 
   /** Whether it is to be told once there is room for its reply. */
-  boolean asksForRoom;
+  boolean awaitsBudget;
 
   /** Room that has been taken for its reply since. */
-  long roomBytes;
+  long budgetBytes;
 
   /**
    * @param spec null for what is no command, and is answered with an error
@@ -326,8 +326,8 @@ final class PendingCall extends CommandOrder.Ticket
   }
 
   @Override
-  public void onRoom(long roomForReply) {
-    commands.loop().execute(() -> commands.onReplyRoom(this, roomForReply));
+  public void onCapacity(long replyBudget) {
+    commands.loop().execute(() -> commands.onReplyBudget(this, replyBudget));
   }
 
   @Override
@@ -348,7 +348,7 @@ final class PendingCall extends CommandOrder.Ticket
     }
     // Values must not pile up on their way from loop to loop either.
     long size = SessionOutput.sizeOf(answer);
-    boolean asks = size > SessionCommands.LONG_REPLY_BYTES && isRead() && roomBytes == 0;
+    boolean asks = size > SessionCommands.LONG_REPLY_BYTES && isRead() && budgetBytes == 0;
     if (!asks) {
       commands.loop().handOver(() -> commands.onReply(this, answer));
     } else if (commands.takeAhead(size)) {
@@ -356,11 +356,11 @@ final class PendingCall extends CommandOrder.Ticket
           .loop()
           .execute(
               () -> {
-                commands.onReplyRoom(this, size);
+                commands.onReplyBudget(this, size);
                 commands.onReply(this, answer);
               });
     } else {
-      commands.loop().execute(() -> commands.onReplyWithoutRoom(this, size));
+      commands.loop().execute(() -> commands.onReplyOverBudget(this, size));
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Transaction;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Locale;
@@ -87,7 +87,7 @@ final class Refusals {
 
   /** Whether these words come from a browser that was lured here. */
   static boolean isHttp(byte[][] argv) {
-    return Words.is(argv[0], "post") || Words.is(argv[0], "host:");
+    return Args.is(argv[0], "post") || Args.is(argv[0], "host:");
   }
 
   /** For words that name no command. */
@@ -96,19 +96,19 @@ final class Refusals {
     if (container != null) {
       return Reply.err(
           "unknown subcommand '"
-              + Words.quoted(argv[1], SHOWN_BYTES)
+              + Args.quoted(argv[1], SHOWN_BYTES)
               + "'. Try "
               + container.name().toUpperCase(Locale.ROOT)
               + " HELP.");
     }
     StringBuilder args = new StringBuilder();
     for (int i = 1; i < argv.length && args.length() < SHOWN_BYTES; i++) {
-      String shown = Words.quoted(argv[i], SHOWN_BYTES - args.length());
+      String shown = Args.quoted(argv[i], SHOWN_BYTES - args.length());
       args.append('\'').append(shown).append("' ");
     }
     return Reply.err(
         "unknown command '"
-            + Words.quoted(argv[0], SHOWN_BYTES)
+            + Args.quoted(argv[0], SHOWN_BYTES)
             + "', with args beginning with: "
             + args);
   }

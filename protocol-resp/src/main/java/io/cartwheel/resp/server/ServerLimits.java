@@ -2,7 +2,7 @@ package io.cartwheel.resp.server;
 
 /**
  * How far ahead of one client this node works, and how busy all clients of a loop may keep it. How
- * much of its memory they may take is a setting: see {@link ClientRoom}.
+ * much of its memory they may take is a setting: see {@link ClientBudget}.
  *
  * @param pendingCommands how many commands of a connection may have no reply on its way yet; at the
  *     limit no more are parsed
@@ -19,21 +19,21 @@ public record ServerLimits(
     long pendingBytes,
     long untakenBytes,
     long aheadBytes,
-    Window.Limits window) {
+    ConcurrencyLimiter.Limits window) {
 
   /** Enough to share what a turn of a loop costs. */
   private static final int LEAST_UNDER_WAY = 16;
 
   /** What a loop has under way when it does 20,000 commands a second at 50 ms each. */
-  private static final int MOST_UNDER_WAY = 1024;
+  private static final int MAX_UNDER_WAY = 1024;
 
   /**
    * A command may take one part in this many of the request timeout, on average: see {@link
-   * Window}.
+   * ConcurrencyLimiter}.
    */
   private static final int LEAST_TARGET = 20;
 
-  private static final int MOST_TARGET = 4;
+  private static final int MAX_TARGET = 4;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
@@ -44,15 +44,15 @@ public record ServerLimits(
   public static ServerLimits of(long requestTimeoutMillis) {
     long timeoutNanos = requestTimeoutMillis * NANOS_PER_MILLI;
     return with(
-        new Window.Limits(
+        new ConcurrencyLimiter.Limits(
             LEAST_UNDER_WAY,
-            MOST_UNDER_WAY,
+            MAX_UNDER_WAY,
             timeoutNanos / LEAST_TARGET,
-            timeoutNanos / MOST_TARGET));
+            timeoutNanos / MAX_TARGET));
   }
 
   /** The usual limits, with this window. */
-  static ServerLimits with(Window.Limits window) {
+  static ServerLimits with(ConcurrencyLimiter.Limits window) {
     return new ServerLimits(256, 16 << 20, 256 << 10, 4 << 20, window);
   }
 }

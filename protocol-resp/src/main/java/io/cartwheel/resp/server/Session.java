@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * SessionIntake} admits, {@link SessionCommands} carries out, {@link SessionReplies} answers in the
  * order of the commands. On its loop, unless said otherwise.
  */
-final class Session implements Connection, LoopShare.Member {
+final class Session implements Connection, SessionScheduler.Member {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   /** A client that has taken nothing of its last replies for this long is not waited for. */
@@ -31,12 +31,12 @@ final class Session implements Connection, LoopShare.Member {
   private static final int READS_TOGETHER = 16;
 
   private final Channel channel;
-  private final LoopShare share;
+  private final SessionScheduler scheduler;
   private final NodeServices services;
   private final ReadGate gate;
   private final FrontMetrics metrics;
   private final ClientState client;
-  private final SessionRoom room;
+  private final SessionBudget budget;
   private final SessionInput input;
   private final SessionOutput output;
   private final SessionReplies replies;
@@ -44,7 +44,7 @@ final class Session implements Connection, LoopShare.Member {
   private final SessionIntake intake;
   private final SessionPushes pushes;
   private final SessionMonitor monitor;
-  private final SessionWatch watch;
+  private final SessionWatchdog watch;
 
   /** Whether it is having its turn. */
   private boolean running;
@@ -65,12 +65,12 @@ final class Session implements Connection, LoopShare.Member {
 
   Session(
       Channel channel,
-      LoopShare share,
+      SessionScheduler scheduler,
       NodeServices services,
       ServerLimits limits,
       ClientState.Identity identity) {
     this.channel = channel;
-    this.share = share;
+    this.scheduler = scheduler;
     this.services = services;
     this.gate = new ReadGate(limits);
     this.metrics = services.frontMetrics();
@@ -81,22 +81,22 @@ final class Session implements Connection, LoopShare.Member {
             config::protoMaxBulkLenBytes,
             config.clientsMaxMemoryBytes() / 2);
     this.client = new ClientState(this, identity, wordLimits.commandBytes());
-    this.room = new SessionRoom(share);
+    this.budget = new SessionBudget(scheduler);
     this.input =
         new SessionInput(
             channel,
-            share.loop,
-            new RespDecoder(wordLimits, () -> !client.isAuthenticated(), share.readBuffers),
-            room,
+            scheduler.loop,
+            new RespDecoder(wordLimits, () -> !client.isAuthenticated(), scheduler.readBuffers),
+            budget,
             this::await);
-    this.output = new SessionOutput(channel, share, metrics, this::onOutputSent);
+    this.output = new SessionOutput(channel, scheduler, metrics, this::onOutputSent);
     this.replies = new SessionReplies(output);
     CommandOrder order = new CommandOrder();
-    this.commands = new SessionCommands(this, client, share, order, replies, room);
-    this.intake = new SessionIntake(this, share, order, replies, commands);
-    this.pushes = new SessionPushes(this, client, share.room, replies, output);
+    this.commands = new SessionCommands(this, client, scheduler, order, replies, budget);
+    this.intake = new SessionIntake(this, scheduler, order, replies, commands);
+    this.pushes = new SessionPushes(this, client, scheduler.budget, replies, output);
     this.monitor = new SessionMonitor(this, replies, pushes);
-    this.watch = new SessionWatch(config, input, output);
+    this.watch = new SessionWatchdog(config, input, output);
   }
 
   ClientState client() {
@@ -105,7 +105,7 @@ final class Session implements Connection, LoopShare.Member {
 
   @Override
   public EventLoop loop() {
-    return share.loop;
+    return scheduler.loop;
   }
 
   @Override
@@ -125,7 +125,7 @@ final class Session implements Connection, LoopShare.Member {
 
   /** How much it takes of the room that all clients share. From any thread, as of some moment. */
   long takenBytes() {
-    return room.takenBytes();
+    return budget.takenBytes();
   }
 
   /**
@@ -168,7 +168,7 @@ final class Session implements Connection, LoopShare.Member {
       closing = true;
       drop();
     }
-    share.remove(this);
+    scheduler.remove(this);
     count();
   }
 
@@ -213,7 +213,7 @@ final class Session implements Connection, LoopShare.Member {
    * at once. What has not begun never will. From any thread.
    */
   void kill() {
-    share.loop.execute(
+    scheduler.loop.execute(
         () -> {
           closeAfterReplies();
           gone = true;
@@ -275,7 +275,7 @@ final class Session implements Connection, LoopShare.Member {
     boolean mayBegin = commands.peek() != null || commands.isByItems() || intake.paused().isThere();
     if (!waiting && (input.isReadable() || mayBegin || closing || finishing)) {
       waiting = true;
-      share.await(this);
+      scheduler.await(this);
     }
   }
 
@@ -324,13 +324,13 @@ final class Session implements Connection, LoopShare.Member {
       } else if (!commands.mayBegin(next, gate)) {
         replies.send();
         return false;
-      } else if (next.travels() && (begun == most || !share.mayBegin())) {
+      } else if (next.travels() && (begun == most || !scheduler.mayBegin())) {
         replies.send();
-        share.hold(this);
+        scheduler.hold(this);
         return true;
-      } else if (next.travels() && !share.mayBeginLong(next.longBytes())) {
+      } else if (next.travels() && !scheduler.mayBeginLong(next.longBytes())) {
         replies.send();
-        share.holdLong(this);
+        scheduler.holdLong(this);
         return true;
       } else {
         begun += next.travels() ? 1 : 0;
@@ -355,7 +355,7 @@ final class Session implements Connection, LoopShare.Member {
     if (intake.paused().isThere() && !closing) {
       boolean resumed = intake.resume();
       if (!resumed) {
-        share.watch(this);
+        scheduler.watch(this);
       }
       return resumed;
     }
@@ -366,8 +366,8 @@ final class Session implements Connection, LoopShare.Member {
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
-    if (!room.mayGrow(outputBytes)) {
-      share.watch(this);
+    if (!budget.mayGrow(outputBytes)) {
+      scheduler.watch(this);
       return false;
     }
     switch (input.next()) {
@@ -392,10 +392,10 @@ final class Session implements Connection, LoopShare.Member {
    */
   private void pauseOrRead() {
     boolean enough = input.hasEnough();
-    boolean pause = (enough && !watch.isDeaf()) || !room.mayGrow(input.smallBytes());
+    boolean pause = (enough && !watch.isDeaf()) || !budget.mayGrow(input.smallBytes());
     input.pause(pause);
     if (pause || enough) {
-      share.watch(this);
+      scheduler.watch(this);
     }
   }
 
@@ -425,7 +425,7 @@ final class Session implements Connection, LoopShare.Member {
       client.subscriptions().end();
       client.tracker().end();
     }
-    room.count(
+    budget.count(
         input.queryBytes()
             + input.freeBytes()
             + input.wordBytes()

@@ -33,13 +33,13 @@ final class SessionCommands {
 
   private final Connection connection;
   private final ClientState client;
-  private final LoopShare share;
+  private final SessionScheduler scheduler;
   private final NodeServices services;
   private final FrontMetrics metrics;
   private final PlanExecutor executor;
   private final KeyPipelines pipelines;
   private final SessionReplies replies;
-  private final ReplyRoom room;
+  private final ReplyBudget budget;
   private final CommandOrder order;
 
   private @Nullable PendingCall executing;
@@ -59,22 +59,22 @@ final class SessionCommands {
   SessionCommands(
       Connection connection,
       ClientState client,
-      LoopShare share,
+      SessionScheduler scheduler,
       CommandOrder order,
       SessionReplies replies,
-      SessionRoom room) {
+      SessionBudget budget) {
     this.connection = connection;
     this.client = client;
-    this.share = share;
+    this.scheduler = scheduler;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
     this.executor =
         new PlanExecutor(
             services.coordinator(), metrics, services.switchboard()::onMiss, client.ledger());
-    this.pipelines = new KeyPipelines(executor, share.batches);
+    this.pipelines = new KeyPipelines(executor, scheduler.batches);
     this.order = order;
     this.replies = replies;
-    this.room = new ReplyRoom(room, replies);
+    this.budget = new ReplyBudget(budget, replies);
   }
 
   ClientState client() {
@@ -86,7 +86,7 @@ final class SessionCommands {
   }
 
   EventLoop loop() {
-    return share.loop;
+    return scheduler.loop;
   }
 
   /** The next command that may begin, or null. */
@@ -95,7 +95,7 @@ final class SessionCommands {
     boolean again =
         first != null
             && first.state == PendingCall.State.POSTPONED
-            && (first.roomBytes > 0 || (!first.asksForRoom && replies.isAwaited(first)));
+            && (first.budgetBytes > 0 || (!first.awaitsBudget && replies.isAwaited(first)));
     return again ? first : item != null ? item : nextInOrder();
   }
 
@@ -148,7 +148,7 @@ final class SessionCommands {
       return true;
     }
     next.movedBytes = Math.max(next.bytes, replies.recentBytes());
-    if (next.isItem() || next.roomBytes > 0) {
+    if (next.isItem() || next.budgetBytes > 0) {
       return true;
     }
     boolean isFirst = next == replies.first();
@@ -198,9 +198,9 @@ final class SessionCommands {
       tellMonitors(call.spec(), call);
     }
     call.state = PendingCall.State.BEGUN;
-    call.begunNanos = share.time.nanos();
+    call.begunNanos = scheduler.time.nanos();
     if (call.travels()) {
-      share.begin(call.weight(), call.longBytes(), call.begunNanos);
+      scheduler.begin(call.weight(), call.longBytes(), call.begunNanos);
     }
     values += call.answersValues ? 1 : 0;
     if (call.causesPushes() || call.invalidatesOwn()) {
@@ -259,7 +259,7 @@ final class SessionCommands {
           "command " + call.name() + " answered in state " + call.state);
     }
     long bytes = SessionOutput.sizeOf(reply);
-    if (bytes > LONG_REPLY_BYTES && call.isRead() && !dropped && !room.find(call, bytes)) {
+    if (bytes > LONG_REPLY_BYTES && call.isRead() && !dropped && !budget.find(call, bytes)) {
       postpone(call, bytes);
       return;
     }
@@ -276,10 +276,10 @@ final class SessionCommands {
       take(call, Reply.EMPTY_ARRAY);
     } else {
       if (call.travels()) {
-        end(call, share.time.nanos());
+        end(call, scheduler.time.nanos());
       }
       values -= call.answersValues ? 1 : 0;
-      room.release(call);
+      budget.release(call);
       call.state = PendingCall.State.BY_ITEMS;
       call.items = items;
     }
@@ -316,12 +316,12 @@ final class SessionCommands {
   }
 
   private void end(PendingCall call, long nowNanos) {
-    share.end(call.weight(), call.longBytes(), nowNanos);
+    scheduler.end(call.weight(), call.longBytes(), nowNanos);
   }
 
   private void postpone(PendingCall call, long bytes) {
     call.state = PendingCall.State.POSTPONED;
-    end(call, share.time.nanos());
+    end(call, scheduler.time.nanos());
     onValue(call, bytes);
   }
 
@@ -329,42 +329,42 @@ final class SessionCommands {
     if (call.answersValues) {
       values--;
       replies.onValue(bytes);
-      share.onValue(bytes);
+      scheduler.onValue(bytes);
     }
   }
 
   /** Takes room for a reply that is on its way from another loop. From any thread. */
   boolean takeAhead(long bytes) {
-    return share.room.takeAhead(bytes);
+    return scheduler.budget.takeAhead(bytes);
   }
 
   /** A reply of this length was known on another loop, and there was no room for it. */
-  void onReplyWithoutRoom(PendingCall call, long bytes) {
+  void onReplyOverBudget(PendingCall call, long bytes) {
     if (isTooLate(call)) {
       take(call, Reply.NULL);
     } else {
       postpone(call, bytes);
-      room.reserve(call, bytes);
+      budget.reserve(call, bytes);
     }
     connection.await();
   }
 
   /** There is room for the reply to a command that had found none. */
-  void onReplyRoom(PendingCall call, long bytes) {
+  void onReplyBudget(PendingCall call, long bytes) {
     if (isTooLate(call)) {
-      room.refuse(bytes);
+      budget.refuse(bytes);
     } else {
-      room.onFound(call, bytes);
+      budget.onFound(call, bytes);
     }
     connection.await();
   }
 
   /** A command that had begun now has its reply. */
   private void settle(PendingCall call, Reply reply, long bytes) {
-    long nowNanos = share.time.nanos();
+    long nowNanos = scheduler.time.nanos();
     if (nowNanos == call.begunNanos) {
       // It began in this same step, which may have taken long.
-      nowNanos = share.time.readAgain();
+      nowNanos = scheduler.time.readAgain();
     }
     if (!call.isItem()) {
       long micros = (nowNanos - call.begunNanos) / NANOS_PER_MICRO;
@@ -374,7 +374,7 @@ final class SessionCommands {
     if (call.travels() && call.items == null) {
       end(call, nowNanos);
       if (call.isMeasure() && !Refusals.isQuick(reply)) {
-        share.onTook(call.weight(), call.steps(), call.begunNanos, nowNanos);
+        scheduler.onTook(call.weight(), call.steps(), call.begunNanos, nowNanos);
       }
     }
     if (call.spec().order() != Order.READING && !call.isItem() && !dropped) {
@@ -398,7 +398,7 @@ final class SessionCommands {
     PendingCall first = replies.first();
     if (first != null
         && first.state == PendingCall.State.BEGUN
-        && share.time.nanos() - first.begunNanos > slowMillis * NANOS_PER_MILLI
+        && scheduler.time.nanos() - first.begunNanos > slowMillis * NANOS_PER_MILLI
         && !first.mayBlock()
         && !first.slowReported) {
       first.slowReported = true;
@@ -419,7 +419,7 @@ final class SessionCommands {
       tracked.clear();
       replies.dropUnbegun(
           call -> {
-            room.forget(call);
+            budget.forget(call);
             releasePages(call);
           });
     }

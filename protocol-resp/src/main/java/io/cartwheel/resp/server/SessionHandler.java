@@ -14,19 +14,19 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(SessionHandler.class);
 
   private final Session session;
-  private final LoopShare share;
+  private final SessionScheduler scheduler;
   private final SessionRegistry registry;
 
-  SessionHandler(Session session, LoopShare share, SessionRegistry registry) {
+  SessionHandler(Session session, SessionScheduler scheduler, SessionRegistry registry) {
     this.session = session;
-    this.share = share;
+    this.scheduler = scheduler;
     this.registry = registry;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     try {
-      share.loop.run(() -> session.onBytes((ByteBuf) message));
+      scheduler.loop.run(() -> session.onBytes((ByteBuf) message));
     } finally {
       ReferenceCountUtil.release(message);
     }
@@ -34,7 +34,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    share.loop.run(
+    scheduler.loop.run(
         () -> {
           session.onClosed();
           registry.leave(session);
@@ -50,7 +50,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
-      share.loop.run(session::onInputEnd);
+      scheduler.loop.run(session::onInputEnd);
     }
   }
 

@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
  * they are wanted. A long word is not read before there is room for it. On its loop, except for the
  * numbers.
  */
-final class SessionInput implements ClientRoom.Taker {
+final class SessionInput implements ClientBudget.Taker {
   /** While this much waits to be parsed, no more is read. */
   private static final int ENOUGH_BYTES = 16 * 1024;
 
@@ -21,9 +21,9 @@ final class SessionInput implements ClientRoom.Taker {
   private final Channel channel;
   private final EventLoop loop;
   private final RespDecoder decoder;
-  private final SessionRoom room;
-  private final Runnable onRoom;
-  private final Backlog backlog = new Backlog();
+  private final SessionBudget budget;
+  private final Runnable onCapacity;
+  private final InputBuffer backlog = new InputBuffer();
   private boolean parsedAll = true;
 
   /** Whether it is to be told once there is room for a long word. */
@@ -34,15 +34,19 @@ final class SessionInput implements ClientRoom.Taker {
   private long readBytes;
 
   /**
-   * @param onRoom called on the loop when there is room for what had to wait
+   * @param onCapacity called on the loop when there is room for what had to wait
    */
   SessionInput(
-      Channel channel, EventLoop loop, RespDecoder decoder, SessionRoom room, Runnable onRoom) {
+      Channel channel,
+      EventLoop loop,
+      RespDecoder decoder,
+      SessionBudget budget,
+      Runnable onCapacity) {
     this.channel = channel;
     this.loop = loop;
     this.decoder = decoder;
-    this.room = room;
-    this.onRoom = onRoom;
+    this.budget = budget;
+    this.onCapacity = onCapacity;
   }
 
   /** Bytes have arrived. */
@@ -60,15 +64,15 @@ final class SessionInput implements ClientRoom.Taker {
   Status next() {
     Status status = decoder.next();
     while ((status == Status.MORE && backlog.feed(decoder))
-        || (status == Status.LONG_WORD && findRoom())) {
+        || (status == Status.LONG_WORD && reserveBudget())) {
       status = decoder.next();
     }
     parsedAll = status == Status.MORE;
     return status;
   }
 
-  private boolean findRoom() {
-    wordWaits = !room.take(decoder.longWordBytes(), this);
+  private boolean reserveBudget() {
+    wordWaits = !budget.take(decoder.longWordBytes(), this);
     if (!wordWaits) {
       decoder.takeLongWord();
     }
@@ -77,16 +81,16 @@ final class SessionInput implements ClientRoom.Taker {
 
   /** There is room for the long word that comes next. From any thread. */
   @Override
-  public void onRoom(long bytes) {
+  public void onCapacity(long bytes) {
     loop.execute(
         () -> {
           if (ended && parsedAll) {
-            room.refuse(bytes);
+            budget.refuse(bytes);
           } else {
             wordWaits = false;
-            room.onTaken(bytes);
+            budget.onTaken(bytes);
             decoder.takeLongWord();
-            onRoom.run();
+            onCapacity.run();
           }
         });
   }
@@ -126,7 +130,7 @@ final class SessionInput implements ClientRoom.Taker {
 
   /** Whether so much waits to be parsed that more would only take memory. */
   boolean hasEnough() {
-    int enough = room.isShort() ? ENOUGH_BYTES_WHEN_SHORT : ENOUGH_BYTES;
+    int enough = budget.isShort() ? ENOUGH_BYTES_WHEN_SHORT : ENOUGH_BYTES;
     return wordWaits || (!parsedAll && backlog.bytes() + decoder.unparsedBytes() > enough);
   }
 
@@ -149,7 +153,7 @@ final class SessionInput implements ClientRoom.Taker {
     end();
     backlog.clear();
     decoder.drop();
-    room.forget(this);
+    budget.forget(this);
     parsedAll = true;
   }
 

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Transaction;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class SessionIntake {
 
   private final Connection connection;
   private final ClientState client;
-  private final LoopShare share;
+  private final SessionScheduler scheduler;
   private final NodeServices services;
   private final FrontMetrics metrics;
   private final CommandOrder order;
@@ -40,13 +40,13 @@ final class SessionIntake {
 
   SessionIntake(
       Connection connection,
-      LoopShare share,
+      SessionScheduler scheduler,
       CommandOrder order,
       SessionReplies replies,
       SessionCommands commands) {
     this.connection = connection;
     this.client = commands.client();
-    this.share = share;
+    this.scheduler = scheduler;
     this.services = connection.services();
     this.metrics = services.frontMetrics();
     this.order = order;
@@ -80,12 +80,12 @@ final class SessionIntake {
       LOG.warn(
           "possible security attack: {} sent {}, as a browser does; disconnected",
           client.identity.address(),
-          Words.text(argv[0]));
+          Args.text(argv[0]));
       connection.disconnect();
       return;
     }
     PendingCall call = new PendingCall(commands, spec, argv);
-    client.onCommand(spec == null ? "NULL" : spec.name(), share.time.nanos());
+    client.onCommand(spec == null ? "NULL" : spec.name(), scheduler.time.nanos());
     Reply.Error refusal = Refusals.of(spec, argv, client, services.commands());
     if (refusal != null) {
       if (spec != null) {

@@ -45,7 +45,7 @@ final class SessionOutput {
   private static final int KEPT_BYTES = 1024;
 
   private final Channel channel;
-  private final LoopShare share;
+  private final SessionScheduler scheduler;
   private final FrontMetrics metrics;
   private final Runnable onSent;
   private final ReplySink sink = new ReplySink();
@@ -78,9 +78,10 @@ final class SessionOutput {
   /**
    * @param onSent called on the loop whenever bytes have left
    */
-  SessionOutput(Channel channel, LoopShare share, FrontMetrics metrics, Runnable onSent) {
+  SessionOutput(
+      Channel channel, SessionScheduler scheduler, FrontMetrics metrics, Runnable onSent) {
     this.channel = channel;
-    this.share = share;
+    this.scheduler = scheduler;
     this.metrics = metrics;
     this.onSent = onSent;
   }
@@ -151,7 +152,7 @@ final class SessionOutput {
   private void flushLater() {
     if (!flushComes) {
       flushComes = true;
-      share.loop.atTurnEnd(Phase.FLUSH, flush);
+      scheduler.loop.atTurnEnd(Phase.FLUSH, flush);
     }
   }
 
@@ -178,7 +179,7 @@ final class SessionOutput {
   void closeWhenSent() {
     if (!closeComes) {
       closeComes = true;
-      share.loop.atTurnEnd(Phase.FLUSH, flush);
+      scheduler.loop.atTurnEnd(Phase.FLUSH, flush);
     }
   }
 
@@ -206,14 +207,14 @@ final class SessionOutput {
     if (!moreToCome || closeComes || waitingBytes() >= ENOUGH_BYTES) {
       return false;
     }
-    long nowNanos = share.time.nanos();
+    long nowNanos = scheduler.time.nanos();
     heldSinceNanos = isHeld ? heldSinceNanos : nowNanos;
     if (nowNanos - heldSinceNanos >= HOLD_NANOS) {
       return false;
     }
     if (!isWatched) {
       isWatched = true;
-      share.sendSoon(flushHeld);
+      scheduler.sendSoon(flushHeld);
     }
     return true;
   }

@@ -19,7 +19,7 @@ final class SessionPushes {
 
   private final Connection connection;
   private final ClientState client;
-  private final ClientRoom room;
+  private final ClientBudget budget;
   private final SessionReplies replies;
   private final SessionOutput output;
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -28,12 +28,12 @@ final class SessionPushes {
   SessionPushes(
       Connection connection,
       ClientState client,
-      ClientRoom room,
+      ClientBudget budget,
       SessionReplies replies,
       SessionOutput output) {
     this.connection = connection;
     this.client = client;
-    this.room = room;
+    this.budget = budget;
     this.replies = replies;
     this.output = output;
   }
@@ -55,7 +55,7 @@ final class SessionPushes {
         connection.services().config().outputLimits().of(client.isSubscribed()).hardBytes();
     if (hardBytes > 0 && untakenBytes + bytes > hardBytes) {
       breakOff("has left more messages unread than client-output-buffer-limit allows");
-    } else if (untakenBytes > LITTLE_BYTES && !room.mayGrow(untakenBytes)) {
+    } else if (untakenBytes > LITTLE_BYTES && !budget.mayGrow(untakenBytes)) {
       breakOff(
           "has left " + untakenBytes + " bytes unread and memory is short (clients.max-memory)");
     } else {
@@ -84,6 +84,6 @@ final class SessionPushes {
 
   /** Whether the client has left more untaken than this share of what all may take. */
   boolean isPast(int share) {
-    return waitingBytes.get() + output.waitingBytes() > room.maxBytes() / share;
+    return waitingBytes.get() + output.waitingBytes() > budget.maxBytes() / share;
   }
 }

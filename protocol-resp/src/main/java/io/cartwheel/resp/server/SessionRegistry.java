@@ -16,18 +16,18 @@ final class SessionRegistry implements Clients {
   private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong lastId = new AtomicLong();
-  private final ClientRoom room;
+  private final ClientBudget budget;
   private final Pause pause;
   private final Eviction eviction = new Eviction();
   private final RecentMaximum input = new RecentMaximum();
   private final RecentMaximum output = new RecentMaximum();
 
   /**
-   * @param room for what all sessions keep in memory
+   * @param budget for what all sessions keep in memory
    * @param pause that CLIENT PAUSE begins
    */
-  SessionRegistry(ClientRoom room, Pause pause) {
-    this.room = room;
+  SessionRegistry(ClientBudget budget, Pause pause) {
+    this.budget = budget;
     this.pause = pause;
   }
 
@@ -87,7 +87,7 @@ final class SessionRegistry implements Clients {
 
   @Override
   public long memoryBytes() {
-    return room.takenBytes();
+    return budget.takenBytes();
   }
 
   @Override
@@ -120,13 +120,13 @@ final class SessionRegistry implements Clients {
     }
     input.sample(mostInput);
     output.sample(mostOutput);
-    if (eviction.onSecond(room.lackingBytes(), room.served())) {
+    if (eviction.onSecond(budget.lackingBytes(), budget.served())) {
       List<Holder> holders =
           sessions.values().stream()
               .filter(session -> !session.client().isNoEvict())
               .map(s -> new Holder(s.client().id(), s.takenBytes(), s.secondsStill()))
               .toList();
-      for (Holder holder : eviction.choose(room.lackingBytes(), holders)) {
+      for (Holder holder : eviction.choose(budget.lackingBytes(), holders)) {
         Session session = sessions.get(holder.id());
         if (session != null) {
           session.evict();

@@ -25,7 +25,7 @@ final class SlowCalls {
           .add(
               services.clock().wallMillis(),
               micros,
-              ShownWords.of(command.name(), call.argv()),
+              RedactedArgs.of(command.name(), call.argv()),
               new SlowLog.Source(client.identity.address(), client.name()),
               config.slowLogLength());
     }

@@ -5,7 +5,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
-import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.push.Tracker;
 import java.util.List;
 
@@ -53,7 +53,7 @@ final class TrackedCalls {
   static Plan signed(Plan plan, Tracker tracker) {
     if (plan instanceof Plan.Write write) {
       return new Plan.Write(
-          write.keys(), new SignedUpdate(write.update(), tracker), write.past(), write.w());
+          write.keys(), new NoLoopUpdate(write.update(), tracker), write.past(), write.w());
     }
     if (plan instanceof Plan.Steps steps) {
       return new Plan.Steps(

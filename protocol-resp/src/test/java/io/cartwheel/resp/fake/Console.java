@@ -28,7 +28,7 @@ import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
 import io.cartwheel.resp.protocol.RespEncoder;
-import io.cartwheel.resp.push.Switchboard;
+import io.cartwheel.resp.push.PushRouter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -231,8 +231,8 @@ public final class Console implements Services {
   }
 
   @Override
-  public Switchboard switchboard() {
-    return new Switchboard(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
+  public PushRouter switchboard() {
+    return new PushRouter(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
   }
 
   private final ScriptCache scripts = ScriptCache.at(switchboard());

@@ -2,10 +2,10 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
-import io.cartwheel.cluster.ring.Seat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ public final class FixedAdmin implements RingAdmin {
   private final Supplier<PartitionTable> table;
 
   /** What has been said, and nodes that are no members. */
-  public final List<Seat> said = new ArrayList<>();
+  public final List<MemberState> said = new ArrayList<>();
 
   public int commits;
 
@@ -26,12 +26,12 @@ public final class FixedAdmin implements RingAdmin {
   }
 
   @Override
-  public List<Seat> seats() {
-    List<Seat> seats = new ArrayList<>();
-    members.get().forEach(member -> seats.add(Seat.of(member, Seat.Status.MEMBER)));
-    for (Seat seat : said) {
-      seats.removeIf(other -> other.name().equals(seat.name()));
-      seats.add(seat);
+  public List<MemberState> seats() {
+    List<MemberState> seats = new ArrayList<>();
+    members.get().forEach(member -> seats.add(MemberState.of(member, MemberState.Status.MEMBER)));
+    for (MemberState state : said) {
+      seats.removeIf(other -> other.name().equals(state.name()));
+      seats.add(state);
     }
     return seats;
   }
@@ -42,8 +42,8 @@ public final class FixedAdmin implements RingAdmin {
   }
 
   @Override
-  public void say(Seat seat, Runnable done) {
-    said.add(seat);
+  public void say(MemberState state, Runnable done) {
+    said.add(state);
     done.run();
   }
 
@@ -57,8 +57,8 @@ public final class FixedAdmin implements RingAdmin {
   public Ownership planned() {
     List<Member> lasting =
         seats().stream()
-            .filter(seat -> seat.planned() == Seat.Status.MEMBER)
-            .map(seat -> seat.commit().member())
+            .filter(state -> state.planned() == MemberState.Status.MEMBER)
+            .map(state -> state.commit().member())
             .toList();
     return new Ownership(lasting.get(0).name(), Planner.plan(lasting, 3, table.get()), lasting);
   }

@@ -1,10 +1,10 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Lines;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
@@ -18,8 +18,8 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
@@ -51,13 +51,13 @@ public final class InMemoryCoordinator implements Coordinator {
   private static final int SIBLING_LIMIT = 100;
 
   /** A command that needs more has forgotten to fetch its elements together. */
-  private static final int MOST_RUNS = 200;
+  private static final int MAX_RUNS = 200;
 
   /** How often an update has been run on drafts. */
   public final AtomicLong runsOnDrafts = new AtomicLong();
 
   /** Says whose turn it is. */
-  public volatile Lines lines = Lines.NONE;
+  public volatile BlockingQueues lines = BlockingQueues.NONE;
 
   private final TreeMap<Key, StoredRow> rows =
       new TreeMap<>(
@@ -70,7 +70,7 @@ public final class InMemoryCoordinator implements Coordinator {
   private final Update.Decoder decoder;
   private final HybridClock clock;
   private long process = 1;
-  private Minter minter = new Minter(new SplittableRandom(process), process);
+  private DotAllocator dots = new DotAllocator(new SplittableRandom(process), process);
   private final AtomicLong requests = new AtomicLong();
   private final int copies;
   private Failure failure;
@@ -127,7 +127,7 @@ public final class InMemoryCoordinator implements Coordinator {
   /** It goes on as another process, with other actors. */
   public synchronized void restartAs(long next) {
     process = next;
-    minter = new Minter(new SplittableRandom(process), process);
+    dots = new DotAllocator(new SplittableRandom(process), process);
   }
 
   /** Merges all rows of the other side of a cut, which must be {@linkplain #restartAs another}. */
@@ -248,13 +248,13 @@ public final class InMemoryCoordinator implements Coordinator {
     stored.forEach(one -> one.store(one.key(), rows.getOrDefault(one.key(), StoredRow.ABSENT)));
     RequestId id = new RequestId(process, requests.incrementAndGet());
     long nowMillis = nowMillis();
-    for (int runs = 0; runs < MOST_RUNS; runs++) {
-      Occasion occasion =
-          new Occasion(
-              new Occasion.Coordinator(minter, clock, place, 64 << 20), id, nowMillis, lines);
+    for (int runs = 0; runs < MAX_RUNS; runs++) {
+      ExecutionContext execution =
+          new ExecutionContext(
+              new ExecutionContext.Coordinator(dots, clock, place, 64 << 20), id, nowMillis, lines);
       try {
         List<Draft> drafts =
-            stored.stream().map(one -> new Draft(one, keyspaceOf(one.key()), occasion)).toList();
+            stored.stream().map(one -> new Draft(one, keyspaceOf(one.key()), execution)).toList();
         runsOnDrafts.incrementAndGet();
         byte[] reply = encodedResult(update, WorkingSet.ofDrafts(drafts, nowMillis, false));
         List<Draft.Made> made =
@@ -264,13 +264,13 @@ public final class InMemoryCoordinator implements Coordinator {
         made.forEach(this::store);
         made.forEach(onMade);
         return new Result<>(reply, null, made.isEmpty() ? Result.NOT_WRITTEN : 2);
-      } catch (NotAtHand missing) {
+      } catch (CacheMiss missing) {
         stored.forEach(InMemoryKey::fetch);
       } catch (StepTooLarge tooMuch) {
         return new Result<>(null, new Failure.TooLarge());
       }
     }
-    throw new AssertionError("run " + MOST_RUNS + " times");
+    throw new AssertionError("run " + MAX_RUNS + " times");
   }
 
   /** Merges one row of a collection from another replica. */
@@ -300,17 +300,17 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     if (change instanceof Update.Change.Put put) {
       StoredRow stamped =
-          minter.stamp(
+          dots.stamp(
               held,
               past,
-              new Minter.NewValue(put.value(), put.type(), put.expiryMillis(), id, rmw),
+              new DotAllocator.NewValue(put.value(), put.type(), put.expiryMillis(), id, rmw),
               clock);
-      return put.isIncrement() ? Minter.counted(stamped, reading(key)) : stamped;
+      return put.isIncrement() ? DotAllocator.counted(stamped, reading(key)) : stamped;
     }
     if (change instanceof Update.Change.Delete) {
       return held.isAbsent() && past.isEmpty()
           ? held
-          : minter.stamp(held, past, new Minter.NewValue(null, (byte) 0, 0, id, rmw), clock);
+          : dots.stamp(held, past, new DotAllocator.NewValue(null, (byte) 0, 0, id, rmw), clock);
     }
     return held;
   }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.fake;
 
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 /**
  * The notices of a node without peers: messages come back at once, and the test says what changes.
  */
-public final class LocalNotices implements Notices {
+public final class LocalNotices implements ClusterBus {
   public volatile Listener listener = new Listener() {};
 
   /** Whether nothing is answered, as if a peer were silent. */

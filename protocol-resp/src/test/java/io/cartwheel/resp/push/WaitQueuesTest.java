@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** All clients wait for three keys of different slots, whose places get the tickets 1, 2 and 3. */
 class WaitQueuesTest {
-  private static final List<Lines.Line> LINES =
+  private static final List<BlockingQueues.Line> LINES =
       Stream.of("a", "b", "c")
-          .map(key -> new Lines.Line(new Key(key.getBytes(UTF_8)), Sibling.LIST, ""))
+          .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.LIST, ""))
           .toList();
 
   private Instant now = Instant.ofEpochSecond(1_000_000);
@@ -80,9 +80,9 @@ class WaitQueuesTest {
 
   @Test
   void consumerOfOneSlot_asksForAllKeysAlone_butForOneAmongOthers() {
-    List<Lines.Line> streams =
+    List<BlockingQueues.Line> streams =
         Stream.of("{s}a", "{s}b")
-            .map(key -> new Lines.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
+            .map(key -> new BlockingQueues.Line(new Key(key.getBytes(UTF_8)), Sibling.STREAM, "g"))
             .toList();
     WaitQueues.Member alone =
         queues.join(new NodeName("self"), streams, Sharing.ANY_KEY, attempt -> {});
@@ -153,7 +153,7 @@ class WaitQueuesTest {
   void placesAreRenewedOnce_howeverManyWait() {
     List<WaitQueues.Member> members = Stream.of("w", "x", "y", "z").map(this::block).toList();
     attempts.clear();
-    now = now.plusMillis(Lines.RENEWAL_MILLIS);
+    now = now.plusMillis(BlockingQueues.RENEWAL_MILLIS);
 
     members.get(0).renew();
     for (WaitQueues.Member member : members.subList(0, 3)) {

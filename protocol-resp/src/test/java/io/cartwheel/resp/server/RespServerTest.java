@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 class RespServerTest {
-  private static final Window.Limits WIDE = new Window.Limits(1000, 1000, 100_000_000, 100_000_000);
+  private static final ConcurrencyLimiter.Limits WIDE =
+      new ConcurrencyLimiter.Limits(1000, 1000, 100_000_000, 100_000_000);
 
   private final List<AutoCloseable> open = new ArrayList<>();
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * page goes when it is empty, and is never merged with its neighbour (Johnson and Shasha, "B-trees
  * with Inserts and Deletes: Why Free-at-Empty Is Better Than Merge-at-Half", 1993).
  *
- * <p>Any method that descends may throw {@link NotAtHand}, and has then changed nothing. For one
+ * <p>Any method that descends may throw {@link CacheMiss}, and has then changed nothing. For one
  * thread.
  */
 public final class CountedTree {
@@ -105,14 +105,14 @@ public final class CountedTree {
   }
 
   /** Whether the key can be looked up or changed at once; if not, a page is being fetched. */
-  public boolean isAtHand(byte[] key) {
+  public boolean isResident(byte[] key) {
     return leafOf(key, pages::find) != null;
   }
 
   /** The same for some dozens, whose pages are then in the processor's cache. */
-  public boolean areAtHand(List<byte[]> keys) {
+  public boolean areResident(List<byte[]> keys) {
     return keys.size() == 1
-        ? isAtHand(keys.get(0))
+        ? isResident(keys.get(0))
         : new Descent(root, pages, keys).reachesLeaves();
   }
 
@@ -167,7 +167,7 @@ public final class CountedTree {
   public List<LeafRun> runs(long from, long to) {
     List<LeafRun> runs = new ArrayList<>();
     if (from < to && !collect(root, from, to, runs)) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return runs;
   }
@@ -234,19 +234,19 @@ public final class CountedTree {
 
   /** Adds an item, or replaces the one with its key; returns whether there was none. */
   public boolean put(Item item) {
-    return apply(new Change(item.key(), item));
+    return apply(new TreeEdit(item.key(), item));
   }
 
   /** Returns whether there was an item with this key. */
   public boolean remove(byte[] key) {
-    return apply(new Change(key, null));
+    return apply(new TreeEdit(key, null));
   }
 
   /** The same, but false also if its page is not at hand. */
-  public boolean removeIfAtHand(byte[] key) {
+  public boolean removeIfResident(byte[] key) {
     try {
       return remove(key);
-    } catch (NotAtHand page) {
+    } catch (CacheMiss page) {
       return false;
     }
   }
@@ -260,7 +260,7 @@ public final class CountedTree {
    * @param item null for a removal
    */
   public void redo(byte[] key, @Nullable Item item) {
-    descend(Change.again(key, item));
+    descend(TreeEdit.again(key, item));
   }
 
   /**
@@ -286,7 +286,7 @@ public final class CountedTree {
     }
   }
 
-  private boolean apply(Change change) {
+  private boolean apply(TreeEdit change) {
     descend(change);
     digest ^= change.digest;
     if (!change.isInVain()) {
@@ -295,7 +295,7 @@ public final class CountedTree {
     return change.count != 0;
   }
 
-  private void descend(Change change) {
+  private void descend(TreeEdit change) {
     apply(root, change);
     if (isOverfull(root)) {
       Page child = root.copyAs(nextPage++);
@@ -315,7 +315,7 @@ public final class CountedTree {
   }
 
   /** Changes a page, on the way back from the leaf; what it returns may be empty or overfull. */
-  private Page apply(Page found, Change change) {
+  private Page apply(Page found, TreeEdit change) {
     int at = found.search(change.key);
     Page child = found.isLeaf() ? null : apply(childOf(found, at), change);
     if (child == null && at >= 0) {
@@ -386,7 +386,7 @@ public final class CountedTree {
 
   private static Page required(@Nullable Page page) {
     if (page == null) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return page;
   }

@@ -362,7 +362,7 @@ public final class Page {
   }
 
   /** The same after one item below the child has changed, without a look at the others. */
-  void follow(int entry, Page child, Change change) {
+  void follow(int entry, Page child, TreeEdit change) {
     long oldest = time(entry);
     boolean hasOldestGone = change.oldTime == oldest && change.newTime > oldest;
     fill(entry, TIME_AT, hasOldestGone ? child.oldestTime() : Math.min(oldest, change.newTime));

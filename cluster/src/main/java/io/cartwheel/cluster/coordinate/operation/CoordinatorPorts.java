@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.request.RequestEvents;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.OwnElements;
-import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
-import io.cartwheel.cluster.version.Minter;
+import io.cartwheel.cluster.version.DotAllocator;
 import java.util.SplittableRandom;
 
 /**
@@ -20,9 +20,9 @@ import java.util.SplittableRandom;
  */
 public record CoordinatorPorts(
     Shard shard,
-    OwnRows rows,
-    OwnElements elements,
-    Freshness freshness,
-    Minter minter,
+    LocalRows rows,
+    LocalElements elements,
+    InSyncState freshness,
+    DotAllocator minter,
     SplittableRandom random,
     RequestEvents events) {}

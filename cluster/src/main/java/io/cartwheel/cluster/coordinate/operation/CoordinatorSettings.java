@@ -119,9 +119,10 @@ public record CoordinatorSettings(
    * @param writesPerKey writes of one key that wait for their turn
    * @param lingeringWrites answered writes that still wait for their last owners; beyond this,
    *     those owners are left to repair
-   * @param rooms for their bytes
+   * @param budgets for their bytes
    */
-  public record Limits(int requestsInFlight, int writesPerKey, int lingeringWrites, Rooms rooms) {
+  public record Limits(
+      int requestsInFlight, int writesPerKey, int lingeringWrites, Budgets budgets) {
     /**
      * The most that dozens of client loops have under way at once, even if all of it is for one
      * key.
@@ -134,7 +135,7 @@ public record CoordinatorSettings(
           requestsInFlight,
           writesPerKey,
           lingeringWrites,
-          new Rooms(
+          new Budgets(
               ByteBudget.unlimited(),
               ByteBudget.unlimited(),
               ByteBudget.unlimited(),
@@ -143,7 +144,7 @@ public record CoordinatorSettings(
     }
 
     /** The same limits with these rooms. */
-    public Limits with(Rooms others) {
+    public Limits with(Budgets others) {
       return new Limits(requestsInFlight, writesPerKey, lingeringWrites, others);
     }
   }
@@ -160,7 +161,7 @@ public record CoordinatorSettings(
    * @param reads values held until enough replicas have answered; when full, values are dropped and
    *     read again at the end
    */
-  public record Rooms(
+  public record Budgets(
       ByteBudget writes,
       ByteBudget lingering,
       ByteBudget answers,

@@ -61,7 +61,7 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
       Owners owners = keys.get(k).owners;
       boolean mayStore =
           owners.ownPlace() >= 0
-              || (owners.prefer(shard.self()) && shard.rows().hasRoomForOthers());
+              || (owners.prefer(shard.self()) && shard.rows().hasSpaceForOthers());
       if (!mayStore || owners.epoch() != epoch) {
         return AttemptResult.NOT_SERVING;
       }

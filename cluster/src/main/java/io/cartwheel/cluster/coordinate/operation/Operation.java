@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * Something that a shard has under way. Its calls to peers and its one timer end with it. On the
  * shard's loop only.
  */
-public abstract class Operation extends UnderWay.Running {
+public abstract class Operation extends InFlightRequests.Running {
   protected static final long NANOS_PER_MILLI = CoordinatorSettings.NANOS_PER_MILLI;
 
   protected final RequestShard shard;

@@ -25,7 +25,7 @@ public final class PeerReplies {
 
   PeerReplies(Shard shard, CoordinatorSettings settings) {
     this.shard = shard;
-    this.budget = settings.limits().rooms().replies();
+    this.budget = settings.limits().budgets().replies();
     this.pauseMillis =
         Math.max(1, settings.retryPauseNanos() / CoordinatorSettings.NANOS_PER_MILLI);
   }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Freshness;
+import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -13,11 +13,11 @@ import java.util.Map;
  */
 public final class ReplicaReports {
   private final Shard shard;
-  private final Freshness own;
+  private final InSyncState own;
   private final Map<NodeName, BitSet> current = new HashMap<>();
   private final Map<NodeName, Integer> shards = new HashMap<>();
 
-  ReplicaReports(Shard shard, Freshness own) {
+  ReplicaReports(Shard shard, InSyncState own) {
     this.shard = shard;
     this.own = own;
   }

@@ -10,13 +10,13 @@ import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.OwnElements;
-import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
@@ -31,7 +31,7 @@ public final class RequestShard {
   private final CoordinatorMetrics metrics;
   private final HedgeDelay hedgeDelay = new HedgeDelay();
   private final RequestTime time;
-  private final UnderWay underWay;
+  private final InFlightRequests underWay;
   private final ReplicaReports reports;
   private final Predicate<NodeName> isReachable;
   private final Predicate<NodeName> mayCoordinate;
@@ -50,7 +50,7 @@ public final class RequestShard {
     this.settings = settings;
     this.metrics = new CoordinatorMetrics(registry);
     this.time = new RequestTime(shard, ports.rows(), settings);
-    this.underWay = new UnderWay(shard.loop(), time);
+    this.underWay = new InFlightRequests(shard.loop(), time);
     this.reports = new ReplicaReports(shard, ports.freshness());
     this.replies = new PeerReplies(shard, settings);
     this.isReachable = ring()::isReachable;
@@ -81,15 +81,15 @@ public final class RequestShard {
     return shard.send(to, message);
   }
 
-  public OwnRows rows() {
+  public LocalRows rows() {
     return ports.rows();
   }
 
-  public OwnElements elements() {
+  public LocalElements elements() {
     return ports.elements();
   }
 
-  public Freshness freshness() {
+  public InSyncState freshness() {
     return ports.freshness();
   }
 
@@ -97,7 +97,7 @@ public final class RequestShard {
     return ports.events();
   }
 
-  public Minter minter() {
+  public DotAllocator minter() {
     return ports.minter();
   }
 
@@ -137,7 +137,7 @@ public final class RequestShard {
   boolean tryAdmit(long bytes) {
     boolean fits =
         admitted < settings.limits().requestsInFlight()
-            && settings.limits().rooms().writes().take(bytes);
+            && settings.limits().budgets().writes().take(bytes);
     admitted += fits ? 1 : 0;
     return fits;
   }
@@ -147,7 +147,7 @@ public final class RequestShard {
   }
 
   void onReleased(long bytes) {
-    settings.limits().rooms().writes().giveBack(bytes);
+    settings.limits().budgets().writes().giveBack(bytes);
     admitted--;
   }
 
@@ -155,13 +155,13 @@ public final class RequestShard {
   public boolean tryLinger(long bytes) {
     boolean fits =
         lingering < settings.limits().lingeringWrites()
-            && settings.limits().rooms().lingering().take(bytes);
+            && settings.limits().budgets().lingering().take(bytes);
     lingering += fits ? 1 : 0;
     return fits;
   }
 
   public void onLingered(long bytes) {
-    settings.limits().rooms().lingering().giveBack(bytes);
+    settings.limits().budgets().lingering().giveBack(bytes);
     lingering--;
   }
 
@@ -193,7 +193,7 @@ public final class RequestShard {
   }
 
   /** All that this shard's coordinator has under way. */
-  public UnderWay underWay() {
+  public InFlightRequests underWay() {
     return underWay;
   }
 

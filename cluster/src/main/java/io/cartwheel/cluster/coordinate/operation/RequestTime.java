@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.coordinate.operation;
 
-import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
 
 /**
- * The time by which a coordinator waits for peers, and for its own disk. See {@link OwnTime} for
- * when it runs more slowly than the machine's. On the shard's loop only.
+ * The time by which a coordinator waits for peers, and for its own disk. See {@link
+ * PauseAwareClock} for when it runs more slowly than the machine's. On the shard's loop only.
  */
 public final class RequestTime {
   /** In a busy cluster a request may take up to this many request timeouts. */
@@ -15,16 +15,16 @@ public final class RequestTime {
   private static final int USUAL_SHARE = 3;
 
   private final Shard shard;
-  private final OwnRows rows;
+  private final LocalRows rows;
   private final CoordinatorSettings settings;
-  private final OwnTime ownTime;
+  private final PauseAwareClock pauseAwareClock;
 
-  RequestTime(Shard shard, OwnRows rows, CoordinatorSettings settings) {
+  RequestTime(Shard shard, LocalRows rows, CoordinatorSettings settings) {
     this.shard = shard;
     this.rows = rows;
     this.settings = settings;
-    this.ownTime = new OwnTime(settings.replicaTimeoutNanos() / USUAL_SHARE);
-    shard.calls().listen(ownTime::onAnswered);
+    this.pauseAwareClock = new PauseAwareClock(settings.replicaTimeoutNanos() / USUAL_SHARE);
+    shard.calls().listen(pauseAwareClock::onAnswered);
   }
 
   /** The time for all timeouts of requests. */
@@ -34,7 +34,7 @@ public final class RequestTime {
 
   /** The same for a reading of {@link #machineNanos} that has been taken in this turn. */
   public long nanosAt(long machineNanos) {
-    return ownTime.at(machineNanos, shard.ring().isWhole());
+    return pauseAwareClock.at(machineNanos, shard.ring().isWhole());
   }
 
   /** When the loop began what it is doing, by the machine's clock: to measure how long it takes. */
@@ -48,15 +48,15 @@ public final class RequestTime {
   }
 
   boolean isWatched() {
-    return ownTime.isWatched();
+    return pauseAwareClock.isWatched();
   }
 
-  /** Says whether it is read every {@link OwnTime#WATCH_MILLIS} from now on. */
+  /** Says whether it is read every {@link PauseAwareClock#WATCH_MILLIS} from now on. */
   void watch(boolean yes) {
     if (yes) {
       nanos();
     }
-    ownTime.watch(yes);
+    pauseAwareClock.watch(yes);
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
@@ -12,7 +12,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.OwnElements;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +37,9 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   private static final Logger log = LoggerFactory.getLogger(CollectionOperation.class);
 
-  protected final HeldKeys keys;
+  protected final PinnedKeys keys;
   private final boolean isAlone;
-  private final Occasion.Coordinator coordinator;
+  private final ExecutionContext.Coordinator coordinator;
 
   /** Those that have not run yet. */
   private List<T> left;
@@ -54,13 +54,14 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   protected CollectionOperation(RequestShard shard, List<KeyReplicas> replicas, List<T> requests) {
     super(shard);
-    this.keys = new HeldKeys(shard.elements(), replicas);
+    this.keys = new PinnedKeys(shard.elements(), replicas);
     this.left = requests;
     this.isAlone = requests.size() == 1;
     this.patienceNanos = shard.settings().requestTimeoutNanos();
     int place = replicas.get(0).owners().preferenceList().indexOf(shard.self());
     long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
-    this.coordinator = new Occasion.Coordinator(shard.minter(), shard.hybrid(), place, maxBytes);
+    this.coordinator =
+        new ExecutionContext.Coordinator(shard.minter(), shard.hybrid(), place, maxBytes);
   }
 
   /**
@@ -117,8 +118,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       return;
     }
     step();
-    if (left.isEmpty() || keys.any(OwnElements.Held::isCrowded)) {
-      boolean neverFits = isAlone && !left.isEmpty() && keys.any(OwnElements.Held::isTooLarge);
+    if (left.isEmpty() || keys.any(LocalElements.Held::isCrowded)) {
+      boolean neverFits = isAlone && !left.isEmpty() && keys.any(LocalElements.Held::isTooLarge);
       finish(neverFits ? AttemptResult.TOO_LARGE : AttemptResult.BUSY);
       return;
     }
@@ -155,7 +156,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
         } else {
           refusals.add(() -> request.end(refusal));
         }
-      } catch (NotAtHand miss) {
+      } catch (CacheMiss miss) {
         later.add(request);
         // It missed only what others had, and so would the next, as pops do.
         missTheSame = keys.get(0).missing() == missingBefore;
@@ -169,22 +170,23 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   }
 
   private @Nullable AttemptResult tryRun(T request) {
-    Occasion occasion = new Occasion(coordinator, idOf(request), nowMillis, shard.events().lines());
+    ExecutionContext context =
+        new ExecutionContext(coordinator, idOf(request), nowMillis, shard.events().lines());
     try {
-      AttemptResult refusal = run(request, keys.drafts(occasion));
+      AttemptResult refusal = run(request, keys.drafts(context));
       if (refusal == null) {
-        occasion.onAccepted();
+        context.onAccepted();
       }
       return refusal;
     } catch (StepTooLarge tooMuch) {
       return AttemptResult.TOO_LARGE;
-    } catch (NotAtHand miss) {
-      if (occasion.isOverdue()) {
+    } catch (CacheMiss miss) {
+      if (context.isOverdue()) {
         return AttemptResult.BUSY;
       }
       throw miss;
     } finally {
-      stepElements += occasion.work();
+      stepElements += context.work();
     }
   }
 
@@ -192,7 +194,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   protected final @Nullable AttemptResult execute(T request, WorkingSet drafts) {
     try {
       request.requester().execute(drafts);
-    } catch (NotAtHand | StepTooLarge expected) {
+    } catch (CacheMiss | StepTooLarge expected) {
       throw expected;
     } catch (RuntimeException defect) {
       // It has touched only its drafts, so it need not stop this node, and then each next one.

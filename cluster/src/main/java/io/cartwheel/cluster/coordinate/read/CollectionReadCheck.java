@@ -9,8 +9,8 @@ import io.cartwheel.cluster.ring.Quorum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The read-check of requests on elements. For each key it compares digests, and {@linkplain CatchUp
- * pulls} the difference into this node's own rows.
+ * The read-check of requests on elements. For each key it compares digests, and {@linkplain
+ * CollectionReadRepair pulls} the difference into this node's own rows.
  *
  * <p>What comes from one replica may be just what another has removed. So replicas are asked again
  * while elements arrive, a few times; after that only while values arrive that are older than what
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CollectionReadCheck extends ReadCheck {
   private static final int EAGER_ROUNDS = 3;
 
-  private final HeldKeys held;
+  private final PinnedKeys held;
   private final long deadlineNanos;
   private @Nullable AttemptResult unread;
   private boolean hasPulled;
@@ -33,7 +33,7 @@ final class CollectionReadCheck extends ReadCheck {
   private long departures;
 
   CollectionReadCheck(
-      RequestShard shard, HeldKeys held, Purpose purpose, long deadlineNanos, Listener listener) {
+      RequestShard shard, PinnedKeys held, Purpose purpose, long deadlineNanos, Listener listener) {
     super(shard, held.replicas(), purpose, listener);
     this.held = held;
     this.deadlineNanos = deadlineNanos;
@@ -54,11 +54,12 @@ final class CollectionReadCheck extends ReadCheck {
     long patienceNanos =
         shard.settings().attemptTimeoutMillis() * CoordinatorSettings.NANOS_PER_MILLI;
     long untilNanos = Math.min(deadlineNanos, shard.time().nanos() + patienceNanos);
-    new CatchUp(shard, held.get(k), quorum, untilNanos, repair -> onRepaired(keys.get(k), repair))
+    new CollectionReadRepair(
+            shard, held.get(k), quorum, untilNanos, repair -> onRepaired(keys.get(k), repair))
         .start(purpose != Purpose.LOCAL_READ);
   }
 
-  private void onRepaired(KeyReplicas key, CatchUp repair) {
+  private void onRepaired(KeyReplicas key, CollectionReadRepair repair) {
     Quorum read = key.policy().read();
     hasPulled |= repair.hasPulled();
     if (round() == 1 && !read.isOne()) {

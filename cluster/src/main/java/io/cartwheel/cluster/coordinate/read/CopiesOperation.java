@@ -11,8 +11,8 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   private static final int PAGE_KEYS = 1_000;
 
   /** An owner that lacks something is asked again after 1, 2, 4... ms: it is usually on its way. */
-  private static final int MOST_REPEATS = 5;
+  private static final int MAX_REPEATS = 5;
 
   private static final int COLLECTIONS_AT_ONCE = 64;
 
@@ -78,7 +78,8 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
     int partitions = shard.ring().requireTable().partitions();
     int partition = Position.slot(span.from().position()) / (Position.SLOTS / partitions);
     this.owners = shard.ring().owners(partition, span.n());
-    this.latest = new LatestVersions(Place.earlier(span.to(), Place.endOf(partition, partitions)));
+    this.latest =
+        new LatestVersions(StorageKey.earlier(span.to(), StorageKey.endOf(partition, partitions)));
     this.begunMachineNanos = shard.time().machineNanos();
     this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
   }
@@ -212,7 +213,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
 
   private void askAgainSoon(NodeName owner) {
     int repeat = repeats.merge(owner, 1, Integer::sum);
-    if (repeat <= MOST_REPEATS) {
+    if (repeat <= MAX_REPEATS) {
       awaited.add(owner);
       shard.loop().schedule(1L << (repeat - 1), () -> askAgain(owner));
     }

@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
  */
 final class ElementHolders extends Operation implements Calls.Answer {
   /** Owners differ while the key is being written; they are asked so often. */
-  private static final int MOST_ROUNDS = 5;
+  private static final int MAX_ROUNDS = 5;
 
   private final Key key;
   private final Owners owners;
@@ -98,7 +98,7 @@ final class ElementHolders extends Operation implements Calls.Answer {
     awaited--;
     if ((round == 0 && !showsNothing(reply))
         || holders.size() == asked.size()
-        || (awaited == 0 && round == MOST_ROUNDS)) {
+        || (awaited == 0 && round == MAX_ROUNDS)) {
       finish();
     } else if (awaited == 0) {
       askOwners();

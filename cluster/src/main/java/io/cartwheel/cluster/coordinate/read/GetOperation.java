@@ -51,7 +51,7 @@ public final class GetOperation {
    *
    * @return null if another node has to be asked, or if it takes more than a look here
    */
-  public static @Nullable Reading glance(RequestShard shard, GetRequest request) {
+  public static @Nullable Reading tryLocalRead(RequestShard shard, GetRequest request) {
     PartitionTable table = shard.ring().table();
     if (table == null) {
       return null;
@@ -69,9 +69,9 @@ public final class GetOperation {
   private static @Nullable StoredRow lookIfCurrent(
       RequestShard shard, EntryId entry, int partition) {
     if (shard.loop().inLoop()) {
-      return shard.freshness().isCurrent(partition) ? shard.rows().atHand(entry) : null;
+      return shard.freshness().isCurrent(partition) ? shard.rows().ifResident(entry) : null;
     }
-    return shard.freshness().isSurelyCurrent(partition) ? shard.rows().glance(entry) : null;
+    return shard.freshness().isSurelyCurrent(partition) ? shard.rows().tryLocalRead(entry) : null;
   }
 
   public void start() {
@@ -81,7 +81,7 @@ public final class GetOperation {
     if (own != null && quorum.isOne()) {
       answer(own);
     } else if (own == null
-        || !Confirmation.begin(shard, key, own, quorum, same -> onDigests(own, same))) {
+        || !DigestRead.begin(shard, key, own, quorum, same -> onDigests(own, same))) {
       gather();
     }
   }
@@ -99,18 +99,18 @@ public final class GetOperation {
     if (owners.ownPlace() < 0 || !shard.freshness().isCurrent(owners.partition())) {
       return null;
     }
-    StoredRow stored = shard.rows().atHand(entry);
+    StoredRow stored = shard.rows().ifResident(entry);
     return stored == null ? null : stored.row();
   }
 
   private void gather() {
     readTime = shard.hybrid().now();
     KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
-    Gather.Plan plan = new Gather.Plan(key.policy().read(r), true, true, deadlineNanos);
-    new Gather(shard, entry, key.owners(), plan, this::onGathered).step();
+    QuorumRead.Plan plan = new QuorumRead.Plan(key.policy().read(r), true, true, deadlineNanos);
+    new QuorumRead(shard, entry, key.owners(), plan, this::onGathered).step();
   }
 
-  private void onGathered(Gather gather, Gather.End end) {
+  private void onGathered(QuorumRead gather, QuorumRead.End end) {
     switch (end) {
       case MOVED -> gather();
       case TOO_FEW -> {
@@ -147,8 +147,8 @@ public final class GetOperation {
     done.accept(result);
   }
 
-  private void repair(Gather gather, long nowMillis) {
-    ReadQuorum quorum = gather.quorum();
+  private void repair(QuorumRead gather, long nowMillis) {
+    ReadResolver quorum = gather.quorum();
     Owners owners = gather.owners();
     long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
     List<NodeName> stale = quorum.stale(nowMillis, youngestMillis);

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,20 +16,20 @@ import java.util.Map;
  */
 final class LatestVersions {
   private final Map<EntryId, Row> merged = new LinkedHashMap<>();
-  private Place until;
+  private StorageKey until;
 
-  LatestVersions(Place until) {
+  LatestVersions(StorageKey until) {
     this.until = until;
   }
 
   /** Everything here concerns the keys before this place only. */
-  Place until() {
+  StorageKey until() {
     return until;
   }
 
   /** A node's page has ended here. */
-  void cut(Place end) {
-    until = Place.earlier(until, end);
+  void cut(StorageKey end) {
+    until = StorageKey.earlier(until, end);
   }
 
   void add(List<KeyedRow> page) {

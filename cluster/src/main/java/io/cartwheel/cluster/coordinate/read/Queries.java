@@ -159,7 +159,7 @@ public final class Queries {
     protected @Nullable AttemptResult run(Pending query, List<Draft> drafts) {
       reportUnsettled(drafts);
       AttemptResult refusal =
-          execute(query, WorkingSet.ofDrafts(drafts, drafts.get(0).occasion().nowMillis(), false));
+          execute(query, WorkingSet.ofDrafts(drafts, drafts.get(0).execution().nowMillis(), false));
       return refusal != null || query.requester().reserveReply() ? refusal : AttemptResult.BUSY;
     }
 

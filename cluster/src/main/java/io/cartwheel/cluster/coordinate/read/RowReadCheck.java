@@ -84,7 +84,7 @@ public final class RowReadCheck extends ReadCheck {
     boolean isInSync = key.owners().ownPlace() >= 0 && shard.freshness().isCurrent(key.partition());
     StoredRow own = isInSync && !quorum.isOne() ? shard.rows().latestVersions(key.entry()) : null;
     if (own == null
-        || !Confirmation.begin(
+        || !DigestRead.begin(
             shard, key, own.row(), quorum, same -> onDigests(k, quorum, own.row(), same))) {
       readRows(k, quorum);
     }
@@ -103,22 +103,24 @@ public final class RowReadCheck extends ReadCheck {
     KeyReplicas key = keys.get(k);
     long untilNanos =
         shard.time().nanos() + plan.patienceMillis * CoordinatorSettings.NANOS_PER_MILLI;
-    Gather.Plan read =
-        new Gather.Plan(quorum, plan.wantsValues, false, Math.min(untilNanos, plan.deadlineNanos));
-    new Gather(shard, key.entry(), key.owners(), read, (gather, end) -> onRows(k, gather, end))
+    QuorumRead.Plan read =
+        new QuorumRead.Plan(
+            quorum, plan.wantsValues, false, Math.min(untilNanos, plan.deadlineNanos));
+    new QuorumRead(
+            shard, key.entry(), key.owners(), read, (quorumRead, end) -> onRows(k, quorumRead, end))
         .step();
   }
 
-  private void onRows(int k, Gather gather, Gather.End end) {
-    hasMoved |= end == Gather.End.MOVED;
-    boolean isRead = gather.hasMet(keys.get(k).policy().read());
+  private void onRows(int k, QuorumRead quorumRead, QuorumRead.End end) {
+    hasMoved |= end == QuorumRead.End.MOVED;
+    boolean isRead = quorumRead.hasMet(keys.get(k).policy().read());
     onLearned(
         k,
-        new Learned(gather.merged(), gather.answered(), isRead),
-        gather.merged(),
-        gather.hasNews());
-    hasMissedWrite |= hasNews && gather.hasMissed();
-    onAnswered(gather.hasHeardAllOwners());
+        new Learned(quorumRead.merged(), quorumRead.answered(), isRead),
+        quorumRead.merged(),
+        quorumRead.hasNews());
+    hasMissedWrite |= hasNews && quorumRead.hasMissed();
+    onAnswered(quorumRead.hasHeardAllOwners());
   }
 
   /**

@@ -2,8 +2,9 @@
  * Reading from a quorum of replicas.
  *
  * <p>{@link io.cartwheel.cluster.coordinate.read.GetOperation} reads one row. Usually {@code
- * Confirmation} finds that the replicas hold the same. Otherwise {@code Gather} asks them for their
- * rows; {@code Asking} decides whom, and {@code ReadQuorum} what the answers say together.
+ * DigestRead} finds that the replicas hold the same. Otherwise {@code QuorumRead} asks them for
+ * their rows; {@code ReadTracker} decides whom, and {@code ReadResolver} what the answers say
+ * together.
  *
  * <p>{@link io.cartwheel.cluster.coordinate.read.QueryOperation} routes a query on collections to a
  * node whose {@code Queries} run it, as a {@code CollectionOperation}. Queries, and writes that

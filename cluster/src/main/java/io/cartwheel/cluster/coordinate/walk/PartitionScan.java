@@ -2,13 +2,13 @@ package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.read.Asking;
+import io.cartwheel.cluster.coordinate.read.ReadTracker;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +23,14 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
    * @param to exclusive; within the partition
    * @param limit how many keys to ask for
    */
-  record Range(Place from, Place to, int limit) {}
+  record Range(StorageKey from, StorageKey to, int limit) {}
 
   private final Owners owners;
   private final Range range;
   private final long begunMachineNanos;
   private long deadlineNanos;
   private final Runnable done;
-  private final Asking asking;
+  private final ReadTracker tracker;
   private final Scanned[] pages;
   private boolean moved;
   private boolean isEnough;
@@ -48,12 +48,12 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
     this.begunMachineNanos = shard.time().machineNanos();
     this.deadlineNanos = deadlineNanos;
     this.done = done;
-    this.asking =
-        new Asking(
+    this.tracker =
+        new ReadTracker(
             owners.selfFirst().subList(0, owners.copies()),
             needed,
             node -> shard.reports().isCurrent(owners.partition(), node));
-    this.pages = new Scanned[asking.candidates().size()];
+    this.pages = new Scanned[tracker.candidates().size()];
   }
 
   Range range() {
@@ -71,11 +71,11 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   }
 
   int answered() {
-    return asking.answered();
+    return tracker.answered();
   }
 
   int needed() {
-    return asking.quorum().size();
+    return tracker.quorum().size();
   }
 
   List<Scanned> pages() {
@@ -95,7 +95,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
     if (isEnded()) {
       return;
     }
-    isEnough = asking.isEnough(reachable());
+    isEnough = tracker.isEnough(reachable());
     if (isEnough) {
       finish();
     } else {
@@ -105,11 +105,11 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   }
 
   private @Nullable NodeName next() {
-    return isEnded() ? null : asking.next(reachable());
+    return isEnded() ? null : tracker.next(reachable());
   }
 
   private void ask(NodeName node) {
-    asking.onAsked(node, shard.time().nanos());
+    tracker.onAsked(node, shard.time().nanos());
     int partition = owners.partition();
     if (call(
             node,
@@ -117,13 +117,13 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
             id ->
                 new Message.Scan(id, partition, owners.epoch(), range.from, range.to, range.limit))
         == 0) {
-      asking.onFailed(node);
+      tracker.onFailed(node);
     }
   }
 
   private void onPage(NodeName from, Scanned page) {
-    pages[asking.candidates().indexOf(from)] = page;
-    asking.onAnswered(from, page.current());
+    pages[tracker.candidates().indexOf(from)] = page;
+    tracker.onAnswered(from, page.current());
     step();
   }
 
@@ -142,7 +142,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
         return;
       }
     }
-    asking.onFailed(from);
+    tracker.onFailed(from);
     step();
     if (reply instanceof Message.Overloaded && from.equals(shard.self())) {
       // Others may be asked in its place; where there are none, it soon has room again.
@@ -153,23 +153,23 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   @Override
   public void onDisconnected(long id, NodeName peer) {
     closeCall(id);
-    asking.onFailed(peer);
+    tracker.onFailed(peer);
     step();
   }
 
   @Override
   protected void onReachable(NodeName peer) {
-    asking.onReachable(peer);
+    tracker.onReachable(peer);
     step();
   }
 
   @Override
   protected void onTimer() {
     long now = shard.time().nanos();
-    asking.onTimeout(now - shard.settings().replicaTimeoutNanos());
+    tracker.onTimeout(now - shard.settings().replicaTimeoutNanos());
     if (now >= deadlineNanos) {
-      asking.onTimeout(now);
-      isEnough = asking.hasMet(asking.quorum());
+      tracker.onTimeout(now);
+      isEnough = tracker.hasMet(tracker.quorum());
       if (!isEnough) {
         deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
       }
@@ -178,8 +178,8 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
         return;
       }
     }
-    if (!asking.mayYetAnswer(reachable()) && !asking.isEnough(reachable())) {
-      asking.askAgain();
+    if (!tracker.mayYetAnswer(reachable()) && !tracker.isEnough(reachable())) {
+      tracker.askAgain();
     }
     step();
   }

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.coordinate.walk;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class ScanMerge {
    * @param until all live keys before this place are in {@code live}
    * @param rows how many keys there are before it, dead or alive
    */
-  record Page(List<Key> live, Place until, int rows) {}
+  record Page(List<Key> live, StorageKey until, int rows) {}
 
   private ScanMerge() {}
 
@@ -32,10 +32,14 @@ final class ScanMerge {
    * @param newest whether a key's keyspace shows only its latest sibling
    */
   static Page merge(
-      List<Scanned> pages, Place to, Predicate<byte[]> newest, IntPredicate types, long nowMillis) {
-    Place until = to;
+      List<Scanned> pages,
+      StorageKey to,
+      Predicate<byte[]> newest,
+      IntPredicate types,
+      long nowMillis) {
+    StorageKey until = to;
     for (Scanned page : pages) {
-      until = Place.earlier(until, page.until());
+      until = StorageKey.earlier(until, page.until());
     }
     Map<Key, Row> rows = new TreeMap<>();
     for (Scanned page : pages) {

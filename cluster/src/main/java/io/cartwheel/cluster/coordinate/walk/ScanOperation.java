@@ -8,9 +8,9 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,13 +56,13 @@ public final class ScanOperation {
   /** Where the first run begins. */
   private final long begin;
 
-  private final Place to;
+  private final StorageKey to;
 
   /** All live keys before {@link #at}, in order. */
   private final List<Key> keys = new ArrayList<>();
 
   private final ArrayDeque<PartitionScan> window = new ArrayDeque<>();
-  private Place at;
+  private StorageKey at;
   private boolean atEnd;
   private int windowSize = 1;
   private int rowLimit;
@@ -78,8 +78,8 @@ public final class ScanOperation {
     this.begunNanos = shard.time().nanos();
     this.partitions = shard.ring().requireTable().partitions();
     this.begin = runOf(request.from());
-    this.to = Place.endOf(request.to());
-    this.at = Place.startOf(begin);
+    this.to = StorageKey.endOf(request.to());
+    this.at = StorageKey.startOf(begin);
     this.limit = Math.max(1, request.limit());
     this.rowLimit = limit + SPARE_ROWS;
   }
@@ -101,14 +101,14 @@ public final class ScanOperation {
     List<PartitionScan> begun = new ArrayList<>();
     ArrayDeque<PartitionScan> answered = new ArrayDeque<>(window);
     window.clear();
-    Place from = at;
+    StorageKey from = at;
     while (window.size() < windowSize) {
       PartitionScan kept = answered.peek();
       if (kept != null && kept.range().from().equals(from)) {
         window.add(answered.poll());
       } else {
         int partition = Position.partition(from.position(), partitions);
-        Place end = Place.earlier(Place.endOf(partition, partitions), to);
+        StorageKey end = StorageKey.earlier(StorageKey.endOf(partition, partitions), to);
         begun.add(scanOf(partition, new PartitionScan.Range(from, end, rowLimit)));
         window.add(begun.get(begun.size() - 1));
       }
@@ -122,19 +122,19 @@ public final class ScanOperation {
   }
 
   /** Where to go on after a range that ends here. */
-  private Place after(Place end) {
+  private StorageKey after(StorageKey end) {
     return end.equals(to) ? end : wantedFrom(Position.partition(end.position(), partitions));
   }
 
   /**
    * Where the first wanted partition from this one on begins; the request's end if there is none.
    */
-  private Place wantedFrom(int partition) {
+  private StorageKey wantedFrom(int partition) {
     int next = request.partitions().from(partition);
     if (next < 0 || next >= partitions) {
       return to;
     }
-    return Place.earlier(Place.startOf(next, partitions), to);
+    return StorageKey.earlier(StorageKey.startOf(next, partitions), to);
   }
 
   private PartitionScan scanOf(int partition, PartitionScan.Range range) {

@@ -10,8 +10,8 @@ import io.cartwheel.cluster.message.Message.CompareElements;
 import io.cartwheel.cluster.message.Message.ElementsCompared;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Answers peers that compare their elements of a key with ours. On the shard's loop only. */
-final class ElementAnswers implements Part {
+final class ElementAnswers implements ShardService {
   /** A range with more elements is cut into so many parts. */
   private static final int PARTS = 32;
 
@@ -31,13 +31,13 @@ final class ElementAnswers implements Part {
   private static final int MAX_WAITING = 4_096;
 
   private final ElementPorts ports;
-  private final Freshness freshness;
-  private final Function<Key, HeldKey> keys;
+  private final InSyncState inSync;
+  private final Function<Key, PinnedKey> keys;
   private int waiting;
 
-  ElementAnswers(ElementPorts ports, Freshness freshness, Function<Key, HeldKey> keys) {
+  ElementAnswers(ElementPorts ports, InSyncState inSync, Function<Key, PinnedKey> keys) {
     this.ports = ports;
-    this.freshness = freshness;
+    this.inSync = inSync;
     this.keys = keys;
   }
 
@@ -78,7 +78,7 @@ final class ElementAnswers implements Part {
 
   /** Head and digest are of one moment: the index is opened first, and then found ready or not. */
   private void check(NodeName from, CheckElements asked) {
-    HeldKey held = keys.apply(asked.key());
+    PinnedKey held = keys.apply(asked.key());
     held.open.hold();
     Consumer<StoredRow> reader =
         head -> {
@@ -88,12 +88,12 @@ final class ElementAnswers implements Part {
                 asked.key(),
                 new Message.ElementsChecked(
                     asked.id(),
-                    freshness.isCurrent(asked.partition()),
+                    inSync.isCurrent(asked.partition()),
                     head.row().versionsOnly(),
                     held.peers.state(held.open.index())));
             held.release();
           } else {
-            held.open.whenAtHand(
+            held.open.whenResident(
                 () -> {
                   check(from, asked);
                   held.release();
@@ -107,7 +107,7 @@ final class ElementAnswers implements Part {
   }
 
   private void compare(NodeName from, CompareElements asked) {
-    HeldKey held = keys.apply(asked.key());
+    PinnedKey held = keys.apply(asked.key());
     Consumer<ElementsCompared> answer = told -> answer(from, asked.key(), told);
     if (Arrays.compareUnsigned(asked.from(), asked.to()) >= 0) {
       answer.accept(new ElementsCompared(asked.id(), List.of(), true, asked.to()));

@@ -14,7 +14,8 @@ import java.util.function.BiConsumer;
  * What the collections of one shard work with.
  *
  * @param whenTaken runs a task once these entries may be acknowledged, though their partition moves
- * @param room for the rows that are fetched for steps, or kept for snapshots; shared by all shards
+ * @param budget for the rows that are fetched for steps, or kept for snapshots; shared by all
+ *     shards
  * @param oldestMergeMillis what was read longer ago than this is not merged
  */
 public record ElementPorts(
@@ -22,7 +23,7 @@ public record ElementPorts(
     RowStore rows,
     Disk disk,
     BiConsumer<List<EntryId>, Runnable> whenTaken,
-    ByteBudget room,
+    ByteBudget budget,
     long oldestMergeMillis) {
   EventLoop loop() {
     return shard.loop();

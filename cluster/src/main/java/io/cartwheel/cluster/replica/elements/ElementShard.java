@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.ElementIndex;
-import io.cartwheel.cluster.collection.Head;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -10,10 +10,10 @@ import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.Freshness;
-import io.cartwheel.cluster.shard.OwnElements;
-import io.cartwheel.cluster.shard.Part;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -35,7 +35,7 @@ import java.util.function.ObjLongConsumer;
  * their bytes. On the shard's loop only.
  */
 public final class ElementShard
-    implements OwnElements, RowStore.Listener, RowStore.ElementIndexes, SecondaryIndex {
+    implements LocalElements, RowStore.Listener, RowStore.ElementIndexes, SecondaryIndex {
   /** Fewer dead rows of a collection that lives on are left to the pass over all rows. */
   private static final int LEAST_SWEPT_AT_ONCE = 256;
 
@@ -50,12 +50,12 @@ public final class ElementShard
   private final ElementPorts ports;
   private final int partitions;
   private final long cacheBytes;
-  private final HeldKey.Common common = new Common();
+  private final PinnedKey.Common common = new Common();
 
   /** The one that was used last comes last. */
-  private final Map<Key, HeldKey> open = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, PinnedKey> open = new LinkedHashMap<>(16, 0.75f, true);
 
-  private final ArrayDeque<HeldKey> young = new ArrayDeque<>();
+  private final ArrayDeque<PinnedKey> young = new ArrayDeque<>();
 
   /**
    * What is stored as number 0 of some indexes, empty if nothing is; for a small collection that is
@@ -64,7 +64,7 @@ public final class ElementShard
   private final RecordCache roots;
 
   private final PageJournal.Budget journals;
-  private Set<HeldKey> changed = new LinkedHashSet<>();
+  private Set<PinnedKey> changed = new LinkedHashSet<>();
   private final Sweeps sweeps;
   private final long[] departureTimes;
   private ObjLongConsumer<Key> onDue = (key, millis) -> {};
@@ -87,8 +87,8 @@ public final class ElementShard
   }
 
   /** The part that answers peers. */
-  public Part answers(Freshness freshness) {
-    return new ElementAnswers(ports, freshness, this::open);
+  public ShardService answers(InSyncState inSync) {
+    return new ElementAnswers(ports, inSync, this::open);
   }
 
   /** Tells the listener of keys that may have to be settled, and from when; 0 for now. */
@@ -96,10 +96,10 @@ public final class ElementShard
     onDue = listener;
   }
 
-  private HeldKey open(Key key) {
-    HeldKey held = open.get(key);
+  private PinnedKey open(Key key) {
+    PinnedKey held = open.get(key);
     if (held == null) {
-      held = new HeldKey(ports, key, roots, journals, common);
+      held = new PinnedKey(ports, key, roots, journals, common);
       young.add(held);
       open.put(key, held);
       count(held);
@@ -110,7 +110,7 @@ public final class ElementShard
 
   @Override
   public Held hold(Key key) {
-    HeldKey held = open(key);
+    PinnedKey held = open(key);
     held.open.hold();
     if (held.open.catchUp()) {
       held.peers.lookForSpent(held.open.index());
@@ -144,14 +144,14 @@ public final class ElementShard
    * @param done told how many dead rows and expired fields it has set on their way out
    */
   public void tend(Key key, Row head, LongConsumer done) {
-    HeldKey held = open(key);
+    PinnedKey held = open(key);
     long nowMillis = ports.shard().hybrid().expiry().nowMillis();
     held.open.read(
         index -> index.expired(nowMillis),
         expired -> {
           ElementIndex index = held.open.index();
           long queued = look(held, index, true);
-          if (!Head.agrees(head, index, nowMillis)) {
+          if (!CollectionMetadata.agrees(head, index, nowMillis)) {
             onDue.accept(key, 0);
           }
           Ring ring = ports.shard().ring();
@@ -160,7 +160,7 @@ public final class ElementShard
   }
 
   /** How many dead rows. A sweep reads all rows: so it costs each removal only a few. */
-  private static long worthASweep(HeldKey held, ElementIndex index) {
+  private static long worthASweep(PinnedKey held, ElementIndex index) {
     return LEAST_SWEPT_AT_ONCE + index.live() / 2 + 2 * held.sweptDead;
   }
 
@@ -168,7 +168,7 @@ public final class ElementShard
    * @param isEager whether even a few dead rows are swept, unless the key rests
    * @return how many dead rows it has queued for a sweep
    */
-  private long look(HeldKey held, ElementIndex index, boolean isEager) {
+  private long look(PinnedKey held, ElementIndex index, boolean isEager) {
     long dead = index.dead();
     boolean isQueued =
         held.sifter.isSifted(index)
@@ -190,7 +190,7 @@ public final class ElementShard
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
     boolean isString =
         id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
-    HeldKey held = !isString ? open(Key.of(id)) : open.isEmpty() ? null : open.get((Key) id);
+    PinnedKey held = !isString ? open(Key.of(id)) : open.isEmpty() ? null : open.get((Key) id);
     if (held != null && held.onStaged(id, before, after) && !isString) {
       departureTimes[id.partition(partitions)] = ports.shard().hybrid().now();
     }
@@ -213,20 +213,20 @@ public final class ElementShard
 
   @Override
   public boolean lack(ElementId id) {
-    HeldKey held = open.get(Key.of(id));
+    PinnedKey held = open.get(Key.of(id));
     return held != null && held.open.lacks(id.element());
   }
 
   @Override
   public boolean keepOldRowOf(ElementId id) {
-    HeldKey held = open.get(Key.of(id));
+    PinnedKey held = open.get(Key.of(id));
     return held != null && !held.snapshots.isEmpty();
   }
 
   @Override
   public boolean catchUp() {
     boolean hasCaughtUp = true;
-    for (HeldKey held : changed) {
+    for (PinnedKey held : changed) {
       hasCaughtUp &= held.open.catchUp();
     }
     return hasCaughtUp;
@@ -239,7 +239,7 @@ public final class ElementShard
 
   @Override
   public void addChangesTo(WriteBatch batch) {
-    for (HeldKey held : changed) {
+    for (PinnedKey held : changed) {
       held.open.addChangesTo(batch);
     }
   }
@@ -249,9 +249,9 @@ public final class ElementShard
     if (changed.isEmpty()) {
       return;
     }
-    Set<HeldKey> committed = changed;
+    Set<PinnedKey> committed = changed;
     changed = new LinkedHashSet<>();
-    for (HeldKey held : committed) {
+    for (PinnedKey held : committed) {
       held.onCommitted();
       ElementIndex index = held.open.index();
       look(held, index, held.isDeleted);
@@ -261,15 +261,15 @@ public final class ElementShard
   }
 
   /** Open keys have what the roots leave. */
-  private long roomBytes() {
+  private long budgetBytes() {
     return cacheBytes - roots.sizeBytes();
   }
 
-  private void count(HeldKey held) {
+  private void count(PinnedKey held) {
     long bytes = held.open.sizeBytes();
     openBytes += bytes - held.countedBytes;
     held.countedBytes = bytes;
-    if ((openBytes > roomBytes() || young.size() > YOUNG_KEYS) && !trimComes) {
+    if ((openBytes > budgetBytes() || young.size() > YOUNG_KEYS) && !trimComes) {
       trimComes = true;
       ports.loop().atTurnEnd(EventLoop.Phase.FLUSH, this::trim);
     }
@@ -278,7 +278,7 @@ public final class ElementShard
   /** Not in the midst of a step, which may count on what it has just seen. */
   private void trim() {
     for (int surplus = young.size() - YOUNG_KEYS; surplus > 0; surplus--) {
-      HeldKey held = young.remove();
+      PinnedKey held = young.remove();
       if (held.uses >= BUSY_USES || held.open.pages.sizeBytes() > 0) {
         continue;
       }
@@ -290,14 +290,14 @@ public final class ElementShard
       }
     }
 
-    for (Iterator<HeldKey> oldest = open.values().iterator();
-        oldest.hasNext() && openBytes > roomBytes(); ) {
-      HeldKey held = oldest.next();
+    for (Iterator<PinnedKey> oldest = open.values().iterator();
+        oldest.hasNext() && openBytes > budgetBytes(); ) {
+      PinnedKey held = oldest.next();
       if (held.open.mayForgetPages()) {
-        held.open.pages.forget(openBytes - roomBytes());
+        held.open.pages.forget(openBytes - budgetBytes());
         count(held);
       }
-      if (openBytes > roomBytes() && held.open.mayClose()) {
+      if (openBytes > budgetBytes() && held.open.mayClose()) {
         oldest.remove();
         openBytes -= held.countedBytes;
       }
@@ -305,17 +305,17 @@ public final class ElementShard
     trimComes = false;
   }
 
-  private final class Common implements HeldKey.Common {
+  private final class Common implements PinnedKey.Common {
     @Override
-    public void onChanged(HeldKey key) {
+    public void onChanged(PinnedKey key) {
       changed.add(key);
       ports.rows().onIndexChanged();
     }
 
     @Override
-    public void onIdle(HeldKey key) {
+    public void onIdle(PinnedKey key) {
       count(key);
-      long mostBytes = roomBytes() + cacheBytes / 2;
+      long mostBytes = budgetBytes() + cacheBytes / 2;
       if (openBytes > mostBytes && key.open.mayForgetPages()) {
         // At the end of the turn it may be waiting for the disk again.
         key.open.pages.forget(openBytes - mostBytes);

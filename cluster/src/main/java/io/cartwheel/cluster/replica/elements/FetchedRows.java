@@ -29,12 +29,12 @@ final class FetchedRows {
   private final Runnable onFetched;
   private Map<EntryId, StoredRow> kept = new HashMap<>();
   private final Set<EntryId> wanted = new LinkedHashSet<>();
-  private Room room;
+  private Reservation reservation;
 
   /** The generation before {@link #kept}, and its memory. A row that is used again moves up. */
   private Map<EntryId, StoredRow> older = Map.of();
 
-  private @Nullable Room olderRoom;
+  private @Nullable Reservation olderRoom;
 
   private int fetching;
 
@@ -44,7 +44,7 @@ final class FetchedRows {
   FetchedRows(ElementPorts ports, Runnable onFetched) {
     this.ports = ports;
     this.onFetched = onFetched;
-    this.room = new Room(ports.room());
+    this.reservation = new Reservation(ports.budget());
   }
 
   /** As {@link StoredKey#find}. */
@@ -85,7 +85,8 @@ final class FetchedRows {
 
   private boolean keep(EntryId id, StoredRow row) {
     boolean fits =
-        kept.containsKey(id) || room.take(OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, row.row()));
+        kept.containsKey(id)
+            || reservation.take(OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, row.row()));
     if (fits) {
       kept.put(id, row);
     }
@@ -127,17 +128,17 @@ final class FetchedRows {
     return fetching > 0 || !wanted.isEmpty();
   }
 
-  Room room() {
-    return room;
+  Reservation reservation() {
+    return reservation;
   }
 
   /** Lets go of the rows that nobody has used since the last call. */
   void age() {
     forgetOlder();
     older = kept;
-    olderRoom = room;
+    olderRoom = reservation;
     kept = new HashMap<>();
-    room = new Room(ports.room());
+    reservation = new Reservation(ports.budget());
   }
 
   private void forgetOlder() {
@@ -152,6 +153,6 @@ final class FetchedRows {
   void forget() {
     forgetOlder();
     kept = kept.isEmpty() ? kept : new HashMap<>();
-    room.giveBack();
+    reservation.giveBack();
   }
 }

@@ -110,10 +110,10 @@ final class JournalReplay {
   }
 
   private boolean tryRedo(Map.Entry<byte[], @Nullable Item> change) {
-    boolean isAtHand = tree.isAtHand(change.getKey());
-    if (isAtHand) {
+    boolean isResident = tree.isResident(change.getKey());
+    if (isResident) {
       tree.redo(change.getKey(), change.getValue());
     }
-    return isAtHand;
+    return isResident;
   }
 }

@@ -2,8 +2,8 @@ package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.RowChange;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.CountedTree;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
 import io.cartwheel.cluster.replica.rows.Orphans;
 import io.cartwheel.cluster.replica.rows.RecordCache;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -205,11 +205,11 @@ final class OpenKey {
   /**
    * The index, which has caught up; it may have doubtful items.
    *
-   * @throws NotAtHand if it waits for the disk
+   * @throws CacheMiss if it waits for the disk
    */
   ElementIndex index() {
     if (!catchUp() || index == null) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return index;
   }
@@ -229,8 +229,8 @@ final class OpenKey {
     T found;
     try {
       found = reader.apply(index());
-    } catch (NotAtHand missing) {
-      whenAtHand(
+    } catch (CacheMiss missing) {
+      whenResident(
           () -> {
             read(reader, then);
             release();
@@ -241,8 +241,8 @@ final class OpenKey {
     release();
   }
 
-  /** As {@link OwnElements.Held#whenAtHand}; the caller holds the key. */
-  void whenAtHand(Runnable task) {
+  /** As {@link LocalElements.Held#whenResident}; the caller holds the key. */
+  void whenResident(Runnable task) {
     isRetried = true;
     if (isFetching()) {
       waiting.add(task);

@@ -8,7 +8,7 @@ import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
@@ -48,7 +48,7 @@ final class PageFile implements Pages {
   private final Runnable wantsCommit;
   private final PageJournal.Budget budget;
 
-  private final PageTable atHand = new PageTable();
+  private final PageTable resident = new PageTable();
 
   /** What the next commit deletes. */
   private List<Long> gone = List.of();
@@ -78,7 +78,7 @@ final class PageFile implements Pages {
     this.wantsCommit = wantsCommit;
     this.budget = budget;
     this.ports = ports;
-    this.place = Place.bytesOf(key);
+    this.place = StorageKey.bytesOf(key);
     this.onFetched = onFetched;
   }
 
@@ -93,7 +93,7 @@ final class PageFile implements Pages {
 
   @Override
   public @Nullable Page find(long number) {
-    Page page = atHand.get(number);
+    Page page = resident.get(number);
     if (page != null) {
       return page;
     }
@@ -101,8 +101,8 @@ final class PageFile implements Pages {
     // A page changes in place, and an engine may hand out the very array that it keeps.
     fetch(
         number,
-        bytes -> atHand.add(Page.of(number, bytes == null ? Element.NO_VALUE : bytes.clone())));
-    return atHand.get(number);
+        bytes -> resident.add(Page.of(number, bytes == null ? Element.NO_VALUE : bytes.clone())));
+    return resident.get(number);
   }
 
   /**
@@ -150,7 +150,7 @@ final class PageFile implements Pages {
 
   /** As {@link #find}, but it fetches nothing. */
   @Nullable Page peek(long number) {
-    return atHand.get(number);
+    return resident.get(number);
   }
 
   boolean hasMissedLately() {
@@ -177,9 +177,9 @@ final class PageFile implements Pages {
     }
     isEdited = true;
     editsSinceMiss++;
-    if (atHand.onChanged(page)) {
+    if (resident.onChanged(page)) {
       if (journal == null) {
-        atHand.onDue(page.number());
+        resident.onDue(page.number());
       } else {
         journal.onFirstChange(page.number());
       }
@@ -190,13 +190,13 @@ final class PageFile implements Pages {
 
   @Override
   public void add(Page page) {
-    atHand.onChanged(atHand.add(page));
+    resident.onChanged(resident.add(page));
     onReshaped(page);
   }
 
   @Override
   public void onReshaped(Page page) {
-    atHand.onDue(page.number());
+    resident.onDue(page.number());
   }
 
   @Override
@@ -215,7 +215,7 @@ final class PageFile implements Pages {
 
   /** Pages that change from now on may wait. */
   void beginJournal() {
-    journal = new PageJournal(atHand, budget, place.length);
+    journal = new PageJournal(resident, budget, place.length);
   }
 
   boolean hasJournal() {
@@ -230,19 +230,19 @@ final class PageFile implements Pages {
 
   /** As {@link PageTable#hasChanged}. */
   boolean hasChanged(long number) {
-    return atHand.hasChanged(number);
+    return resident.hasChanged(number);
   }
 
   @Override
   public void remove(long number) {
-    atHand.remove(number);
+    resident.remove(number);
     gone = gone.isEmpty() ? new ArrayList<>() : gone;
     gone.add(number);
   }
 
   /** As {@link PageTable#keep}. */
   void keep(LeafRun run, byte[] @Nullable [] values) {
-    atHand.keep(run, values);
+    resident.keep(run, values);
   }
 
   /**
@@ -255,7 +255,7 @@ final class PageFile implements Pages {
       journal.shorten(isResting ? REST_BYTES : 0);
       journal.forEachWrite((number, bytes) -> write(batch, number, bytes));
     }
-    atHand.forEachDue(page -> write(batch, page.number(), page.bytes()));
+    resident.forEachDue(page -> write(batch, page.number(), page.bytes()));
     gone.forEach(number -> write(batch, number, null));
     return journal == null ? null : journal.range();
   }
@@ -272,7 +272,7 @@ final class PageFile implements Pages {
   }
 
   void onCommitted() {
-    atHand.onStored();
+    resident.onStored();
     gone = List.of();
     if (journal != null && !journal.onCommitted()) {
       journal = null;
@@ -308,13 +308,13 @@ final class PageFile implements Pages {
   }
 
   long sizeBytes() {
-    return atHand.sizeBytes();
+    return resident.sizeBytes();
   }
 
   /** As {@link PageTable#forget}. */
   void forget(long bytes) {
-    long before = atHand.sizeBytes();
-    atHand.forget(bytes);
-    editsSinceMiss = atHand.sizeBytes() < before ? 0 : editsSinceMiss;
+    long before = resident.sizeBytes();
+    resident.forget(bytes);
+    editsSinceMiss = resident.sizeBytes() < before ? 0 : editsSinceMiss;
   }
 }

@@ -34,14 +34,14 @@ final class PageJournal {
   /** What the journals of a shard may keep waiting, in bytes of pages. */
   static final class Budget {
     /** However much memory there is: after a crash they are all read, and commits wait for that. */
-    private static final long MOST_BYTES = 12 << 20;
+    private static final long MAX_BYTES = 12 << 20;
 
     private final long maxBytes;
     private long usedBytes;
     private int journals;
 
     Budget(long maxBytes) {
-      this.maxBytes = Math.min(maxBytes, MOST_BYTES);
+      this.maxBytes = Math.min(maxBytes, MAX_BYTES);
     }
 
     private long shareOf(long heldBytes) {

@@ -22,8 +22,8 @@ final class ReadAhead {
   private static final int LEAD = 4;
 
   private static final int LEAST_ROWS = 256;
-  private static final int MOST_ROWS = 2_048;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_ROWS = 2_048;
+  private static final int MAX_BYTES = 1 << 20;
 
   private final OpenKey open;
   private byte[] lastRemoved = {};
@@ -51,7 +51,7 @@ final class ReadAhead {
   }
 
   void onCommitted() {
-    int wanted = Math.max(LEAST_ROWS, Math.min(MOST_ROWS, LEAD * removedNow));
+    int wanted = Math.max(LEAST_ROWS, Math.min(MAX_ROWS, LEAD * removedNow));
     boolean isDue = removedNow > 0 && removed >= LEAST_REMOVED && ahead < wanted / 2;
     removedNow = 0;
     if (isDue && !isUnderWay && !open.ports.rows().isBusyReading()) {
@@ -70,17 +70,17 @@ final class ReadAhead {
     long first = tree.rank(new byte[] {lastRemoved[0]});
     long end = tree.rank(new byte[] {(byte) (lastRemoved[0] + 1)});
     long rank = tree.rank(lastRemoved);
-    if (end - first <= MOST_ROWS || (rank != first && rank != end)) {
+    if (end - first <= MAX_ROWS || (rank != first && rank != end)) {
       return List.of();
     }
     long from = rank == first ? first + ahead : end - wanted;
     long to = from + wanted - ahead;
-    return tree.keyBytes(from, to) > MOST_BYTES ? List.of() : tree.items(from, to);
+    return tree.keyBytes(from, to) > MAX_BYTES ? List.of() : tree.items(from, to);
   }
 
   private void read(List<Item> items, int wanted) {
     RowStore rows = open.ports.rows();
-    if (items.stream().mapToLong(Items::sizeBytes).sum() <= MOST_BYTES) {
+    if (items.stream().mapToLong(Items::sizeBytes).sum() <= MAX_BYTES) {
       for (Item item : items) {
         rows.readAmongMany(ElementId.of(open.key, item.key()), row -> {});
       }

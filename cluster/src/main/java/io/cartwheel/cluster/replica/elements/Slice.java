@@ -5,7 +5,7 @@ import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
@@ -26,8 +26,8 @@ record Slice(List<RowWalk.Found> found, byte[] until) {
   /** Picks from the first rows of a range of stored names; {@code wanted} runs on an I/O thread. */
   static void read(
       OpenKey open, byte[] from, byte[] to, Predicate<Row> wanted, Consumer<Slice> then) {
-    Place begin = Place.of(ElementId.of(open.key, from));
-    Place end = Place.of(ElementId.of(open.key, to));
+    StorageKey begin = StorageKey.of(ElementId.of(open.key, from));
+    StorageKey end = StorageKey.of(ElementId.of(open.key, to));
     ElementPorts ports = open.ports;
     ports
         .rows()

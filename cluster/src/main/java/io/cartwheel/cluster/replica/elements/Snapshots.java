@@ -61,7 +61,7 @@ final class Snapshots {
     Snapshot gone = all.remove(name);
     if (gone != null) {
       gone.timer.cancel();
-      gone.room.giveBack();
+      gone.reservation.giveBack();
       open.leave();
     }
   }
@@ -82,7 +82,7 @@ final class Snapshots {
 
   private void keep(Predicate<Snapshot> adds, long bytes) {
     for (Snapshot kept : List.copyOf(all.values())) {
-      if (adds.test(kept) && !kept.room.take(bytes)) {
+      if (adds.test(kept) && !kept.reservation.take(bytes)) {
         drop(kept.name);
       }
     }
@@ -93,7 +93,7 @@ final class Snapshots {
     private final ElementIndex index;
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
-    private final Room room = new Room(open.ports.room());
+    private final Reservation reservation = new Reservation(open.ports.budget());
     private EventLoop.Timer timer = open.ports.loop().schedule(IDLE_MILLIS, this::onTimer);
     private boolean wasUsed;
 

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.collection.Items;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.shard.Admission;
+import io.cartwheel.cluster.shard.BackgroundThrottle;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageIterator;
@@ -61,7 +61,7 @@ final class Sweep {
   }
 
   private void afterPause(Runnable next) {
-    Admission admission = open.ports.shard().admission();
+    BackgroundThrottle admission = open.ports.shard().admission();
     if (!isSmall) {
       admission.onWork();
     }
@@ -135,7 +135,7 @@ final class Sweep {
         open.sift(found.id(), found.row(), context);
       }
     }
-    Sifter.sift(open, changed, context, () -> afterPause(() -> rowsFrom(slice.until())));
+    IndexRevalidator.sift(open, changed, context, () -> afterPause(() -> rowsFrom(slice.until())));
   }
 
   private void end(ElementIndex index) {

@@ -27,9 +27,9 @@ final class Sweeps {
   private final ElementPorts ports;
 
   /** With their weights, in order of arrival. */
-  private final Map<HeldKey, Integer> waiting = new LinkedHashMap<>();
+  private final Map<PinnedKey, Integer> waiting = new LinkedHashMap<>();
 
-  private final Set<HeldKey> running = new LinkedHashSet<>();
+  private final Set<PinnedKey> running = new LinkedHashSet<>();
   private int runningWeight;
 
   Sweeps(ElementPorts ports) {
@@ -42,7 +42,7 @@ final class Sweeps {
   }
 
   /** Queues a sweep; returns false if the key has one already, or the queue is full. */
-  boolean offer(HeldKey held, long deadRows) {
+  boolean offer(PinnedKey held, long deadRows) {
     if (waiting.size() >= MAX_WAITING || running.contains(held) || waiting.containsKey(held)) {
       return false;
     }
@@ -54,8 +54,8 @@ final class Sweeps {
 
   private void startMore() {
     while (runningWeight < MAX_WEIGHT && !waiting.isEmpty()) {
-      Map.Entry<HeldKey, Integer> oldest = waiting.entrySet().iterator().next();
-      HeldKey held = oldest.getKey();
+      Map.Entry<PinnedKey, Integer> oldest = waiting.entrySet().iterator().next();
+      PinnedKey held = oldest.getKey();
       int weight = oldest.getValue();
       waiting.remove(held);
       running.add(held);
@@ -64,7 +64,7 @@ final class Sweeps {
     }
   }
 
-  private void start(HeldKey held, ElementIndex index, int weight) {
+  private void start(PinnedKey held, ElementIndex index, int weight) {
     Frontier floor = index.context().floor();
     long begunNanos = ports.shard().nanos();
     new Sweep(

@@ -94,13 +94,13 @@ final class ColdRows {
   }
 
   /** The row if it is at hand and nothing queues for it, else null. */
-  private @Nullable StoredRow atHand(EntryId id) {
+  private @Nullable StoredRow ifResident(EntryId id) {
     return isAwaited(id) ? null : warm.apply(id);
   }
 
   /** Like {@link #submit(List, Consumer, boolean)}, for one row. */
   boolean submit(EntryId id, Consumer<StoredRow> body, boolean mayBeRefused) {
-    return submit(id, atHand(id), body, mayBeRefused);
+    return submit(id, ifResident(id), body, mayBeRefused);
   }
 
   /**
@@ -138,7 +138,7 @@ final class ColdRows {
     boolean ready = true;
     long bytes = 0;
     for (EntryId id : ids) {
-      StoredRow row = atHand(id);
+      StoredRow row = ifResident(id);
       ready &= row != null;
       rows.add(row);
       if (bound != null && row != null) {

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
@@ -121,7 +121,7 @@ public final class Disk {
       return null;
     }
     try {
-      byte[] stored = engine.getIfWarm(NodeStore.ROWS, Place.bytesOf(id));
+      byte[] stored = engine.getIfWarm(NodeStore.ROWS, StorageKey.bytesOf(id));
       return stored == StorageEngine.COLD ? null : decode(stored);
     } catch (StorageException failure) {
       fail(failure);
@@ -135,7 +135,7 @@ public final class Disk {
    * @throws StorageException for whoever runs {@link #onIo} to handle
    */
   StoredRow get(EntryId id) {
-    return decode(engine.get(NodeStore.ROWS, Place.bytesOf(id)));
+    return decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
   }
 
   /**
@@ -157,7 +157,7 @@ public final class Disk {
    * @throws StorageException if no entry can have this key
    */
   public static EntryId entryAt(byte[] place) {
-    EntryId entry = Place.entryAt(place);
+    EntryId entry = StorageKey.entryAt(place);
     if (entry == null) {
       throw new StorageException(
           "the data directory is damaged, or of a later format: a row's key of "
@@ -229,7 +229,7 @@ public final class Disk {
    * A snapshot of the rows in a range, as of now. Creating it does not wait for the disk; walking
    * it does.
    */
-  public StorageIterator snapshot(Place from, Place to) {
+  public StorageIterator snapshot(StorageKey from, StorageKey to) {
     return engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes());
   }
 
@@ -268,7 +268,11 @@ public final class Disk {
 
   /** Walks a snapshot on an I/O thread; the snapshot is taken when the walk begins. */
   public <T> void walk(
-      Place from, Place to, Function<StorageIterator, T> walker, EventLoop loop, Consumer<T> then) {
+      StorageKey from,
+      StorageKey to,
+      Function<StorageIterator, T> walker,
+      EventLoop loop,
+      Consumer<T> then) {
     onIo(
         () -> {
           try (StorageIterator rows = snapshot(from, to)) {

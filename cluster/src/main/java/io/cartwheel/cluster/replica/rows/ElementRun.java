@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
 import java.util.Arrays;
@@ -25,10 +25,11 @@ final class ElementRun implements AutoCloseable {
    * @param ids each {@link #follows} the one before
    */
   ElementRun(Disk disk, List<EntryId> ids) {
-    byte[] last = Place.bytesOf(ids.get(ids.size() - 1));
+    byte[] last = StorageKey.bytesOf(ids.get(ids.size() - 1));
     this.disk = disk;
     this.walk =
-        disk.snapshot(Place.of(ids.get(0)), new Place(Arrays.copyOf(last, last.length + 1)));
+        disk.snapshot(
+            StorageKey.of(ids.get(0)), new StorageKey(Arrays.copyOf(last, last.length + 1)));
     this.stepsLeft = 2 * ids.size();
   }
 
@@ -40,13 +41,13 @@ final class ElementRun implements AutoCloseable {
 
   /** As {@link Disk#get}, for the next of them. */
   StoredRow get(EntryId id) {
-    byte[] wanted = Place.bytesOf(id);
+    byte[] wanted = StorageKey.bytesOf(id);
     while (Arrays.compareUnsigned(place, wanted) < 0) {
       if (stepsLeft == 0) {
         return disk.get(id);
       }
       stepsLeft--;
-      place = walk.next() ? walk.key() : Place.END.bytes();
+      place = walk.next() ? walk.key() : StorageKey.END.bytes();
     }
     return Disk.decode(Arrays.equals(place, wanted) ? walk.value() : null);
   }

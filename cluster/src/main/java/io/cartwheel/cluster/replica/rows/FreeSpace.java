@@ -39,7 +39,7 @@ public final class FreeSpace {
   private final LongSupplier waitingBytes;
   private final Executor io;
   private final EventLoop loop;
-  private final LowWater water = new LowWater();
+  private final LowWatermark water = new LowWatermark();
   private volatile boolean low;
   private volatile long freeBytes = -1;
   private volatile long allowanceBytes = Long.MAX_VALUE;
@@ -136,8 +136,8 @@ public final class FreeSpace {
     long leftBytes = Math.max(0, freeBytes - waiting);
     boolean hasChanged = water.onRead(new DiskSpace.Reading(leftBytes, reading.leastFreeBytes()));
     // Deletes may use the reserve.
-    long roomBytes = water.isLow() ? leftBytes : leftBytes - reading.leastFreeBytes();
-    allowanceBytes = Math.max(MIN_ALLOWANCE_BYTES, roomBytes / ALLOWANCE_PARTS);
+    long budgetBytes = water.isLow() ? leftBytes : leftBytes - reading.leastFreeBytes();
+    allowanceBytes = Math.max(MIN_ALLOWANCE_BYTES, budgetBytes / ALLOWANCE_PARTS);
     if (!hasChanged) {
       return;
     }

@@ -34,9 +34,9 @@ final class GroupCommit {
   private final WriteBatch batch;
   private final ByteBudget merges;
   private final UnsyncedRows unsynced;
-  private final DiskAnswers answers;
+  private final SyncWaiters answers;
   private final List<SecondaryIndex> indexes = new ArrayList<>();
-  private final Stall stall = new Stall();
+  private final WriteStall stall = new WriteStall();
 
   /** Whether this turn's commit must be on the disk before anybody hears of it. */
   private boolean awaitsSync;
@@ -81,7 +81,7 @@ final class GroupCommit {
     this.batch = batch;
     this.merges = merges;
     this.unsynced = new UnsyncedRows(loop, disk, this::show);
-    this.answers = new DiskAnswers(loop, disk);
+    this.answers = new SyncWaiters(loop, disk);
   }
 
   void maintain(SecondaryIndex index) {
@@ -125,7 +125,7 @@ final class GroupCommit {
   }
 
   /** A merge of this turn holds so much of its room until it has been committed. */
-  void holdRoom(long bytes) {
+  void holdBudget(long bytes) {
     if (bytes > ByteBudget.SMALL_BYTES) {
       afterCommit.add(() -> merges.giveBack(bytes));
     } else {

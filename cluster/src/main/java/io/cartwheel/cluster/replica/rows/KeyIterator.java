@@ -2,7 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
 
@@ -15,17 +15,17 @@ public final class KeyIterator implements AutoCloseable {
    * To begin a walk anew costs more than to pass over so many elements, and most collections are
    * small.
    */
-  private static final int MOST_PASSED = 256;
+  private static final int MAX_PASSED = 256;
 
   private final Disk disk;
-  private final Place to;
+  private final StorageKey to;
   private StorageIterator range;
 
   /** Set by {@link #next}. */
   @SuppressWarnings("NullAway.Init")
   private Key key;
 
-  public KeyIterator(Disk disk, Place from, Place to) {
+  public KeyIterator(Disk disk, StorageKey from, StorageKey to) {
     this.disk = disk;
     this.to = to;
     this.range = disk.snapshot(from, to);
@@ -40,10 +40,10 @@ public final class KeyIterator implements AutoCloseable {
         key = next;
         return true;
       }
-      if (++passed % MOST_PASSED != 0) {
+      if (++passed % MAX_PASSED != 0) {
         continue;
       }
-      Place after = Place.afterKeyOf(id);
+      StorageKey after = StorageKey.afterKeyOf(id);
       if (after.compareTo(to) >= 0) {
         return false;
       }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.ByteBuffer;
@@ -14,21 +14,21 @@ import java.util.List;
  * never come to these. The marks lie behind all pages, in the order of their keys.
  */
 public final class Orphans {
-  private static final byte[] PREFIX = Place.END.bytes();
+  private static final byte[] PREFIX = StorageKey.END.bytes();
 
   private Orphans() {}
 
   /** Sets a key's mark, or takes it away. */
   public static void mark(WriteBatch batch, Key key, boolean isOrphan) {
     if (isOrphan) {
-      batch.put(NodeStore.PAGES, markAt(Place.of(key)), new byte[] {1});
+      batch.put(NodeStore.PAGES, markAt(StorageKey.of(key)), new byte[] {1});
     } else {
-      batch.delete(NodeStore.PAGES, markAt(Place.of(key)));
+      batch.delete(NodeStore.PAGES, markAt(StorageKey.of(key)));
     }
   }
 
   /** The first of those in a range; on an I/O thread. */
-  static List<Key> between(Disk disk, Place from, Place to, int most) {
+  static List<Key> between(Disk disk, StorageKey from, StorageKey to, int most) {
     List<Key> keys = new ArrayList<>();
     try (StorageIterator marks = disk.snapshotOfPages(markAt(from), markAt(to))) {
       while (keys.size() < most && marks.next()) {
@@ -39,10 +39,10 @@ public final class Orphans {
     return keys;
   }
 
-  private static byte[] markAt(Place place) {
-    return ByteBuffer.allocate(PREFIX.length + place.bytes().length)
+  private static byte[] markAt(StorageKey storageKey) {
+    return ByteBuffer.allocate(PREFIX.length + storageKey.bytes().length)
         .put(PREFIX)
-        .put(place.bytes())
+        .put(storageKey.bytes())
         .array();
   }
 }

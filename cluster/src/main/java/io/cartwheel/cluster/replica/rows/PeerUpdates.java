@@ -34,13 +34,13 @@ public final class PeerUpdates {
   private final ColdRows cold;
   private final GroupCommit commit;
 
-  private final ByteBudget room;
+  private final ByteBudget budget;
 
   public PeerUpdates(RowStore rows) {
     this.rows = rows;
     this.cold = rows.cold;
     this.commit = rows.commit;
-    this.room = rows.merges;
+    this.budget = rows.merges;
   }
 
   /**
@@ -50,7 +50,7 @@ public final class PeerUpdates {
    * @param toDisk whether the row must be on the disk, whatever its keyspace asks
    */
   public boolean tryUpdate(EntryId id, long bytes, Step step, boolean toDisk, Runnable stored) {
-    if (!takeRoom(bytes)) {
+    if (!reserve(bytes)) {
       return false;
     }
     Durability durability = durabilityOf(id);
@@ -62,14 +62,14 @@ public final class PeerUpdates {
           } else {
             commit.then(durability, stored);
           }
-          commit.holdRoom(bytes);
+          commit.holdBudget(bytes);
         };
     if (!(id instanceof Key) && commit.putOff(() -> cold.submit(id, body, false))) {
       return true;
     }
     StoredRow known = rows.findToOverwrite(id);
     boolean isEnough = known != null && (known.row().isWhole() || !step.needsValues(known));
-    return keepsRoom(
+    return keepsReservation(
         bytes, isEnough ? cold.submit(id, known, body, true) : cold.submit(id, body, true));
   }
 
@@ -89,21 +89,21 @@ public final class PeerUpdates {
       isAnySynced |= durabilityOf(row.entry()) == Durability.SYNCED;
     }
     long bytes = sum;
-    if (!takeRoom(bytes)) {
+    if (!reserve(bytes)) {
       return false;
     }
     Durability durability = isAnySynced ? Durability.SYNCED : Durability.BUFFERED;
     Consumer<List<StoredRow>> body =
         ours -> {
           rows.apply(ids, ours, merge.apply(ours), durability, stored);
-          commit.holdRoom(bytes);
+          commit.holdBudget(bytes);
         };
     if (commit.putOff(() -> cold.submit(ids, body, false))) {
       return true;
     }
     List<StoredRow> ours = enoughFor(theirs, ids);
     if (ours == null) {
-      return keepsRoom(bytes, cold.submit(ids, body, true));
+      return keepsReservation(bytes, cold.submit(ids, body, true));
     }
     body.accept(ours);
     return true;
@@ -132,11 +132,11 @@ public final class PeerUpdates {
    * staged}; returns false if they are refused.
    */
   public boolean tryHold(long bytes) {
-    boolean hasRoom = takeRoom(bytes);
-    if (hasRoom) {
-      commit.holdRoom(bytes);
+    boolean hasCapacity = reserve(bytes);
+    if (hasCapacity) {
+      commit.holdBudget(bytes);
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   /** How durable a peer's row of this key has to be before the peer is answered. */
@@ -145,18 +145,18 @@ public final class PeerUpdates {
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 
-  private boolean takeRoom(long bytes) {
-    boolean isFull = rows.isStalled() || rows.stagedBytes() >= room.maxBytes();
-    if (isFull || !room.take(bytes)) {
+  private boolean reserve(long bytes) {
+    boolean isFull = rows.isStalled() || rows.stagedBytes() >= budget.maxBytes();
+    if (isFull || !budget.take(bytes)) {
       rows.metrics.overloads.inc();
       return false;
     }
     return true;
   }
 
-  private boolean keepsRoom(long bytes, boolean isAccepted) {
+  private boolean keepsReservation(long bytes, boolean isAccepted) {
     if (!isAccepted) {
-      room.giveBack(bytes);
+      budget.giveBack(bytes);
     }
     return isAccepted;
   }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A row is found by a table of buckets. One that finds its bucket full takes the place of
  * another, preferably of one that has not been read lately.
  *
- * <p>For one thread, except for {@link #glance}: whoever glances at a row learns from a counter
- * whether something was changed meanwhile, and the thread that changes rows never waits (Boehm,
- * "Can Seqlocks Get Along with Programming Language Memory Models?", 2012).
+ * <p>For one thread, except for {@link #tryLocalRead}: whoever glances at a row learns from a
+ * counter whether something was changed meanwhile, and the thread that changes rows never waits
+ * (Boehm, "Can Seqlocks Get Along with Programming Language Memory Models?", 2012).
  */
 public final class RecordCache {
   /** Makes something of the bytes of a row, which may change afterwards. */
@@ -40,10 +40,10 @@ public final class RecordCache {
   private static final int FIRST = 8;
 
   /** There are no places for more. */
-  private static final long MOST_BYTES = 16L << 30;
+  private static final long MAX_BYTES = 16L << 30;
 
   private static final int PAGES = 32;
-  private static final int MOST_PAGE_BYTES = 1 << 20;
+  private static final int MAX_PAGE_BYTES = 1 << 20;
 
   /**
    * One part in this many of the whole is for the table; with rows below 100 bytes it takes more.
@@ -103,9 +103,9 @@ public final class RecordCache {
 
   RecordCache(long maxBytes, Heir heir) {
     this.heir = heir;
-    long bytes = Math.min(maxBytes, MOST_BYTES);
+    long bytes = Math.min(maxBytes, MAX_BYTES);
     long forPages = bytes - bytes / TABLE_SHARE;
-    this.pageBytes = Integer.highestOneBit((int) Math.min(MOST_PAGE_BYTES, forPages / PAGES));
+    this.pageBytes = Integer.highestOneBit((int) Math.min(MAX_PAGE_BYTES, forPages / PAGES));
     this.pageShift = Integer.numberOfTrailingZeros(pageBytes);
     this.pages = new byte[pageBytes == 0 ? 0 : (int) (forPages / pageBytes)][];
     this.ends = new int[pages.length];
@@ -203,7 +203,7 @@ public final class RecordCache {
    *
    * @param shown the last turn whose rows may be shown
    */
-  byte @Nullable [] glance(EntryId id, long shown) {
+  byte @Nullable [] tryLocalRead(EntryId id, long shown) {
     int before = changes.getAcquire();
     if ((before & 1) != 0) {
       return null;

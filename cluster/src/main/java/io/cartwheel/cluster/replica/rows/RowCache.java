@@ -62,9 +62,9 @@ final class RowCache {
     return versions.get(RecordCache.mix(id.hash()), id);
   }
 
-  /** As {@link RecordCache#glance}; from any thread. */
-  @Nullable StoredRow glance(EntryId id, long shown) {
-    byte[] row = records.glance(id, shown);
+  /** As {@link RecordCache#tryLocalRead}; from any thread. */
+  @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
+    byte[] row = records.tryLocalRead(id, shown);
     return row == null ? null : RowCodec.decode(row);
   }
 

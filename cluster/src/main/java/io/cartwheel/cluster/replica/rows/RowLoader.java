@@ -28,33 +28,33 @@ final class RowLoader {
   private static final int AT_ONCE = 4;
 
   /** No row waits for more others than this to be read. */
-  private static final int MOST_IN_PORTION = 32;
+  private static final int MAX_IN_PORTION = 32;
 
   /** So many elements are not wanted in their order by chance: they are a range. */
   private static final int LEAST_RUN = 12;
 
-  private static final int MOST_IN_RUN = 256;
+  private static final int MAX_IN_RUN = 256;
 
   /** A row that was read, and the room taken for it; no row if there was no room. */
   private record Loaded(EntryId id, @Nullable StoredRow row, long bytes) {}
 
   private final EventLoop loop;
   private final Disk disk;
-  private final ByteBudget room;
+  private final ByteBudget budget;
   private final BiConsumer<EntryId, StoredRow> taken;
-  private final WarmOdds odds = new WarmOdds();
+  private final CacheHitEstimator odds = new CacheHitEstimator();
   private int readsUntilSample = StorageMetrics.READS_PER_SAMPLE;
   private Predicate<EntryId> isShort = id -> false;
   private List<EntryId> wanted = new ArrayList<>();
 
   /**
-   * @param room for rows that wait for their loops
+   * @param budget for rows that wait for their loops
    * @param taken called on the loop
    */
-  RowLoader(EventLoop loop, Disk disk, ByteBudget room, BiConsumer<EntryId, StoredRow> taken) {
+  RowLoader(EventLoop loop, Disk disk, ByteBudget budget, BiConsumer<EntryId, StoredRow> taken) {
     this.loop = loop;
     this.disk = disk;
-    this.room = room;
+    this.budget = budget;
     this.taken = taken;
   }
 
@@ -120,7 +120,7 @@ final class RowLoader {
   /** Begins one portion for each thread, or more if they would be too large. */
   private static void spread(List<EntryId> ids, int threads, Consumer<List<EntryId>> begin) {
     for (int from = 0, to; from < ids.size(); from = to) {
-      int portion = Math.min(MOST_IN_PORTION, (ids.size() + threads - 1) / threads);
+      int portion = Math.min(MAX_IN_PORTION, (ids.size() + threads - 1) / threads);
       to = Math.min(ids.size(), from + portion);
       begin.accept(ids.subList(from, to));
     }
@@ -128,7 +128,7 @@ final class RowLoader {
 
   private int endOfRun(int from) {
     int to = from + 1;
-    while (to < Math.min(wanted.size(), from + MOST_IN_RUN)
+    while (to < Math.min(wanted.size(), from + MAX_IN_RUN)
         && ElementRun.follows(wanted.get(to), wanted.get(to - 1))) {
       to++;
     }
@@ -149,15 +149,15 @@ final class RowLoader {
       for (EntryId id : ids) {
         StoredRow row = source.apply(id);
         long bytes = KeyedRow.sizeOf(id, row.row());
-        boolean hasRoom = room.take(bytes);
-        read.add(new Loaded(id, hasRoom ? row : null, hasRoom ? bytes : 0));
+        boolean hasCapacity = budget.take(bytes);
+        read.add(new Loaded(id, hasCapacity ? row : null, hasCapacity ? bytes : 0));
       }
       isWhole = true;
       return read;
     } finally {
       if (!isWhole) {
         // The engine cannot be reached; all of them are read again.
-        read.forEach(loaded -> room.giveBack(loaded.bytes));
+        read.forEach(loaded -> budget.giveBack(loaded.bytes));
       }
     }
   }
@@ -169,7 +169,7 @@ final class RowLoader {
         loop.schedule(AGAIN_MILLIS, () -> load(loaded.id));
       } else {
         taken.accept(loaded.id, loaded.row);
-        room.giveBack(loaded.bytes);
+        budget.giveBack(loaded.bytes);
       }
     }
   }

@@ -179,19 +179,19 @@ public final class RowStore {
    * The current row, {@link StoredRow#ABSENT} if there is none, if it is on the heap and
    * {@linkplain #whenCommitted may be shown} at once; else null.
    */
-  public @Nullable StoredRow atHand(EntryId id) {
+  public @Nullable StoredRow ifResident(EntryId id) {
     return commit.isShown(id) && !cold.isAwaited(id) ? find(id) : null;
   }
 
   /**
-   * Like {@link #atHand}, from any thread: so that no loop has to wait for another one's turn to
-   * read a row. Null also if the row is just being changed.
+   * Like {@link #ifResident}, from any thread: so that no loop has to wait for another one's turn
+   * to read a row. Null also if the row is just being changed.
    */
-  public @Nullable StoredRow glance(EntryId id) {
-    return table.glance(id, commit.shown());
+  public @Nullable StoredRow tryLocalRead(EntryId id) {
+    return table.tryLocalRead(id, commit.shown());
   }
 
-  /** As {@link io.cartwheel.cluster.shard.OwnRows#latestVersions}. */
+  /** As {@link io.cartwheel.cluster.shard.LocalRows#latestVersions}. */
   public @Nullable StoredRow latestVersions(EntryId id) {
     if (cold.isAwaited(id)) {
       return null;
@@ -393,9 +393,9 @@ public final class RowStore {
 
   /** The current row, or null if it has to be read by an I/O thread. */
   public @Nullable StoredRow warm(EntryId id) {
-    StoredRow atHand = find(id);
-    if (atHand != null) {
-      return atHand;
+    StoredRow ifResident = find(id);
+    if (ifResident != null) {
+      return ifResident;
     }
     if (id instanceof ElementId element && indexes != null && indexes.lack(element)) {
       return StoredRow.ABSENT;

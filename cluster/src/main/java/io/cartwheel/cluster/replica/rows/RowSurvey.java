@@ -2,8 +2,8 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
@@ -75,7 +75,8 @@ public final class RowSurvey {
           surveyors.forEach(surveyor -> summaries.add(surveyor.begin(partition)));
           StorageIterator snapshot =
               disk.snapshot(
-                  Place.startOf(partition, partitions), Place.endOf(partition, partitions));
+                  StorageKey.startOf(partition, partitions),
+                  StorageKey.endOf(partition, partitions));
           disk.walkAll(
               snapshot,
               (id, row) -> summaries.forEach(summary -> summary.add(id, row)),

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -146,8 +146,8 @@ final class RowTable {
    *
    * @param shown the last turn whose rows may be shown
    */
-  @Nullable StoredRow glance(EntryId id, long shown) {
-    return committed.glance(id, shown);
+  @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
+    return committed.tryLocalRead(id, shown);
   }
 
   /** Keeps a committed row that was read because it was not at hand. */
@@ -186,7 +186,7 @@ final class RowTable {
    * commit: staged rows come first.
    */
   private void encode(Staged changed) {
-    byte[] place = Place.bytesOf(changed.id);
+    byte[] place = StorageKey.bytesOf(changed.id);
     if (changed.row.isAbsent()) {
       if (changed.at < 0) {
         batch.delete(NodeStore.ROWS, place);

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica.rows;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageIterator;
@@ -68,7 +68,7 @@ public final class RowWalk {
       List<Found> found,
       Map<Key, Row> collections,
       boolean isAllLasting,
-      @Nullable Place next,
+      @Nullable StorageKey next,
       @Nullable Key unfinished,
       int rows,
       long bytes) {}
@@ -82,12 +82,12 @@ public final class RowWalk {
   public void slice(
       int partition,
       int partitions,
-      @Nullable Place from,
+      @Nullable StorageKey from,
       Limits limits,
       Predicate<StoredRow> wanted,
       Consumer<Slice> then) {
-    Place begin = from == null ? Place.startOf(partition, partitions) : from;
-    Place end = Place.endOf(partition, partitions);
+    StorageKey begin = from == null ? StorageKey.startOf(partition, partitions) : from;
+    StorageKey end = StorageKey.endOf(partition, partitions);
     Function<StorageIterator, Slice> walker =
         range -> {
           Slice slice = walk(range, begin, limits, wanted);
@@ -103,13 +103,17 @@ public final class RowWalk {
 
   /** The same for the beginning of any range within a partition, without {@link Orphans}. */
   public void slice(
-      Place from, Place to, Limits limits, Predicate<StoredRow> wanted, Consumer<Slice> then) {
+      StorageKey from,
+      StorageKey to,
+      Limits limits,
+      Predicate<StoredRow> wanted,
+      Consumer<Slice> then) {
     rows.atBoundary(
         () -> disk.walk(from, to, range -> walk(range, from, limits, wanted), loop, then));
   }
 
   private static Slice walk(
-      StorageIterator range, Place begin, Limits limits, Predicate<StoredRow> wanted) {
+      StorageIterator range, StorageKey begin, Limits limits, Predicate<StoredRow> wanted) {
     List<Found> found = new ArrayList<>();
     Map<Key, Row> collections = new LinkedHashMap<>();
     int rows = 0;
@@ -130,7 +134,7 @@ public final class RowWalk {
         collections.putIfAbsent(Key.of(id), id instanceof Key ? row.row() : Row.EMPTY);
       }
       if (rows >= limits.rows() || bytes >= limits.bytes()) {
-        Place afterThis = new Place(Arrays.copyOf(key, key.length + 1));
+        StorageKey afterThis = new StorageKey(Arrays.copyOf(key, key.length + 1));
         return new Slice(
             List.copyOf(found),
             collections,

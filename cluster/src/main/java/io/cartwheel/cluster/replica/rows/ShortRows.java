@@ -13,7 +13,7 @@ import java.util.BitSet;
  */
 public final class ShortRows implements RowStore.Listener, RowSurvey.Surveyor {
   /** No short row is longer. */
-  static final int MOST_BYTES = 128 << 10;
+  static final int MAX_BYTES = 128 << 10;
 
   private final int partitions;
   private final BitSet surveyed = new BitSet();
@@ -57,6 +57,6 @@ public final class ShortRows implements RowStore.Listener, RowSurvey.Surveyor {
   }
 
   private static boolean isLong(Row row) {
-    return row.sizeBytes() > MOST_BYTES;
+    return row.sizeBytes() > MAX_BYTES;
   }
 }

@@ -36,7 +36,7 @@ final class VersionFormat {
   private static final int TYPED = 0x10;
 
   /** What one byte can name. */
-  private static final int MOST_PROCESSES = 256;
+  private static final int MAX_PROCESSES = 256;
 
   private long[] processes = new long[4];
   private int count;
@@ -119,7 +119,7 @@ final class VersionFormat {
         return i;
       }
     }
-    if (count == MOST_PROCESSES) {
+    if (count == MAX_PROCESSES) {
       return -1;
     }
     if (count == processes.length) {

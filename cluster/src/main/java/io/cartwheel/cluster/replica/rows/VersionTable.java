@@ -41,7 +41,7 @@ final class VersionTable {
   private static final int ENTRY_BYTES = 2;
   private static final int HASH_BYTES = 7;
   private static final int HASH_BITS = HASH_BYTES * Byte.SIZE;
-  private static final int MOST_VERSION_BYTES = 255;
+  private static final int MAX_VERSION_BYTES = 255;
 
   /** They are allocated one by one, when they are first needed. */
   private static final int PART_BUCKETS = 2_048;
@@ -151,7 +151,7 @@ final class VersionTable {
     }
     writer.clear();
     format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
-    if (writer.size() <= MOST_VERSION_BYTES) {
+    if (writer.size() <= MAX_VERSION_BYTES) {
       (other.freeBytes() > one.freeBytes() ? other : one).add(hash, writer.buffer(), writer.size());
     }
   }

@@ -20,7 +20,7 @@
  *     <td>{@code waiting}; for merges also the room {@code merges}</td><td>Overloaded</td></tr>
  * <tr><td>merges until their commit, even while the engine stalls, and the rows they have staged:
  *     {@code PeerUpdates}</td>
- *     <td>the room {@code merges}; {@code Stall}'s milliseconds</td><td>Overloaded</td></tr>
+ *     <td>the room {@code merges}; {@code WriteStall}'s milliseconds</td><td>Overloaded</td></tr>
  * <tr><td>rows that were read, until the loop takes them</td>
  *     <td>the room {@code loaded}, and one row for each thread that reads; see {@code ShortRows}</td>
  *     <td>read again later</td></tr>
@@ -30,9 +30,9 @@
  *     <td>an eighth of it</td><td>more searches in vain</td></tr>
  * </table>
  *
- * <p>If the engine takes no writes, {@code Stall} gives it a few milliseconds; after that, peers'
- * updates are refused. I/O threads take whatever these limits let through. While the disk is low on
- * space ({@link io.cartwheel.cluster.replica.rows.FreeSpace}), merges that bring values are
+ * <p>If the engine takes no writes, {@code WriteStall} gives it a few milliseconds; after that,
+ * peers' updates are refused. I/O threads take whatever these limits let through. While the disk is
+ * low on space ({@link io.cartwheel.cluster.replica.rows.FreeSpace}), merges that bring values are
  * refused.
  *
  * <p>May import {@code message}, the floor below, and {@code io.cartwheel.storage}; nothing else of

@@ -34,7 +34,7 @@ public final class TransportMetrics {
   private final Counter messagesSent;
   private final Counter messagesReceived;
   private final Counter queueRefusals;
-  private final Counter roomRefusals;
+  private final Counter budgetRefusals;
   private final Counter connects;
   private final Counter refusedPeers;
 
@@ -44,7 +44,7 @@ public final class TransportMetrics {
     messagesSent = registry.counter("transport.messages.sent");
     messagesReceived = registry.counter("transport.messages.received");
     queueRefusals = registry.counter("transport.queue.refusals");
-    roomRefusals = registry.counter("transport.room.refusals");
+    budgetRefusals = registry.counter("transport.room.refusals");
     connects = registry.counter("transport.connects");
     refusedPeers = registry.counter("transport.refused");
   }
@@ -69,8 +69,8 @@ public final class TransportMetrics {
     queueRefusals.inc();
   }
 
-  public void refusedForRoom() {
-    roomRefusals.inc();
+  public void refusedForBudget() {
+    budgetRefusals.inc();
   }
 
   public void connected() {

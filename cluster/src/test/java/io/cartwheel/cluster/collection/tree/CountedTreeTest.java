@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CountedTreeTest {
   private final Map<Long, byte[]> disk = new HashMap<>();
-  private PageTable atHand = new PageTable();
+  private PageTable ifResident = new PageTable();
 
   /** Those that have changed, and are not stored. */
   private final Set<Long> waiting = new HashSet<>();
@@ -43,33 +43,33 @@ class CountedTreeTest {
         @Override
         public Page find(long number) {
           touched++;
-          Page page = atHand.get(number);
+          Page page = ifResident.get(number);
           if (page == null) {
-            atHand.add(Page.of(number, disk.get(number).clone()));
+            ifResident.add(Page.of(number, disk.get(number).clone()));
           }
           return page;
         }
 
         @Override
         public Page edit(Page page) {
-          atHand.onChanged(page);
+          ifResident.onChanged(page);
           waiting.add(page.number());
           return page;
         }
 
         @Override
         public void add(Page page) {
-          onReshaped(edit(atHand.add(page)));
+          onReshaped(edit(ifResident.add(page)));
         }
 
         @Override
         public void onReshaped(Page page) {
-          atHand.onDue(page.number());
+          ifResident.onDue(page.number());
         }
 
         @Override
         public void remove(long number) {
-          atHand.remove(number);
+          ifResident.remove(number);
           disk.remove(number);
         }
       };
@@ -90,7 +90,7 @@ class CountedTreeTest {
             random.nextBoolean() || model.floorKey(key) == null ? key : model.floorKey(key);
         assertEquals(model.remove(gone) != null, patiently(() -> tree.remove(gone)));
       }
-      atHand.forget(random.nextInt(2_000));
+      ifResident.forget(random.nextInt(2_000));
       if (step % 50 == 0) {
         reopen();
         compare(key(random), random.nextInt(1_000));
@@ -147,7 +147,7 @@ class CountedTreeTest {
         journal.put(gone, null);
         patiently(() -> tree.remove(gone));
       }
-      waiting.stream().filter(page -> random.nextInt(100) == 0).forEach(atHand::onDue);
+      waiting.stream().filter(page -> random.nextInt(100) == 0).forEach(ifResident::onDue);
       store();
       if (random.nextInt(60) == 0) {
         crashAndRedo(journal, random.nextLong());
@@ -185,7 +185,7 @@ class CountedTreeTest {
   }
 
   private void crashAndRedo(Map<byte[], Item> journal, long seed) {
-    atHand = new PageTable();
+    ifResident = new PageTable();
     waiting.clear();
     readRoot();
     List<byte[]> keys = new ArrayList<>(journal.keySet());
@@ -197,7 +197,7 @@ class CountedTreeTest {
             return null;
           });
     }
-    tree.onRedone(atHand::hasChanged);
+    tree.onRedone(ifResident::hasChanged);
   }
 
   private void readRoot() {
@@ -207,20 +207,20 @@ class CountedTreeTest {
   }
 
   private void store() {
-    atHand.forEachDue(
+    ifResident.forEachDue(
         page -> {
           disk.put(page.number(), page.bytes().clone());
           waiting.remove(page.number());
         });
-    atHand.onStored();
+    ifResident.onStored();
   }
 
   private void reopen() {
     readRoot();
-    waiting.forEach(atHand::onDue);
+    waiting.forEach(ifResident::onDue);
     store();
-    atHand.forget(Long.MAX_VALUE);
-    assertEquals(0, atHand.sizeBytes());
+    ifResident.forget(Long.MAX_VALUE);
+    assertEquals(0, ifResident.sizeBytes());
   }
 
   private void compare(byte[] key, long time) {
@@ -258,7 +258,7 @@ class CountedTreeTest {
   private static <T> T patiently(Supplier<T> operation) {
     try {
       return operation.get();
-    } catch (NotAtHand fetched) {
+    } catch (CacheMiss fetched) {
       return patiently(operation);
     }
   }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.shard.OwnRows;
+import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -25,11 +25,11 @@ class RequestTimeTest {
   private final RequestTime time = new RequestTime(shard, wellRows(), CoordinatorSettings.DEFAULTS);
 
   /** They are never stalled, and wait for nothing. */
-  private static OwnRows wellRows() {
-    return (OwnRows)
+  private static LocalRows wellRows() {
+    return (LocalRows)
         Proxy.newProxyInstance(
-            OwnRows.class.getClassLoader(),
-            new Class<?>[] {OwnRows.class},
+            LocalRows.class.getClassLoader(),
+            new Class<?>[] {LocalRows.class},
             (proxy, method, arguments) -> false);
   }
 

@@ -105,7 +105,7 @@ class ReclaimerTest {
 
   @Test
   void theEnginesRoomIsKeptFree_andABurstIsNoticedBeforeTheNextSecond() {
-    engine.roomBytes = 100 * MB;
+    engine.budgetBytes = 100 * MB;
     freeBytes = 180 * MB;
     pass(2);
     assertFalse(space.isLow());
@@ -143,7 +143,7 @@ class ReclaimerTest {
     long bufferedGarbageBytes;
     long garbageBytes;
     long stuckBytes;
-    long roomBytes;
+    long budgetBytes;
     int flushes;
     boolean isFlushRefused;
 
@@ -171,7 +171,7 @@ class ReclaimerTest {
 
     @Override
     public long compactionRoomBytes() {
-      return roomBytes;
+      return budgetBytes;
     }
 
     @Override

@@ -14,7 +14,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -342,7 +342,7 @@ class RowStoreTest {
   @Test
   void damagedRow_breaksTheDisk() {
     try (var batch = engine.newBatch()) {
-      batch.put(NodeStore.ROWS, Place.bytesOf(key("k")), new byte[] {99, 1, 2});
+      batch.put(NodeStore.ROWS, StorageKey.bytesOf(key("k")), new byte[] {99, 1, 2});
       engine.write(batch, Durability.BUFFERED);
     }
     shard.loop.execute(() -> rows.read(key("k"), row -> log.add("read")));
@@ -400,7 +400,7 @@ class RowStoreTest {
       EntryId id = ElementId.of(key("k"), new byte[] {(byte) i});
       StoredRow row = i % 4 == 0 ? StoredRow.ABSENT : shard.overwritten(StoredRow.ABSENT, "v" + i);
       if (!row.isAbsent()) {
-        batch.put(NodeStore.ROWS, Place.bytesOf(id), RowCodec.encode(row));
+        batch.put(NodeStore.ROWS, StorageKey.bytesOf(id), RowCodec.encode(row));
       }
       if (i % stride == 0) {
         wanted.put(id, row);

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -62,7 +62,7 @@ class RowStoreThreadsTest {
         MetricRegistry metrics = new MetricRegistry();
         updateAll(engine, round, metrics);
         for (int k = 0; k < KEYS; k++) {
-          byte[] stored = engine.get(NodeStore.ROWS, Place.bytesOf(OneShard.key("k" + k)));
+          byte[] stored = engine.get(NodeStore.ROWS, StorageKey.bytesOf(OneShard.key("k" + k)));
           assertEquals(expected.toString(), OneShard.text(Disk.decode(stored)), "round " + round);
         }
         assertTrue(
@@ -82,11 +82,11 @@ class RowStoreThreadsTest {
       Disk disk =
           new Disk(engine, io, io, clock, new StorageMetrics(metrics, engine), failures::add);
       List<RowStore> rows = new ArrayList<>();
-      List<Minter> minters = new ArrayList<>();
+      List<DotAllocator> minters = new ArrayList<>();
       for (int i = 0; i < SHARDS; i++) {
         rows.add(
             new RowStore(loops.loop(i), disk, OneShard.KEYSPACES, row -> row, new RowLimits(1, 0)));
-        minters.add(new Minter(new SplittableRandom(round * SHARDS + i), round));
+        minters.add(new DotAllocator(new SplittableRandom(round * SHARDS + i), round));
       }
       HybridClock hybrid = new HybridClock(clock);
       for (int i = 0; i < UPDATES_PER_KEY; i++) {
@@ -113,11 +113,13 @@ class RowStoreThreadsTest {
     }
   }
 
-  private static StoredRow append(Minter minter, StoredRow row, String more, HybridClock clock) {
+  private static StoredRow append(
+      DotAllocator dots, StoredRow row, String more, HybridClock clock) {
     byte[] value = (OneShard.text(row) + more).getBytes(StandardCharsets.UTF_8);
-    Minter.NewValue fresh =
-        new Minter.NewValue(value, Sibling.STRING, Sibling.NO_EXPIRY, new RequestId(1, 1), false);
-    return minter.stamp(row, row.row().context(), fresh, clock);
+    DotAllocator.NewValue fresh =
+        new DotAllocator.NewValue(
+            value, Sibling.STRING, Sibling.NO_EXPIRY, new RequestId(1, 1), false);
+    return dots.stamp(row, row.row().context(), fresh, clock);
   }
 
   private static String mark(int round, int update) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class RowWalkTest {
       put("k" + i, "v");
       all.add("k" + i);
     }
-    Place from = null;
+    StorageKey from = null;
     do {
       from = slice(from, new RowWalk.Limits(10, 1 << 20)).next();
     } while (from != null);
@@ -69,7 +69,7 @@ class RowWalkTest {
     assertNull(slices.get(0).next());
   }
 
-  private RowWalk.Slice slice(Place from, RowWalk.Limits limits) {
+  private RowWalk.Slice slice(StorageKey from, RowWalk.Limits limits) {
     shard.loop.execute(() -> walk.slice(0, 1, from, limits, row -> true, slices::add));
     shard.time.advanceMillis(50);
     return slices.get(slices.size() - 1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ShortRowsTest {
   private static final int PARTITIONS = 4;
   private static final int THREADS = 16;
-  private static final String LONG = "v".repeat(ShortRows.MOST_BYTES);
+  private static final String LONG = "v".repeat(ShortRows.MAX_BYTES);
 
   private final FakeEngine engine = new FakeEngine();
   private final OneShard shard = new OneShard(1, engine);

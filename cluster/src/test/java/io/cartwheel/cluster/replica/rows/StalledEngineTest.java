@@ -149,7 +149,7 @@ class StalledEngineTest {
 
   @Test
   void stallIsLong_onlyOnceTheEngineHasTakenNothingOfAnybodyForLong() {
-    Stall stall = new Stall();
+    WriteStall stall = new WriteStall();
     long second = 1_000_000_000L;
     stall.onQueued(0);
     assertFalse(stall.isLong(2 * second, 0));

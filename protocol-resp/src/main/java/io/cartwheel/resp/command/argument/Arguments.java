@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.argument;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -35,7 +35,7 @@ public final class Arguments {
   public static Reply.Error wrongSubcommand(String command, byte[] subcommand) {
     return new Reply.Error(
         "ERR unknown subcommand or wrong number of arguments for '"
-            + Words.quoted(subcommand, SHOWN_BYTES)
+            + Args.quoted(subcommand, SHOWN_BYTES)
             + "'. Try "
             + command
             + " HELP.");

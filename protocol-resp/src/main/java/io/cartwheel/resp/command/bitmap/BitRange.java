@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.bitmap;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 
@@ -35,9 +35,9 @@ record BitRange(long start, long end, int unitBits) {
   }
 
   private static int unitBits(byte[] word) throws ReplyException {
-    if (Words.is(word, "BIT")) {
+    if (Args.is(word, "BIT")) {
       return 1;
-    } else if (Words.is(word, "BYTE")) {
+    } else if (Args.is(word, "BYTE")) {
       return 8;
     }
     throw new ReplyException(Arguments.SYNTAX_ERROR);

@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.bitmap;
 
 import static io.cartwheel.resp.command.CommandSpec.command;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.bitmap.FieldOperation.Action;
@@ -82,12 +82,12 @@ final class BitfieldCommands {
     int at = 2;
     while (at < call.argc()) {
       int following = call.argc() - at - 1;
-      Action action = Words.constant(Action.values(), call.arg(at));
+      Action action = Args.constant(Action.values(), call.arg(at));
       if (action != null && following >= wordsAfter(action)) {
         operations.add(operation(call, at, action, overflow));
         at += 1 + wordsAfter(action);
-      } else if (Words.is(call.arg(at), "OVERFLOW") && following >= 1) {
-        overflow = Words.constant(Overflow.values(), call.arg(at + 1));
+      } else if (Args.is(call.arg(at), "OVERFLOW") && following >= 1) {
+        overflow = Args.constant(Overflow.values(), call.arg(at + 1));
         if (overflow == null) {
           throw new ReplyException(Reply.err("Invalid OVERFLOW type specified"));
         }

@@ -3,9 +3,9 @@ package io.cartwheel.resp.command.bitmap;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.argument.OneSlot;
@@ -163,7 +163,7 @@ public final class BitmapCommands {
 
   private static Plan bitOp(Call call) throws ReplyException {
     CombineBitsUpdate.Operator operator =
-        Words.constant(CombineBitsUpdate.Operator.values(), call.arg(1));
+        Args.constant(CombineBitsUpdate.Operator.values(), call.arg(1));
     if (operator == null) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }

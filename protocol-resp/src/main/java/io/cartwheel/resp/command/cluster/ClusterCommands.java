@@ -17,7 +17,7 @@ import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.ring.PlanCommands;
-import io.cartwheel.resp.command.walk.Walk;
+import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -267,7 +267,7 @@ public final class ClusterCommands {
     return new Plan.Task(
         done -> {
           AtomicLong count = new AtomicLong();
-          Walk.gather(
+          KeyspaceScan.gather(
               coordinator,
               part(slot),
               Long.MAX_VALUE,
@@ -288,7 +288,7 @@ public final class ClusterCommands {
     Coordinator coordinator = call.services().coordinator();
     return new Plan.Task(
         done ->
-            Walk.gather(
+            KeyspaceScan.gather(
                 coordinator,
                 part(slot),
                 atMost,
@@ -301,9 +301,9 @@ public final class ClusterCommands {
   }
 
   /** Ends at 0, the end of the ring, for the last slot. */
-  private static Walk.Part part(long slot) {
+  private static KeyspaceScan.Part part(long slot) {
     int first = (int) slot;
-    return new Walk.Part(
+    return new KeyspaceScan.Part(
         Position.firstOf(first, Position.SLOTS),
         Position.firstOf(first + 1, Position.SLOTS),
         PartitionSet.ALL);

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -33,7 +33,7 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
       UpdateResult result;
       try {
         result = command.execute(keys);
-      } catch (NotAtHand miss) {
+      } catch (CacheMiss miss) {
         prefetch(commands.subList(results.size() + 1, commands.size()), keys.drafts().get(0));
         throw miss;
       }
@@ -42,7 +42,7 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
       UpdateResult own = result instanceof UpdateResult.WithKeys keyed ? keyed.result() : result;
       if (!(own instanceof UpdateResult.Done)
           || bytes > ENOUGH_RESULT_BYTES
-          || (draft != null && draft.occasion().work() > ENOUGH_ELEMENTS)) {
+          || (draft != null && draft.execution().work() > ENOUGH_ELEMENTS)) {
         break;
       }
     }
@@ -51,13 +51,14 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
 
   /** So that the disk is asked for all of them at once; unless they want the same, as pops do. */
   private static void prefetch(List<CommandUpdate> later, Draft key) {
-    for (int i = 0; i < later.size() && key.occasion().work() <= ENOUGH_ELEMENTS; i++) {
+    for (int i = 0; i < later.size() && key.execution().work() <= ENOUGH_ELEMENTS; i++) {
       int missing = key.missing();
       try {
         later
             .get(i)
-            .execute(WorkingSet.ofDrafts(List.of(key.afresh()), key.occasion().nowMillis(), false));
-      } catch (NotAtHand expected) {
+            .execute(
+                WorkingSet.ofDrafts(List.of(key.afresh()), key.execution().nowMillis(), false));
+      } catch (CacheMiss expected) {
         if (key.missing() == missing) {
           return;
         }

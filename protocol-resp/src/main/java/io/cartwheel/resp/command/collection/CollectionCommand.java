@@ -45,14 +45,14 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
         CollectionUpdate.opcode(parsers::get),
         PageUpdate.OPCODE,
         BatchUpdate.OPCODE,
-        TurnUpdate.opcode(parsers::get),
+        BlockedAttemptUpdate.opcode(parsers::get),
         LeaveUpdate.OPCODE);
   }
 
   @Override
   public Plan plan(Call call) throws ReplyException {
     Action action = parser.parse(call.argv());
-    boolean goesKeyByKey = Waiter.goesKeyByKey(call);
+    boolean goesKeyByKey = BlockedCommand.goesKeyByKey(call);
     if (call.keys().size() > 1 && !goesKeyByKey && !(action instanceof Action.OfAnySlots)) {
       OneSlot.check(call);
     }
@@ -87,7 +87,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
 
   private Plan waiting(Call call, List<Key> keys, CollectionUpdate update) {
     return new Plan.Waiting(
-        new Plan.Task(to -> new Waiter(call, keys, update, parser, to).proceed()),
+        new Plan.Task(to -> new BlockedCommand(call, keys, update, parser, to).proceed()),
         new Plan.Write(keys, update, null, 0));
   }
 

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Lines;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.push.WaitQueues;
 
@@ -46,7 +46,7 @@ public record Demand(Mode mode, ElementKind kind, String group, long timeoutMill
   }
 
   /** A group is called for every change, since it must also learn that its stream is gone. */
-  Lines.Line line(Key key) {
-    return new Lines.Line(key, isOfGroup() ? Draft.NONE : kind.type(), group);
+  BlockingQueues.Line line(Key key) {
+    return new BlockingQueues.Line(key, isOfGroup() ? Draft.NONE : kind.type(), group);
   }
 }

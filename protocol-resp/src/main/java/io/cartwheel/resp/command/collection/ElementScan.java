@@ -6,7 +6,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.GlobPattern;
@@ -63,17 +63,17 @@ public final class ElementScan {
     int at = 3;
     while (at < argv.length) {
       byte[] option = argv[at++];
-      if (Words.is(option, "COUNT") && at < argv.length) {
+      if (Args.is(option, "COUNT") && at < argv.length) {
         count = Math.min(Arguments.integer(argv[at++]), MAX_COUNT);
         if (count < 1) {
           throw new ReplyException(Arguments.SYNTAX_ERROR);
         }
-      } else if (Words.is(option, "MATCH") && at < argv.length) {
+      } else if (Args.is(option, "MATCH") && at < argv.length) {
         byte[] pattern = argv[at++];
         GlobPattern glob = new GlobPattern(pattern);
         // As a pattern, it would not match the empty name.
-        matches = Words.is(pattern, "*") ? name -> true : name -> glob.matches(name, this::onMove);
-      } else if (Words.is(option, "NOVALUES") && type.kind == ElementKind.FIELD) {
+        matches = Args.is(pattern, "*") ? name -> true : name -> glob.matches(name, this::onMove);
+      } else if (Args.is(option, "NOVALUES") && type.kind == ElementKind.FIELD) {
         showsValues = false;
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
@@ -105,7 +105,7 @@ public final class ElementScan {
   }
 
   private static long cursor(byte[] word) throws ReplyException {
-    String text = Words.quoted(word, word.length);
+    String text = Args.quoted(word, word.length);
     Matcher number = CURSOR.matcher(text.isEmpty() ? "0" : text);
     try {
       if (number.matches()) {

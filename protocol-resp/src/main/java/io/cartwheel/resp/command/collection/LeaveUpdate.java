@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.cluster.collection.Lines;
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A node gives up places at the coordinator of their keys, which are of one slot. */
-record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate.OfElements {
+record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
           79,
@@ -25,7 +25,7 @@ record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate.OfElements
   @Override
   public UpdateResult execute(WorkingSet keys) {
 
-    keys.drafts().get(0).occasion().visit(Lines.Visit.releasing(places));
+    keys.drafts().get(0).execution().visit(BlockingQueues.Visit.releasing(places));
     return new UpdateResult.Done(Reply.OK);
   }
 
@@ -41,11 +41,11 @@ record LeaveUpdate(List<Lines.Place> places) implements CommandUpdate.OfElements
     return out.finish();
   }
 
-  static void writePlace(Lines.Place place, ByteWriter out) {
+  static void writePlace(BlockingQueues.Place place, ByteWriter out) {
     out.writeBytes(place.node().value().getBytes(UTF_8)).writeLong(place.ticket());
   }
 
-  static Lines.Place readPlace(ByteReader in) {
-    return new Lines.Place(new NodeName(new String(in.readBytes(), UTF_8)), in.readLong());
+  static BlockingQueues.Place readPlace(ByteReader in) {
+    return new BlockingQueues.Place(new NodeName(new String(in.readBytes(), UTF_8)), in.readLong());
   }
 }

@@ -2,10 +2,10 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -57,7 +57,7 @@ public final class RandomElements {
         return parser(type).parse(argv);
       }
       long count = count(argv[2]);
-      if (argv.length > 4 || !Words.is(argv[3], option)) {
+      if (argv.length > 4 || !Args.is(argv[3], option)) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
       if (Math.abs(count) > Long.MAX_VALUE / 2) {
@@ -94,7 +94,7 @@ public final class RandomElements {
   }
 
   private static int bounded(long count) {
-    if (count > Occasion.MAX_READ) {
+    if (count > ExecutionContext.MAX_READ) {
       throw new StepTooLarge();
     }
     return (int) count;
@@ -148,7 +148,7 @@ public final class RandomElements {
     }
     List<Reply> items = new ArrayList<>();
     for (Element element : drawn) {
-      step.occasion()
+      step.execution()
           .onShown((long) element.name().length + (value == null ? 0 : element.value().length));
       show(element, isResp3, items);
     }

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.collection.Occasion;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.resp.command.Args;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,11 @@ final class Slices {
     }
     int first = firstElement(name, argv);
     if (endOfSlice(
-            argv, first, each, Occasion.MAX_CHANGED, Math.max(maxBytes, StepSize.SLICE_BYTES))
+            argv,
+            first,
+            each,
+            ExecutionContext.MAX_CHANGED,
+            Math.max(maxBytes, StepSize.SLICE_BYTES))
         == argv.length) {
       return List.of();
     }
@@ -69,7 +73,7 @@ final class Slices {
   }
 
   private static boolean isOption(byte[] word) {
-    return word.length == 2 && OPTIONS.stream().anyMatch(option -> Words.is(word, option));
+    return word.length == 2 && OPTIONS.stream().anyMatch(option -> Args.is(word, option));
   }
 
   /** It has one element at least. */

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record Snapshot(int place, long takenMillis, List<Long> names) {
   /** The last thing that a step does: it must not be broken off after this. */
   public static Snapshot take(List<Draft> keys) {
-    Occasion occasion = keys.get(0).occasion();
+    ExecutionContext execution = keys.get(0).execution();
     return new Snapshot(
-        occasion.coordinator().place(),
-        occasion.nowMillis(),
+        execution.coordinator().place(),
+        execution.nowMillis(),
         keys.stream().map(Draft::snapshot).toList());
   }
 

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -35,7 +35,7 @@ public final class Step {
   private long pageFrom = -1;
 
   /** Null unless the step is the try of a waiter. */
-  private @Nullable Turn turn;
+  private @Nullable BlockedAttempt turn;
 
   /** Set if the command is not over after this step; the action's own reply means nothing then. */
   private @Nullable UpdateResult unfinished;
@@ -61,7 +61,7 @@ public final class Step {
 
   /**
    * Whether a waiter must treat a key as empty, and not ask for its {@link #key}: the request has
-   * come without it, or it is not the client's {@link Turn}.
+   * come without it, or it is not the client's {@link BlockedAttempt}.
    */
   public boolean isHidden(int key) {
     int place = invocation.places()[key];
@@ -91,13 +91,13 @@ public final class Step {
     }
   }
 
-  public Occasion occasion() {
-    return keys.get(0).occasion();
+  public ExecutionContext execution() {
+    return keys.get(0).execution();
   }
 
   /** The time by which expiry is judged. */
   public long nowMillis() {
-    return occasion().nowMillis();
+    return execution().nowMillis();
   }
 
   /** As they are set at the client's node. */
@@ -111,7 +111,7 @@ public final class Step {
 
   /** Gives the same numbers when the action is run again. */
   public SplittableRandom random() {
-    return occasion().random();
+    return execution().random();
   }
 
   /**
@@ -144,7 +144,7 @@ public final class Step {
 
   /** About how many bytes the elements of a {@link #slice} may have. */
   public long sliceBytes() {
-    return invocation.isInTransaction() ? Long.MAX_VALUE : occasion().coordinator().maxBytes() / 4;
+    return invocation.isInTransaction() ? Long.MAX_VALUE : execution().coordinator().maxBytes() / 4;
   }
 
   /**
@@ -188,7 +188,7 @@ public final class Step {
   }
 
   /** Makes it the try of a waiter. */
-  Step inTurn(Turn ofWaiter) {
+  Step inTurn(BlockedAttempt ofWaiter) {
     turn = ofWaiter;
     return this;
   }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
 
@@ -25,7 +25,7 @@ public record StepSize(int elements, long bytes) {
   public static StepSize atMost(long maxBytes, List<Key> keys) {
     // A step also removes what has expired.
     return of(
-        (Occasion.MAX_CHANGED - 2 * Occasion.MAX_EXPIRED) / keys.size(),
+        (ExecutionContext.MAX_CHANGED - 2 * ExecutionContext.MAX_EXPIRED) / keys.size(),
         Math.max(SLICE_BYTES, maxBytes / 2),
         keys);
   }

@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.connection;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.ServerConfig;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class Authentication {
    */
   static @Nullable Reply check(Call call, byte @Nullable [] user, byte[] password) {
     ServerConfig config = call.services().config();
-    boolean known = user == null || Words.text(user).equals("default");
+    boolean known = user == null || Args.text(user).equals("default");
     // The password is compared in any case: how long it takes does not tell whether a user exists.
     boolean matches = config.passwordMatches(password) || !config.passwordRequired();
     if (!known || !matches) {

@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.Handler.local;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.admin;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.plain;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.Client.ReplyMode;
@@ -12,7 +13,6 @@ import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.Services.ClientFilter;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -157,8 +157,8 @@ final class ClientCommands {
   private static Handler onOff(BiConsumer<Client, Boolean> action) {
     return local(
         call -> {
-          boolean on = Words.is(call.arg(2), "on");
-          if (!on && !Words.is(call.arg(2), "off")) {
+          boolean on = Args.is(call.arg(2), "on");
+          if (!on && !Args.is(call.arg(2), "off")) {
             return Arguments.SYNTAX_ERROR;
           }
           action.accept(call.client(), on);
@@ -168,7 +168,7 @@ final class ClientCommands {
 
   private static Reply replyMode(Call call) {
     for (ReplyMode mode : ReplyMode.values()) {
-      if (Words.is(call.arg(2), mode.name())) {
+      if (Args.is(call.arg(2), mode.name())) {
         call.client().replyMode(mode);
         return Reply.OK;
       }
@@ -177,27 +177,27 @@ final class ClientCommands {
   }
 
   private static Reply setInfo(Call call) {
-    String attribute = Words.text(call.arg(2), 128).toLowerCase(Locale.ROOT);
+    String attribute = Args.text(call.arg(2), 128).toLowerCase(Locale.ROOT);
     if (!attribute.equals("lib-name") && !attribute.equals("lib-ver")) {
-      return Reply.err("Unrecognized option '" + Words.text(call.arg(2), 128) + "'");
+      return Reply.err("Unrecognized option '" + Args.text(call.arg(2), 128) + "'");
     } else if (!ClientName.isPrintable(call.arg(3))) {
       return Reply.err(
-          Words.text(call.arg(2), 128) + " cannot contain spaces, newlines or special characters.");
+          Args.text(call.arg(2), 128) + " cannot contain spaces, newlines or special characters.");
     } else {
-      call.client().libraryInfo(attribute, Words.text(call.arg(3)));
+      call.client().libraryInfo(attribute, Args.text(call.arg(3)));
       return Reply.OK;
     }
   }
 
   private static Reply list(Call call) {
     ClientFilter filter = ClientFilter.ANY;
-    if (call.argc() == 4 && Words.is(call.arg(2), "type")) {
+    if (call.argc() == 4 && Args.is(call.arg(2), "type")) {
       String type = type(call.arg(3));
       if (type == null) {
         return unknownType(call.arg(3));
       }
       filter = new ClientFilter(List.of(), null, null, null, type, 0, -1);
-    } else if (call.argc() > 3 && Words.is(call.arg(2), "id")) {
+    } else if (call.argc() > 3 && Args.is(call.arg(2), "id")) {
       List<Long> ids = new ArrayList<>();
       for (int i = 3; i < call.argc(); i++) {
         OptionalLong id = RedisNumbers.parseLong(call.arg(i));
@@ -217,18 +217,18 @@ final class ClientCommands {
 
   /** One of Redis's types of clients by its name, in any case; or null. */
   private static @Nullable String type(byte[] word) {
-    String name = Words.text(word, 16).toLowerCase(Locale.ROOT);
+    String name = Args.text(word, 16).toLowerCase(Locale.ROOT);
     return name.equals("slave") ? "replica" : TYPES.contains(name) ? name : null;
   }
 
   private static Reply unknownType(byte[] word) {
-    return Reply.err("Unknown client type '" + Words.text(word, 128) + "'");
+    return Reply.err("Unknown client type '" + Args.text(word, 128) + "'");
   }
 
   private static Reply kill(Call call) {
     if (call.argc() == 3) {
       ClientFilter byAddress =
-          new ClientFilter(List.of(), Words.text(call.arg(2)), null, null, null, 0, -1);
+          new ClientFilter(List.of(), Args.text(call.arg(2)), null, null, null, 0, -1);
       boolean found = call.services().clients().kill(byAddress) > 0;
       return found ? Reply.OK : Reply.err("No such client");
     }
@@ -255,13 +255,13 @@ final class ClientCommands {
 
     /** Null, or what is wrong. */
     @Nullable Reply take(byte[] option, byte[] value) {
-      if (Words.is(option, "id")) {
+      if (Args.is(option, "id")) {
         OptionalLong id = RedisNumbers.parseLong(value);
         if (id.isEmpty() || id.getAsLong() < 1) {
           return Reply.err("client-id should be greater than 0");
         }
         ids = List.of(id.getAsLong());
-      } else if (Words.is(option, "maxage")) {
+      } else if (Args.is(option, "maxage")) {
         OptionalLong age = RedisNumbers.parseLong(value);
         if (age.isEmpty()) {
           return Reply.err("maxage is not an integer or out of range");
@@ -270,19 +270,19 @@ final class ClientCommands {
           return Reply.err("maxage should be greater than 0");
         }
         maxAgeSeconds = age.getAsLong();
-      } else if (Words.is(option, "type")) {
+      } else if (Args.is(option, "type")) {
         type = type(value);
         return type == null ? unknownType(value) : null;
-      } else if (Words.is(option, "addr")) {
-        address = Words.text(value);
-      } else if (Words.is(option, "laddr")) {
-        localAddress = Words.text(value);
-      } else if (Words.is(option, "user")) {
-        user = Words.text(value);
+      } else if (Args.is(option, "addr")) {
+        address = Args.text(value);
+      } else if (Args.is(option, "laddr")) {
+        localAddress = Args.text(value);
+      } else if (Args.is(option, "user")) {
+        user = Args.text(value);
         return user.equals("default") ? null : Reply.err("No such user '" + user + "'");
-      } else if (Words.is(option, "skipme")) {
-        skipMe = Words.is(value, "yes");
-        return skipMe || Words.is(value, "no") ? null : Arguments.SYNTAX_ERROR;
+      } else if (Args.is(option, "skipme")) {
+        skipMe = Args.is(value, "yes");
+        return skipMe || Args.is(value, "no") ? null : Arguments.SYNTAX_ERROR;
       } else {
         return Arguments.SYNTAX_ERROR;
       }

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.connection;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Client;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.protocol.Reply;
 
 /** The name that a client gives to its connection. */
@@ -13,7 +13,7 @@ final class ClientName {
     if (!isPrintable(name)) {
       return Reply.err("Client names cannot contain spaces, newlines or special characters.");
     }
-    client.name(Words.text(name));
+    client.name(Args.text(name));
     return Reply.OK;
   }
 

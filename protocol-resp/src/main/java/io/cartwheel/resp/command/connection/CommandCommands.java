@@ -3,11 +3,11 @@ package io.cartwheel.resp.command.connection;
 import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Help;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
@@ -119,7 +119,7 @@ final class CommandCommands {
 
   /** A command or, as {@code client|list}, a subcommand; null if there is none of this name. */
   private @Nullable CommandSpec find(byte[] name) {
-    String text = Words.text(name);
+    String text = Args.text(name);
     int bar = text.indexOf('|');
     CommandSpec command = table.find(bar < 0 ? text : text.substring(0, bar));
     return bar < 0 || command == null
@@ -159,7 +159,7 @@ final class CommandCommands {
   }
 
   private Reply list(Call call) {
-    if (call.argc() != 2 && (call.argc() != 5 || !Words.is(call.arg(2), "filterby"))) {
+    if (call.argc() != 2 && (call.argc() != 5 || !Args.is(call.arg(2), "filterby"))) {
       return Arguments.SYNTAX_ERROR;
     }
     Predicate<CommandSpec> filter = call.argc() == 2 ? spec -> true : filter(call);
@@ -182,14 +182,14 @@ final class CommandCommands {
   }
 
   private static @Nullable Predicate<CommandSpec> filter(Call call) {
-    if (Words.is(call.arg(3), "module")) {
+    if (Args.is(call.arg(3), "module")) {
       return spec -> false;
     }
-    if (Words.is(call.arg(3), "aclcat")) {
-      String category = Words.text(call.arg(4)).toLowerCase(Locale.ROOT);
+    if (Args.is(call.arg(3), "aclcat")) {
+      String category = Args.text(call.arg(4)).toLowerCase(Locale.ROOT);
       return spec -> spec.aclCategories().contains(category);
     }
-    if (Words.is(call.arg(3), "pattern")) {
+    if (Args.is(call.arg(3), "pattern")) {
       GlobPattern pattern = new GlobPattern(call.arg(4), true);
       return spec -> pattern.matches(spec.name());
     }
@@ -203,7 +203,7 @@ final class CommandCommands {
     }
     // COMMAND GETKEYSANDFLAGS SET key value: options follow.
     for (int i = 5; i < call.argc(); i++) {
-      if (Words.is(call.arg(i), "get")) {
+      if (Args.is(call.arg(i), "get")) {
         return Set.of("RW", "access", "update");
       }
     }

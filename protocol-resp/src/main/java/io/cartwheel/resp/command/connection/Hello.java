@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.connection;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.ServerFacts;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -38,20 +38,20 @@ final class Hello {
     byte[] name = null;
     for (int i = 2; i < call.argc(); i++) {
       int following = call.argc() - 1 - i;
-      if (Words.is(call.arg(i), "auth") && following >= 2) {
+      if (Args.is(call.arg(i), "auth") && following >= 2) {
         Reply wrong = Authentication.check(call, call.arg(i + 1), call.arg(i + 2));
         if (wrong != null) {
           return wrong;
         }
         i += 2;
-      } else if (Words.is(call.arg(i), "setname") && following >= 1) {
+      } else if (Args.is(call.arg(i), "setname") && following >= 1) {
         name = call.arg(i + 1);
         if (!ClientName.isPrintable(name)) {
           return ClientName.set(call.client(), name);
         }
         i++;
       } else {
-        return Reply.err("Syntax error in HELLO option '" + Words.quoted(call.arg(i), 128) + "'");
+        return Reply.err("Syntax error in HELLO option '" + Args.quoted(call.arg(i), 128) + "'");
       }
     }
     if (!call.client().isAuthenticated()) {
@@ -61,7 +61,7 @@ final class Hello {
               + " select the RESP protocol version at the same time");
     }
     if (name != null) {
-      call.client().name(Words.text(name));
+      call.client().name(Args.text(name));
     }
     return null;
   }

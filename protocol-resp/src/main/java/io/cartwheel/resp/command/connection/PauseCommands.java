@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.connection;
 
 import static io.cartwheel.resp.command.Handler.local;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -32,8 +32,8 @@ final class PauseCommands {
     if (call.argc() > 4) {
       return Arguments.wrongSubcommand("CLIENT", call.arg(1));
     }
-    boolean onlyWrites = call.argc() == 4 && Words.is(call.arg(3), "write");
-    if (call.argc() == 4 && !onlyWrites && !Words.is(call.arg(3), "all")) {
+    boolean onlyWrites = call.argc() == 4 && Args.is(call.arg(3), "write");
+    if (call.argc() == 4 && !onlyWrites && !Args.is(call.arg(3), "all")) {
       return Reply.err("CLIENT PAUSE mode must be WRITE or ALL");
     }
     call.services().clients().pause(Arguments.timeoutMillis(call, call.arg(2)), !onlyWrites);
@@ -50,11 +50,11 @@ final class PauseCommands {
     if (call.argc() > 4) {
       return Arguments.wrongSubcommand("CLIENT", call.arg(1));
     }
-    if (call.argc() == 4 && !Words.is(call.arg(3), "timeout") && !Words.is(call.arg(3), "error")) {
+    if (call.argc() == 4 && !Args.is(call.arg(3), "timeout") && !Args.is(call.arg(3), "error")) {
       return Reply.err("CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
     long id = Arguments.integer(call.arg(2));
-    boolean withError = call.argc() == 4 && Words.is(call.arg(3), "error");
+    boolean withError = call.argc() == 4 && Args.is(call.arg(3), "error");
     return call.services().clients().unblock(id, withError) ? Reply.ONE : Reply.ZERO;
   }
 }

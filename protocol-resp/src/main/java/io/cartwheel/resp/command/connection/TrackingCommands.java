@@ -4,10 +4,10 @@ import static io.cartwheel.resp.command.Handler.local;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.plain;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -50,11 +50,11 @@ final class TrackingCommands {
   private static Plan tracking(Call call) throws ReplyException {
     Tracker tracker = call.client().tracker();
     TrackingOptions options = new TrackingOptions(call);
-    if (Words.is(call.arg(2), "on")) {
+    if (Args.is(call.arg(2), "on")) {
       TrackingMode mode = options.after(tracker.mode());
       return new Plan.Task(done -> tracker.begin(mode, () -> done.accept(Reply.OK)));
     }
-    if (!Words.is(call.arg(2), "off")) {
+    if (!Args.is(call.arg(2), "off")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     return new Plan.Local(
@@ -70,8 +70,8 @@ final class TrackingCommands {
       return Reply.err(
           "CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled");
     }
-    boolean yes = Words.is(call.arg(2), "yes");
-    if (!yes && !Words.is(call.arg(2), "no")) {
+    boolean yes = Args.is(call.arg(2), "yes");
+    if (!yes && !Args.is(call.arg(2), "no")) {
       return Arguments.SYNTAX_ERROR;
     }
     Choice needed = yes ? Choice.OPTIN : Choice.OPTOUT;

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.connection;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -39,13 +39,13 @@ final class TrackingOptions {
 
   TrackingOptions(Call call) throws ReplyException {
     for (int i = 3; i < call.argc(); i++) {
-      Flag flag = Words.constant(Flag.values(), call.arg(i));
+      Flag flag = Args.constant(Flag.values(), call.arg(i));
       boolean hasValue = i + 1 < call.argc();
       if (flag != null) {
         flags.add(flag);
-      } else if (hasValue && Words.is(call.arg(i), "prefix")) {
-        prefixes.add(Words.text(call.arg(++i)));
-      } else if (hasValue && Words.is(call.arg(i), "redirect")) {
+      } else if (hasValue && Args.is(call.arg(i), "prefix")) {
+        prefixes.add(Args.text(call.arg(++i)));
+      } else if (hasValue && Args.is(call.arg(i), "redirect")) {
         refuseIf(redirect != 0, "A client can only redirect to a single other client");
         redirect = Arguments.integer(call.arg(++i));
         refuseIf(

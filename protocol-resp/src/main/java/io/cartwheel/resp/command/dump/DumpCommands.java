@@ -4,9 +4,9 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.argument.OneSlot;
@@ -122,14 +122,14 @@ public final class DumpCommands {
       int at = 4;
       while (at < call.argc()) {
         byte[] word = call.arg(at++);
-        if (Words.is(word, "REPLACE")) {
+        if (Args.is(word, "REPLACE")) {
           replaces = true;
-        } else if (Words.is(word, "ABSTTL")) {
+        } else if (Args.is(word, "ABSTTL")) {
           unit = Expiry.Unit.PXAT;
-        } else if (Words.is(word, "IDLETIME") && at < call.argc() && !hasFrequency) {
+        } else if (Args.is(word, "IDLETIME") && at < call.argc() && !hasFrequency) {
           natural(call.arg(at++), Long.MAX_VALUE, "Invalid IDLETIME value, must be >= 0");
           hasIdleTime = true;
-        } else if (Words.is(word, "FREQ") && at < call.argc() && !hasIdleTime) {
+        } else if (Args.is(word, "FREQ") && at < call.argc() && !hasIdleTime) {
           natural(call.arg(at++), MAX_FREQUENCY, "Invalid FREQ value, must be >= 0 and <= 255");
           hasFrequency = true;
         } else {

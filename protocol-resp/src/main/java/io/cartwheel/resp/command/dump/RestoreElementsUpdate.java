@@ -100,7 +100,7 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
   }
 
   private static boolean hasPassed(long expiryMillis, Draft key) {
-    return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= key.occasion().nowMillis();
+    return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= key.execution().nowMillis();
   }
 
   private void add(Draft key, ElementKind kind, List<Element> elements) throws ReplyException {

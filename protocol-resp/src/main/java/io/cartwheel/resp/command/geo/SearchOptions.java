@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.geo;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.sortedset.SortedSets;
@@ -95,7 +95,7 @@ final class SearchOptions {
     }
     int at = form.optionsAt;
     while (at < argv.length) {
-      Option option = Words.constant(Option.values(), argv[at++]);
+      Option option = Args.constant(Option.values(), argv[at++]);
       if (option == null || !allows(option) || at + option.operandsIn(form) > argv.length) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -110,7 +110,7 @@ final class SearchOptions {
     int found = 0;
     int at = form.optionsAt;
     while (at + 1 < argv.length) {
-      Option option = Words.constant(Option.values(), argv[at++]);
+      Option option = Args.constant(Option.values(), argv[at++]);
       if (option == Option.STORE || option == Option.STOREDIST) {
         found = at++;
       }
@@ -202,7 +202,7 @@ final class SearchOptions {
         (form.isGeneral() ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS")
             + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
     if (form.isGeneral()) {
-      String name = Words.text(argv[0]);
+      String name = Args.text(argv[0]);
       require(
           has(Option.FROMMEMBER) || has(Option.FROMLONLAT),
           "exactly one of FROMMEMBER or FROMLONLAT can be specified for " + name);

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.geo;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.math.BigDecimal;
@@ -19,7 +19,7 @@ enum Unit {
   }
 
   static Unit parse(byte[] word) throws ReplyException {
-    Unit unit = Words.constant(values(), word);
+    Unit unit = Args.constant(values(), word);
     if (unit == null) {
       throw new ReplyException(Reply.err("unsupported unit provided. please use M, KM, FT, MI"));
     }

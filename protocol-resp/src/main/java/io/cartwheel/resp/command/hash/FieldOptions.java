@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.hash;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -67,7 +67,7 @@ final class FieldOptions {
   /** The fields of a command without options. */
   static List<byte[]> names(byte[][] argv) throws ReplyException {
     require(
-        Words.is(argv[2], "FIELDS"),
+        Args.is(argv[2], "FIELDS"),
         "Mandatory argument FIELDS is missing or not at the right position");
     long count = RedisNumbers.parseLong(argv[3]).orElse(0);
     require(count > 0, "Number of fields must be a positive integer");
@@ -122,7 +122,7 @@ final class FieldOptions {
     Set<Condition> conditions = EnumSet.noneOf(Condition.class);
     while (at < argv.length) {
       byte[] word = argv[at++];
-      Condition named = Words.constant(Condition.values(), word);
+      Condition named = Args.constant(Condition.values(), word);
       if (named != null) {
         conditions.add(named);
         condition = named;
@@ -140,9 +140,9 @@ final class FieldOptions {
     String keyword = hasValues ? "KEEPTTL" : "PERSIST";
     while (at < argv.length) {
       byte[] word = argv[at++];
-      Expiry.Unit unit = Words.constant(Expiry.Unit.values(), word);
-      Existence named = hasValues ? Words.constant(Existence.values(), word) : null;
-      if (unit != null || Words.is(word, keyword)) {
+      Expiry.Unit unit = Args.constant(Expiry.Unit.values(), word);
+      Existence named = hasValues ? Args.constant(Existence.values(), word) : null;
+      if (unit != null || Args.is(word, keyword)) {
         require(
             expiryMillis.isEmpty() && !hasKeyword,
             "Only one of EX, PX, EXAT, PXAT or " + keyword + " arguments can be specified");
@@ -166,8 +166,8 @@ final class FieldOptions {
   }
 
   private void requireFirstFields(byte[] word) throws ReplyException {
-    if (!Words.is(word, "FIELDS")) {
-      throw new ReplyException(Reply.err("unknown argument: " + Words.quoted(word, word.length)));
+    if (!Args.is(word, "FIELDS")) {
+      throw new ReplyException(Reply.err("unknown argument: " + Args.quoted(word, word.length)));
     }
     require(words.isEmpty(), "FIELDS keyword specified multiple times");
   }
@@ -192,7 +192,7 @@ final class FieldOptions {
   }
 
   private String command() {
-    return Words.text(argv[0]).toLowerCase(Locale.ROOT);
+    return Args.text(argv[0]).toLowerCase(Locale.ROOT);
   }
 
   private static void require(boolean holds, String otherwise) throws ReplyException {

@@ -7,8 +7,8 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.version.Token;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
@@ -114,7 +114,7 @@ final class HashReads {
     if (argv.length == 3) {
       return ofField(argv[2], Reply.NULL, Reply::bulk);
     }
-    if (argv.length > 4 || !Words.is(argv[3], "CONTEXT")) {
+    if (argv.length > 4 || !Args.is(argv[3], "CONTEXT")) {
       throw new ReplyException(Arguments.wrongArity("hget"));
     }
     return step -> tokenAndValues(Hashes.fields(step), argv[1], argv[2]);

@@ -88,7 +88,7 @@ public final class Hashes {
     if (field == null) {
       return Reply.NULL;
     }
-    step.occasion().onShown(field.value().length);
+    step.execution().onShown(field.value().length);
     return Reply.bulk(field.value());
   }
 

@@ -153,7 +153,7 @@ record CopyElementsUpdate(
 
   /** Whether a step can write a row for each of its elements to each of these keys. */
   static boolean fitsOneStep(Draft source, List<Key> written) {
-    StepSize most = StepSize.atMost(source.occasion().coordinator().maxBytes(), written);
+    StepSize most = StepSize.atMost(source.execution().coordinator().maxBytes(), written);
     List<ElementKind> kinds = ElementKind.ofType(source.type());
     return sizeOf(source) <= most.elements()
         && kinds.stream()

@@ -8,9 +8,9 @@ import static io.cartwheel.resp.command.update.ExpireUpdate.IF_NONE;
 
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -99,16 +99,16 @@ final class ExpiryCommands {
   }
 
   private static int condition(byte[] word) throws ReplyException {
-    if (Words.is(word, "NX")) {
+    if (Args.is(word, "NX")) {
       return IF_NONE;
-    } else if (Words.is(word, "XX")) {
+    } else if (Args.is(word, "XX")) {
       return IF_EXISTS;
-    } else if (Words.is(word, "GT")) {
+    } else if (Args.is(word, "GT")) {
       return IF_LATER;
-    } else if (Words.is(word, "LT")) {
+    } else if (Args.is(word, "LT")) {
       return IF_EARLIER;
     }
-    throw new ReplyException(Reply.err("Unsupported option " + Words.text(word)));
+    throw new ReplyException(Reply.err("Unsupported option " + Args.text(word)));
   }
 
   private static Plan ttl(Call call, boolean seconds, boolean relative) {

@@ -3,9 +3,9 @@ package io.cartwheel.resp.command.keys;
 import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.Handler.local;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Database;
 import io.cartwheel.resp.command.argument.OneSlot;
@@ -66,9 +66,9 @@ final class MoveCommands {
     int at = 3;
     while (at < call.argc()) {
       byte[] word = call.arg(at++);
-      if (Words.is(word, "REPLACE")) {
+      if (Args.is(word, "REPLACE")) {
         replaces = true;
-      } else if (Words.is(word, "DB") && at < call.argc()) {
+      } else if (Args.is(word, "DB") && at < call.argc()) {
         Database.check(call.arg(at++));
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);

@@ -39,7 +39,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   static final Opcode LOOK = new Opcode(76, in -> new Look());
 
   /** A key that is written without a pause would be copied for ever. */
-  private static final int MOST_ATTEMPTS = 8;
+  private static final int MAX_ATTEMPTS = 8;
 
   private static final Reply.Error RESTLESS =
       new Reply.Error("ERR the keys kept changing while one was copied to another slot");
@@ -78,7 +78,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
   }
 
   private Plan ending(UpdateResult result, boolean isWritten) {
-    if (result instanceof Changed && attempt < MOST_ATTEMPTS) {
+    if (result instanceof Changed && attempt < MAX_ATTEMPTS) {
       return new RenameAcrossSlots(source, target, attempt + 1, isWritten).plan();
     }
     Reply reply = result instanceof Changed ? RESTLESS : result.reply();

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.Sibling;
@@ -44,12 +44,12 @@ record Sort(Order order, boolean descends, long offset, long count, int times) i
   @Override
   public Reply run(Step step) throws ReplyException {
     List<byte[]> chosen = chosen(step);
-    if ((long) chosen.size() * times > Occasion.MAX_READ) {
+    if ((long) chosen.size() * times > ExecutionContext.MAX_READ) {
       throw new StepTooLarge();
     }
     List<byte[]> shown = new ArrayList<>();
     for (byte[] value : chosen) {
-      step.occasion().onShown((times - 1L) * value.length);
+      step.execution().onShown((times - 1L) * value.length);
       shown.addAll(Collections.nCopies(times, value));
     }
     if (step.keyCount() == 1) {

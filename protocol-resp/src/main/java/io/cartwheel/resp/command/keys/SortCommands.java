@@ -3,9 +3,9 @@ package io.cartwheel.resp.command.keys;
 import static io.cartwheel.resp.command.CommandSpec.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.KeySpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
@@ -74,7 +74,7 @@ final class SortCommands {
     int found = 0;
     int at = 2;
     while (at + 1 < argv.length) {
-      Option option = Words.constant(Option.values(), argv[at++]);
+      Option option = Args.constant(Option.values(), argv[at++]);
       found = option == Option.STORE ? at : found;
       at += option == null ? 0 : option.operands;
     }
@@ -89,7 +89,7 @@ final class SortCommands {
     int gets = 0;
     int at = 2;
     while (at < argv.length) {
-      Option option = Words.constant(Option.values(), argv[at++]);
+      Option option = Args.constant(Option.values(), argv[at++]);
       if (option == null
           || at + option.operands > argv.length
           || (option == Option.STORE && !mayStore)) {
@@ -103,7 +103,7 @@ final class SortCommands {
           order = Sort.Order.NONE;
         }
         case GET -> {
-          denyIf(!Words.is(argv[at], "#"), option);
+          denyIf(!Args.is(argv[at], "#"), option);
           gets++;
         }
         case LIMIT -> {

@@ -6,15 +6,15 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.walk.Walk;
+import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -63,10 +63,10 @@ final class WalkCommands {
   private static Plan keys(Call call) {
     GlobPattern pattern = new GlobPattern(call.arg(1));
     Coordinator coordinator = call.services().coordinator();
-    Walk.Part part = new Walk.Part(0, 0, call.services().scope());
+    KeyspaceScan.Part part = new KeyspaceScan.Part(0, 0, call.services().scope());
     return new Plan.Task(
         done ->
-            Walk.gather(
+            KeyspaceScan.gather(
                 coordinator,
                 part,
                 Long.MAX_VALUE,
@@ -84,15 +84,15 @@ final class WalkCommands {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
       byte[] value = call.arg(i + 1);
-      if (Words.is(call.arg(i), "COUNT")) {
+      if (Args.is(call.arg(i), "COUNT")) {
         count = Arguments.integer(value);
         if (count < 1) {
           throw new ReplyException(Arguments.SYNTAX_ERROR);
         }
-      } else if (Words.is(call.arg(i), "MATCH")) {
+      } else if (Args.is(call.arg(i), "MATCH")) {
         matches = new GlobPattern(value)::matches;
-      } else if (Words.is(call.arg(i), "TYPE")) {
-        types = type -> Words.is(value, TypeNames.of(type));
+      } else if (Args.is(call.arg(i), "TYPE")) {
+        types = type -> Args.is(value, TypeNames.of(type));
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -103,9 +103,10 @@ final class WalkCommands {
   private static Plan page(
       Call call, long cursor, int count, Predicate<byte[]> wanted, IntPredicate types) {
     Coordinator coordinator = call.services().coordinator();
-    long from = cursor << (64 - Walk.CURSOR_BITS);
+    long from = cursor << (64 - KeyspaceScan.CURSOR_BITS);
     ScanRequest request =
-        new ScanRequest(from, 0, count, Walk.CURSOR_BITS, true, call.services().scope(), types);
+        new ScanRequest(
+            from, 0, count, KeyspaceScan.CURSOR_BITS, true, call.services().scope(), types);
     return new Plan.Task(
         done ->
             coordinator.scan(
@@ -114,7 +115,7 @@ final class WalkCommands {
   }
 
   private static Reply reply(ScanPage page, Predicate<byte[]> wanted) {
-    String next = Long.toString(page.next() >>> (64 - Walk.CURSOR_BITS));
+    String next = Long.toString(page.next() >>> (64 - KeyspaceScan.CURSOR_BITS));
     List<byte[]> keys = page.keys().stream().filter(wanted).toList();
     return new Reply.Array(List.of(Reply.bulk(next), bulks(keys)));
   }
@@ -125,7 +126,7 @@ final class WalkCommands {
     for (int i = 0; valid && i < word.length; i++) {
       int digit = word[i] - '0';
       value = value * 10 + digit;
-      valid = digit >= 0 && digit <= 9 && value < 1L << Walk.CURSOR_BITS;
+      valid = digit >= 0 && digit <= 9 && value < 1L << KeyspaceScan.CURSOR_BITS;
     }
     if (!valid) {
       throw new ReplyException(Reply.err("invalid cursor"));

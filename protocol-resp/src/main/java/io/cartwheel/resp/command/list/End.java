@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -28,7 +28,7 @@ enum End {
   }
 
   static End parse(byte[] word) throws ReplyException {
-    End end = Words.constant(values(), word);
+    End end = Args.constant(values(), word);
     if (end == null) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.list;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Demand;
@@ -43,7 +43,7 @@ final class EndActions {
       List<Reply> values = take(step, 0, end, count);
       long rest = Math.min(count, size) - values.size();
       Reply reply = new Reply.Array(values);
-      return rest == 0 ? reply : step.goOn(reply, new byte[][] {argv[0], argv[1], Words.of(rest)});
+      return rest == 0 ? reply : step.goOn(reply, new byte[][] {argv[0], argv[1], Args.of(rest)});
     };
   }
 
@@ -67,7 +67,7 @@ final class EndActions {
     }
     int endAt = at + 1 + (int) keys;
     End end = End.parse(argv[endAt]);
-    boolean hasCount = endAt + 2 < argv.length && Words.is(argv[endAt + 1], "COUNT");
+    boolean hasCount = endAt + 2 < argv.length && Args.is(argv[endAt + 1], "COUNT");
     long count =
         hasCount ? Arguments.atLeast(1, argv[endAt + 2], "count should be greater than 0") : 1;
     if (argv.length != endAt + (hasCount ? 3 : 1)) {

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Listing;
@@ -98,7 +98,7 @@ final class IndexActions {
       long nextStart = keepsNone ? 1 : shifted.applyAsLong(start);
       long nextStop = keepsNone ? 0 : shifted.applyAsLong(stop);
       return step.goOn(
-          Reply.OK, new byte[][] {argv[0], argv[1], Words.of(nextStart), Words.of(nextStop)});
+          Reply.OK, new byte[][] {argv[0], argv[1], Args.of(nextStart), Args.of(nextStop)});
     };
   }
 

@@ -32,8 +32,8 @@ public final class Lists {
         ListPosition.between(
             index == 0 ? null : neighbours.get(0),
             index == items.size() ? null : neighbours.get(neighbours.size() - 1),
-            list.occasion().request(),
-            list.occasion().changed(),
+            list.execution().request(),
+            list.execution().changed(),
             values.size());
     items.expect(names);
     for (int i = 0; i < names.size(); i++) {

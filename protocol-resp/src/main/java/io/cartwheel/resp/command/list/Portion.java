@@ -22,7 +22,7 @@ record Portion(long items, long bytes) {
     if (step.slice() == Long.MAX_VALUE) {
       return new Portion(Long.MAX_VALUE, Long.MAX_VALUE);
     }
-    long bytes = step.occasion().coordinator().maxBytes() / SHARE;
+    long bytes = step.execution().coordinator().maxBytes() / SHARE;
     long tombstones = 1 + 2 * bytes / (ROW_BYTES + step.key(key).key().bytes().length);
     return new Portion(Math.min(step.slice(), tombstones), bytes);
   }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -21,8 +21,8 @@ final class ValueActions {
   private ValueActions() {}
 
   static Action insert(byte[][] argv) throws ReplyException {
-    boolean isAfter = Words.is(argv[2], "AFTER");
-    if (!isAfter && !Words.is(argv[2], "BEFORE")) {
+    boolean isAfter = Args.is(argv[2], "AFTER");
+    if (!isAfter && !Args.is(argv[2], "BEFORE")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     return step -> {
@@ -60,7 +60,7 @@ final class ValueActions {
           : step.goOn(
               removed,
               new byte[][] {
-                search.bookmark(), argv[1], Words.of(count < 0 ? -rest : rest), argv[3]
+                search.bookmark(), argv[1], Args.of(count < 0 ? -rest : rest), argv[3]
               });
     };
   }
@@ -71,11 +71,11 @@ final class ValueActions {
     long maxLength = 0;
     for (int i = 3; i < argv.length; i += 2) {
       boolean hasValue = i + 1 < argv.length;
-      if (hasValue && Words.is(argv[i], "RANK")) {
+      if (hasValue && Args.is(argv[i], "RANK")) {
         rank = rank(argv[i + 1]);
-      } else if (hasValue && Words.is(argv[i], "COUNT")) {
+      } else if (hasValue && Args.is(argv[i], "COUNT")) {
         count = Arguments.atLeast(0, argv[i + 1], "COUNT can't be negative");
-      } else if (hasValue && Words.is(argv[i], "MAXLEN")) {
+      } else if (hasValue && Args.is(argv[i], "MAXLEN")) {
         maxLength = Arguments.atLeast(0, argv[i + 1], "MAXLEN can't be negative");
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
@@ -133,7 +133,7 @@ final class ValueActions {
     }
 
     private static List<byte[]> option(String name, long value) {
-      return List.of(name.getBytes(ISO_8859_1), Words.of(value));
+      return List.of(name.getBytes(ISO_8859_1), Args.of(value));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.plan;
 
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -65,9 +65,9 @@ public final class Failures {
     } else if (failure instanceof Failure.TooLarge) {
       return Reply.err(
           "too large for one step: more than four times max-value-size, or more than "
-              + Occasion.MAX_READ
+              + ExecutionContext.MAX_READ
               + " elements to read or "
-              + Occasion.MAX_CHANGED
+              + ExecutionContext.MAX_CHANGED
               + " to change; nothing was written");
     }
     throw new AssertionError(failure);

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Place;
+import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,7 +61,7 @@ public final class WriteLedger {
   private final Coordinator coordinator;
   private final ArrayDeque<Entry> latest = new ArrayDeque<>(1);
   private volatile long latestBytes;
-  private long roomBytes = LITTLE_BYTES;
+  private long budgetBytes = LITTLE_BYTES;
 
   /**
    * For each section how many have stored, then how many have synced; empty until one is needed.
@@ -113,7 +113,7 @@ public final class WriteLedger {
     latestCopies = n;
     latest.add(entry);
     latestBytes += entry.sizeBytes();
-    shrinkTo(roomBytes);
+    shrinkTo(budgetBytes);
   }
 
   private synchronized void shrinkTo(long bytes) {
@@ -160,7 +160,7 @@ public final class WriteLedger {
    * @param isContent whether it got what it wanted, so that the keys so far are of little use
    */
   public synchronized void onWaited(boolean isContent) {
-    roomBytes = AMPLE_BYTES;
+    budgetBytes = AMPLE_BYTES;
     if (isContent) {
       shrinkTo(LITTLE_BYTES);
     }
@@ -203,8 +203,8 @@ public final class WriteLedger {
     if (entry.key != null) {
       return List.of(Coordinator.Span.of(entry.key, coordinator.keyspaceOf(entry.key).n()));
     }
-    Place from = Place.startOf(entry.section, SECTIONS);
-    Place to = Place.endOf(entry.section, SECTIONS);
+    StorageKey from = StorageKey.startOf(entry.section, SECTIONS);
+    StorageKey to = StorageKey.endOf(entry.section, SECTIONS);
     return copies.stream().mapToObj(n -> new Coordinator.Span(from, to, n, null)).toList();
   }
 

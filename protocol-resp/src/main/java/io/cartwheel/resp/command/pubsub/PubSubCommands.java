@@ -3,12 +3,12 @@ package io.cartwheel.resp.command.pubsub;
 import static io.cartwheel.resp.command.Handler.local;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Help;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
@@ -131,7 +131,7 @@ public final class PubSubCommands {
   }
 
   private static Plan publish(Call call, Kind kind) {
-    Notices notices = call.services().switchboard().notices();
+    ClusterBus notices = call.services().switchboard().notices();
     return new Plan.Task(
         done ->
             notices.publish(
@@ -145,7 +145,7 @@ public final class PubSubCommands {
     if (call.argc() > 3) {
       return Reply.err(
           "unknown subcommand or wrong number of arguments for '"
-              + Words.text(call.arg(1))
+              + Args.text(call.arg(1))
               + "'. Try PUBSUB HELP.");
     }
     GlobPattern pattern = new GlobPattern(call.argc() == 3 ? call.arg(2) : new byte[] {'*'});
@@ -161,7 +161,7 @@ public final class PubSubCommands {
     List<Reply> counts = new ArrayList<>();
     for (int i = 2; i < call.argc(); i++) {
       counts.add(Reply.bulk(call.arg(i)));
-      counts.add(Reply.integer(channels(call).count(kind, Words.text(call.arg(i)))));
+      counts.add(Reply.integer(channels(call).count(kind, Args.text(call.arg(i)))));
     }
     return new Reply.Array(counts);
   }
@@ -171,6 +171,6 @@ public final class PubSubCommands {
   }
 
   private static List<String> names(Call call) {
-    return Stream.of(call.argv()).skip(1).map(Words::text).toList();
+    return Stream.of(call.argv()).skip(1).map(Args::text).toList();
   }
 }

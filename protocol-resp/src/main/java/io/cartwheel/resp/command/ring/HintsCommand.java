@@ -2,8 +2,8 @@ package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -21,11 +21,11 @@ final class HintsCommand {
       return new Plan.Task(
           done ->
               hints.held(held -> done.accept(new Reply.Verbatim(lines(held, hints.isPaused())))));
-    } else if (call.argc() == 3 && Words.is(call.arg(2), "PAUSE")) {
+    } else if (call.argc() == 3 && Args.is(call.arg(2), "PAUSE")) {
       return okAfter(hints::pause);
-    } else if (call.argc() == 3 && Words.is(call.arg(2), "RESUME")) {
+    } else if (call.argc() == 3 && Args.is(call.arg(2), "RESUME")) {
       return okAfter(hints::resume);
-    } else if (call.argc() >= 4 && call.argc() <= 5 && Words.is(call.arg(2), "DROP")) {
+    } else if (call.argc() >= 4 && call.argc() <= 5 && Args.is(call.arg(2), "DROP")) {
       return drop(call, hints);
     }
     throw new ReplyException(Arguments.SYNTAX_ERROR);
@@ -50,7 +50,7 @@ final class HintsCommand {
                   + target
                   + " CONFIRM does it"));
     }
-    if (!Words.is(call.arg(4), "CONFIRM")) {
+    if (!Args.is(call.arg(4), "CONFIRM")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     return new Plan.Task(

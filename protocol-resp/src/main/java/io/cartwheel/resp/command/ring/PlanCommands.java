@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Load;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.MemberState.Status;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
-import io.cartwheel.cluster.ring.Seat;
-import io.cartwheel.cluster.ring.Seat.Status;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
@@ -31,7 +31,7 @@ public final class PlanCommands {
   private static final long MAX_WEIGHT = 1_000;
 
   /** Up to a tenth more than its weight's share is no news. */
-  private static final double MOST_SHARE = 1.1;
+  private static final double MAX_SHARE = 1.1;
 
   private PlanCommands() {}
 
@@ -45,22 +45,22 @@ public final class PlanCommands {
    * @param place its name, or the address of its port for peers or clients
    */
   public static Plan join(Call call, String place) throws ReplyException {
-    Seat seat = waiting(admin(call), place);
-    return say(call, List.of(seat.plan(Status.MEMBER, seat.plannedWeight())));
+    MemberState state = waiting(admin(call), place);
+    return say(call, List.of(state.plan(Status.MEMBER, state.plannedWeight())));
   }
 
-  private static Seat waiting(RingAdmin admin, String place) throws ReplyException {
-    for (Seat seat : admin.seats()) {
+  private static MemberState waiting(RingAdmin admin, String place) throws ReplyException {
+    for (MemberState state : admin.seats()) {
       boolean isMeant =
-          seat.name().value().equals(place)
-              || seat.member().peerAddress().equals(place)
-              || seat.member().respAddress().equals(place)
-              || seat.member().clusterAddress().equals(place);
-      if (isMeant && seat.status() == Status.WAITING) {
-        return seat;
+          state.name().value().equals(place)
+              || state.member().peerAddress().equals(place)
+              || state.member().respAddress().equals(place)
+              || state.member().clusterAddress().equals(place);
+      if (isMeant && state.status() == Status.WAITING) {
+        return state;
       }
-      if (isMeant && seat.isMember()) {
-        throw new ReplyException(Reply.err("node " + seat.name() + " is a member already"));
+      if (isMeant && state.isMember()) {
+        throw new ReplyException(Reply.err("node " + state.name() + " is a member already"));
       }
     }
     throw new ReplyException(
@@ -75,16 +75,16 @@ public final class PlanCommands {
     return say(call, List.of(leaving(call, member(call, text(call, 2)))));
   }
 
-  private static Seat leaving(Call call, Seat seat) throws ReplyException {
+  private static MemberState leaving(Call call, MemberState state) throws ReplyException {
     boolean isLast =
         admin(call).seats().stream()
             .noneMatch(
-                other -> other.planned() == Status.MEMBER && !other.name().equals(seat.name()));
+                other -> other.planned() == Status.MEMBER && !other.name().equals(state.name()));
     if (isLast) {
       throw new ReplyException(
-          Reply.err("node " + seat.name() + " is the last one: nobody could take what it has"));
+          Reply.err("node " + state.name() + " is the last one: nobody could take what it has"));
     }
-    return seat.plan(Status.LEAVING, seat.plannedWeight());
+    return state.plan(Status.LEAVING, state.plannedWeight());
   }
 
   static Plan remove(Call call) throws ReplyException {
@@ -96,14 +96,14 @@ public final class PlanCommands {
     return say(call, List.of(removed(call, name)));
   }
 
-  private static Seat removed(Call call, String name) throws ReplyException {
-    for (Seat seat : admin(call).seats()) {
-      if (seat.name().value().equals(name) && seat.status() == Status.WAITING) {
-        return seat.plan(Status.GONE, seat.plannedWeight());
+  private static MemberState removed(Call call, String name) throws ReplyException {
+    for (MemberState state : admin(call).seats()) {
+      if (state.name().value().equals(name) && state.status() == Status.WAITING) {
+        return state.plan(Status.GONE, state.plannedWeight());
       }
     }
-    Seat seat = member(call, name);
-    if (isReachable(call, seat.name())) {
+    MemberState state = member(call, name);
+    if (isReachable(call, state.name())) {
       throw new ReplyException(
           Reply.err(
               "node "
@@ -112,13 +112,13 @@ public final class PlanCommands {
                   + name
                   + " lets it hand over what it has"));
     }
-    leaving(call, seat);
-    return seat.plan(Status.GONE, seat.plannedWeight());
+    leaving(call, state);
+    return state.plan(Status.GONE, state.plannedWeight());
   }
 
   static Plan replace(Call call) throws ReplyException {
-    Seat old = member(call, text(call, 2));
-    Seat fresh = waiting(admin(call), text(call, 3));
+    MemberState old = member(call, text(call, 2));
+    MemberState fresh = waiting(admin(call), text(call, 3));
     Status status = isReachable(call, old.name()) ? Status.LEAVING : Status.GONE;
     return say(
         call,
@@ -127,19 +127,19 @@ public final class PlanCommands {
   }
 
   static Plan weight(Call call) throws ReplyException {
-    Seat seat = member(call, text(call, 2));
+    MemberState state = member(call, text(call, 2));
     long weight = Arguments.integer(call.arg(3));
     if (weight < 1 || weight > MAX_WEIGHT) {
       throw new ReplyException(Reply.err("a weight is from 1 to " + MAX_WEIGHT));
     }
-    return say(call, List.of(seat.plan(seat.planned(), (int) weight)));
+    return say(call, List.of(state.plan(state.planned(), (int) weight)));
   }
 
   static Plan clear(Call call) throws ReplyException {
-    List<Seat> words = new ArrayList<>();
-    for (Seat seat : admin(call).seats()) {
-      if (seat.isChanging()) {
-        words.add(seat.plan(seat.status(), seat.member().weight()));
+    List<MemberState> words = new ArrayList<>();
+    for (MemberState state : admin(call).seats()) {
+      if (state.isChanging()) {
+        words.add(state.plan(state.status(), state.member().weight()));
       }
     }
     return say(call, words);
@@ -160,14 +160,14 @@ public final class PlanCommands {
     RingAdmin admin = admin(call);
     Ownership then = admin.planned();
     StringBuilder text = new StringBuilder();
-    for (Seat seat : admin.seats()) {
-      if (then != null && (seat.isMember() || seat.isChanging())) {
-        NodeName name = seat.name();
+    for (MemberState state : admin.seats()) {
+      if (then != null && (state.isMember() || state.isChanging())) {
+        NodeName name = state.name();
         new Line(text)
             .pair("name", name)
-            .pair("status", word(seat.status()))
-            .pair("then", word(seat.planned()))
-            .pair("weight", seat.plannedWeight())
+            .pair("status", word(state.status()))
+            .pair("then", word(state.planned()))
+            .pair("weight", state.plannedWeight())
             .pair("owned", then.all().filter(owners -> owners.include(name)).count())
             .pair("to-own", then.all().filter(owners -> owners.wanted().contains(name)).count())
             .end();
@@ -199,19 +199,19 @@ public final class PlanCommands {
 
   /** What an administrator may not want, or has to wait for. */
   private static void warn(Call call, Ownership then, StringBuilder text) throws ReplyException {
-    List<Seat> lasting =
-        admin(call).seats().stream().filter(seat -> seat.planned() == Status.MEMBER).toList();
+    List<MemberState> lasting =
+        admin(call).seats().stream().filter(state -> state.planned() == Status.MEMBER).toList();
     int copies = then.all().mapToInt(owners -> owners.wanted().size()).max().orElse(0);
     if (copies < admin(call).copies()) {
       new Line(text).pair("warning", "too-few-nodes").pair("copies", copies).end();
     }
-    long racks = lasting.stream().map(seat -> seat.member().rack()).distinct().count();
+    long racks = lasting.stream().map(state -> state.member().rack()).distinct().count();
     if (racks > 1 && racks < copies) {
       new Line(text).pair("warning", "too-few-racks").pair("racks", racks).end();
     }
-    for (Seat seat : lasting) {
-      if (seat.isMember() && !isReachable(call, seat.name())) {
-        new Line(text).pair("warning", "unreachable").pair("name", seat.name()).end();
+    for (MemberState state : lasting) {
+      if (state.isMember() && !isReachable(call, state.name())) {
+        new Line(text).pair("warning", "unreachable").pair("name", state.name()).end();
       }
     }
     long left = then.all().mapToLong(owners -> owners.wanted().size()).sum();
@@ -219,7 +219,7 @@ public final class PlanCommands {
         .forEach(
             (name, share) -> {
               if (then.all().filter(owners -> owners.wanted().contains(name)).count()
-                  > Math.ceil(share * MOST_SHARE)) {
+                  > Math.ceil(share * MAX_SHARE)) {
                 new Line(text).pair("warning", "more-than-its-share").pair("name", name).end();
               }
             });
@@ -231,18 +231,18 @@ public final class PlanCommands {
    *
    * @param copies of all partitions together
    */
-  static Map<NodeName, Double> shares(List<Seat> seats, long copies, int partitions) {
-    List<Seat> heaviestFirst = new ArrayList<>(seats);
-    heaviestFirst.removeIf(seat -> seat.planned() != Status.MEMBER);
-    heaviestFirst.sort(Comparator.comparingInt(Seat::plannedWeight).reversed());
+  static Map<NodeName, Double> shares(List<MemberState> seats, long copies, int partitions) {
+    List<MemberState> heaviestFirst = new ArrayList<>(seats);
+    heaviestFirst.removeIf(state -> state.planned() != Status.MEMBER);
+    heaviestFirst.sort(Comparator.comparingInt(MemberState::plannedWeight).reversed());
     Map<NodeName, Double> shares = new TreeMap<>();
     double left = copies;
-    long weights = heaviestFirst.stream().mapToLong(Seat::plannedWeight).sum();
-    for (Seat seat : heaviestFirst) {
-      double share = Math.min(partitions, left * seat.plannedWeight() / weights);
-      shares.put(seat.name(), share);
+    long weights = heaviestFirst.stream().mapToLong(MemberState::plannedWeight).sum();
+    for (MemberState state : heaviestFirst) {
+      double share = Math.min(partitions, left * state.plannedWeight() / weights);
+      shares.put(state.name(), share);
       left -= share;
-      weights -= seat.plannedWeight();
+      weights -= state.plannedWeight();
     }
     return shares;
   }
@@ -271,7 +271,7 @@ public final class PlanCommands {
       }
     }
     long leaving =
-        admin(call).seats().stream().filter(seat -> seat.status() == Status.LEAVING).count();
+        admin(call).seats().stream().filter(state -> state.status() == Status.LEAVING).count();
     Line sum = new Line(text).pair("partitions-to-move", left).pair("nodes-to-leave", leaving);
     RingAdmin.Progress progress = admin(call).progress();
     if (progress.left() > 0) {
@@ -286,12 +286,13 @@ public final class PlanCommands {
     return new Reply.Verbatim(text.toString());
   }
 
-  private static Plan say(Call call, List<Seat> words) throws ReplyException {
+  private static Plan say(Call call, List<MemberState> words) throws ReplyException {
     RingAdmin admin = admin(call);
     return new Plan.Task(done -> sayFrom(admin, words, 0, done));
   }
 
-  private static void sayFrom(RingAdmin admin, List<Seat> words, int next, Consumer<Reply> done) {
+  private static void sayFrom(
+      RingAdmin admin, List<MemberState> words, int next, Consumer<Reply> done) {
     if (next == words.size()) {
       done.accept(Reply.OK);
     } else {
@@ -304,10 +305,10 @@ public final class PlanCommands {
     return call.services().ring().admin();
   }
 
-  private static Seat member(Call call, String name) throws ReplyException {
-    for (Seat seat : admin(call).seats()) {
-      if (seat.name().value().equals(name) && seat.isMember()) {
-        return seat;
+  private static MemberState member(Call call, String name) throws ReplyException {
+    for (MemberState state : admin(call).seats()) {
+      if (state.name().value().equals(name) && state.isMember()) {
+        return state;
       }
     }
     throw new ReplyException(Members.UNKNOWN);

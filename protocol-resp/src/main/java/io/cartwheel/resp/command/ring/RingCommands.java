@@ -6,12 +6,12 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.QuorumPolicy;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
@@ -207,16 +207,16 @@ public final class RingCommands {
           .pair("clock-ahead-ms", ahead == null ? "" : ahead)
           .end();
     }
-    for (Seat seat : ring.admin().seats()) {
-      if (seat.status() == Seat.Status.WAITING) {
+    for (MemberState state : ring.admin().seats()) {
+      if (state.status() == MemberState.Status.WAITING) {
         new Line(text)
-            .pair("name", seat.name())
-            .pair("resp", seat.member().respAddress())
-            .pair("cluster", seat.member().clusterAddress())
-            .pair("peer", seat.member().peerAddress())
-            .pair("rack", seat.member().rack())
-            .pair("weight", seat.member().weight())
-            .pair("status", PlanCommands.word(seat.status()))
+            .pair("name", state.name())
+            .pair("resp", state.member().respAddress())
+            .pair("cluster", state.member().clusterAddress())
+            .pair("peer", state.member().peerAddress())
+            .pair("rack", state.member().rack())
+            .pair("weight", state.member().weight())
+            .pair("status", PlanCommands.word(state.status()))
             .end();
       }
     }
@@ -231,12 +231,12 @@ public final class RingCommands {
             .getOrDefault(name, 0.0));
   }
 
-  private static Seat.Status statusOf(RingView ring, NodeName name) {
+  private static MemberState.Status statusOf(RingView ring, NodeName name) {
     return ring.admin().seats().stream()
-        .filter(seat -> seat.name().equals(name))
-        .map(Seat::status)
+        .filter(state -> state.name().equals(name))
+        .map(MemberState::status)
         .findFirst()
-        .orElse(Seat.Status.MEMBER);
+        .orElse(MemberState.Status.MEMBER);
   }
 
   private static Reply partitions(Call call) throws ReplyException {

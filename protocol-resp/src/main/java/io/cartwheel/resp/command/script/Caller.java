@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.push.Channels;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ record Caller(
     Channels channels = call.services().switchboard().channels();
     Map<Channel, Integer> subscribers = new LinkedHashMap<>();
     for (Key key : call.keys()) {
-      String name = Words.text(key.bytes());
+      String name = Args.text(key.bytes());
       for (Channels.Kind kind : List.of(Channels.Kind.CHANNEL, Channels.Kind.SHARD)) {
         int count = channels.count(kind, name);
         if (count > 0) {
@@ -73,7 +73,7 @@ record Caller(
   static Caller read(ByteReader in) {
     Map<Channel, Integer> subscribers = new LinkedHashMap<>();
     for (int left = in.readSize(); left > 0; left--) {
-      subscribers.put(new Channel(Words.text(in.readBytes()), in.readBoolean()), in.readInt());
+      subscribers.put(new Channel(Args.text(in.readBytes()), in.readBoolean()), in.readInt());
     }
     return new Caller(
         in.readByte(),

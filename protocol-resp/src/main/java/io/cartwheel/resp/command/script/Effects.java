@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -48,7 +48,7 @@ final class Effects {
   }
 
   /** Carries out the effects of a script that has ended, and then answers. */
-  static Plan.Task ending(UpdateResult result, Notices notices) {
+  static Plan.Task ending(UpdateResult result, ClusterBus notices) {
     if (!(result instanceof Evaluated script)) {
       return new Plan.Task(done -> done.accept(result.reply()));
     }
@@ -69,7 +69,7 @@ final class Effects {
   }
 
   /** Batch after batch, since only what one thread publishes keeps its order. */
-  private static void sendAll(List<Published> messages, Notices notices, Runnable done) {
+  private static void sendAll(List<Published> messages, ClusterBus notices, Runnable done) {
     int most = Plan.Each.AT_ONCE;
     Fanout.Step batch =
         (number, batchDone) ->
@@ -81,7 +81,7 @@ final class Effects {
     Fanout.run((messages.size() + most - 1) / most, 1, batch, done);
   }
 
-  private static void send(Published message, Notices notices, Runnable sent) {
+  private static void send(Published message, ClusterBus notices, Runnable sent) {
     notices.publish(
         message.channel(), message.payload(), message.isSharded(), reached -> sent.run());
   }

@@ -8,7 +8,7 @@ import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashSet;
@@ -63,7 +63,7 @@ final class Evaluation {
       onOutcome(update.runWithoutKeys(call.nowMillis()));
     } else {
       CommandUpdate sent =
-          update.isQuery() ? update : SignedUpdate.of(update, call.client().tracker());
+          update.isQuery() ? update : NoLoopUpdate.of(update, call.client().tracker());
       sent.send(
           call.services().coordinator(),
           all,

@@ -1,11 +1,11 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
@@ -56,7 +56,7 @@ final class InnerCommands {
       return NOT_ALLOWED;
     } else if (spec.name().startsWith("xread") && spec.orderOf(argv) == CommandSpec.Order.WAITING) {
       return Reply.err(
-          Words.text(argv[0]) + " command is not allowed with BLOCK option from scripts");
+          Args.text(argv[0]) + " command is not allowed with BLOCK option from scripts");
     }
     for (byte[] word : argv) {
       if (word.length > script.caller().maxValueSizeBytes()) {
@@ -82,8 +82,8 @@ final class InnerCommands {
       case "time" ->
           new Reply.Array(
               List.of(
-                  Reply.bulk(Words.of(keys.nowMillis() / THOUSAND)),
-                  Reply.bulk(Words.of(keys.nowMillis() % THOUSAND * THOUSAND))));
+                  Reply.bulk(Args.of(keys.nowMillis() / THOUSAND)),
+                  Reply.bulk(Args.of(keys.nowMillis() % THOUSAND * THOUSAND))));
       default ->
           throw new Halt(
               "ERR '"
@@ -108,8 +108,8 @@ final class InnerCommands {
     commands += scout.isOut() ? 0 : 1;
     try {
       return hasAll ? keys.run(spec.plan(call)) : Scout.madeUp(spec);
-    } catch (NotAtHand missing) {
-      scout.onNotAtHand(call.keys(), commands);
+    } catch (CacheMiss missing) {
+      scout.onCacheMiss(call.keys(), commands);
       return Scout.madeUp(spec);
     }
   }
@@ -121,6 +121,6 @@ final class InnerCommands {
         script
             .caller()
             .subscribers()
-            .getOrDefault(new Caller.Channel(Words.text(call.arg(1)), isSharded), 0));
+            .getOrDefault(new Caller.Channel(Args.text(call.arg(1)), isSharded), 0));
   }
 }

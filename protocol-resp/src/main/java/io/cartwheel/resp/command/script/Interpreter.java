@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -70,7 +70,7 @@ final class Interpreter {
       outcome = new UpdateResult.Aborted(scout.isOut() ? Reply.NULL : replyTo(halt));
     }
     if (scout.hasMissedRows()) {
-      throw new NotAtHand();
+      throw new CacheMiss();
     }
     return scout.isOut()
         ? new UpdateResult.Undeclared(scout.undeclared().stream().map(Key::bytes).toList())

@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import static io.cartwheel.resp.lua.LuaValue.NIL;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.LuaNumber;
@@ -53,7 +53,7 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
   }
 
   private static String errorText(LuaValue text) {
-    return Words.quoted(Coercion.string(text).toBytes(), MAX_ERROR_BYTES);
+    return Args.quoted(Coercion.string(text).toBytes(), MAX_ERROR_BYTES);
   }
 
   private void write(LuaValue value, int depth) {
@@ -79,7 +79,7 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
     if (field(table, "err") instanceof LuaString text) {
       encode(new Reply.Error(errorText(text)));
     } else if (field(table, "ok") instanceof LuaString text) {
-      encode(new Reply.Simple(Words.quoted(text.toBytes(), text.length())));
+      encode(new Reply.Simple(Args.quoted(text.toBytes(), text.length())));
     } else if (field(table, "double") instanceof LuaNumber number) {
       encode(new Reply.Double(number.value()));
     } else if (field(table, "big_number") instanceof LuaString digits) {

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.lua.Meter;
@@ -64,8 +64,8 @@ final class Scout {
     }
   }
 
-  /** A command on these keys has thrown {@link NotAtHand}, after so many others. */
-  void onNotAtHand(List<Key> ofCommand, int commands) {
+  /** A command on these keys has thrown {@link CacheMiss}, after so many others. */
+  void onCacheMiss(List<Key> ofCommand, int commands) {
     for (Key key : ofCommand) {
       int count = keys.draft(key).missing();
       Integer before = missing.put(key, count);
@@ -100,7 +100,7 @@ final class Scout {
       int count = order.fitting(from, from + most, atTheEnd, MAX_AHEAD_BYTES);
       from = atTheEnd ? order.size() - count : 0;
       elements.expect(order.names(from, from + count));
-    } catch (NotAtHand expected) {
+    } catch (CacheMiss expected) {
       // They are on their way.
     }
   }

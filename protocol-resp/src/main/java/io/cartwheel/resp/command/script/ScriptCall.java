@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import java.util.Arrays;
 import java.util.List;
 
@@ -32,7 +32,7 @@ record ScriptCall(
   }
 
   static ScriptCall read(ByteReader in) {
-    Source source = new Source(Words.text(in.readBytes()), in.readBytes());
+    Source source = new Source(Args.text(in.readBytes()), in.readBytes());
     byte[][] words = new byte[in.readSize()][];
     Arrays.setAll(words, i -> in.readBytes());
     return new ScriptCall(source, List.of(words), in.readInt(), in.readBoolean(), Caller.read(in));

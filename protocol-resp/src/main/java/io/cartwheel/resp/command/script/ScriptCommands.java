@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
@@ -7,7 +8,6 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ScriptCache;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
@@ -166,7 +166,7 @@ public final class ScriptCommands {
   }
 
   private static @Nullable Source known(Call call, byte[] name) {
-    String sha = Words.text(name, SHA_BYTES + 1).toLowerCase(Locale.ROOT);
+    String sha = Args.text(name, SHA_BYTES + 1).toLowerCase(Locale.ROOT);
     byte[] body = call.services().scripts().find(sha);
     return body == null ? null : new Source(sha, body);
   }
@@ -198,7 +198,7 @@ public final class ScriptCommands {
 
   private static Plan flush(Call call) {
     boolean hasMode =
-        call.argc() == 3 && (Words.is(call.arg(2), "sync") || Words.is(call.arg(2), "async"));
+        call.argc() == 3 && (Args.is(call.arg(2), "sync") || Args.is(call.arg(2), "async"));
     return call.argc() == 2 || hasMode
         ? new Plan.Task(done -> call.services().scripts().flush(() -> done.accept(Reply.OK)))
         : Plan.answering(Reply.err("SCRIPT FLUSH only support SYNC|ASYNC option"));

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.Occasion;
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
@@ -33,26 +33,26 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    Occasion occasion = keys.drafts().get(0).occasion();
+    ExecutionContext execution = keys.drafts().get(0).execution();
     List<Event> events = keys.events();
     ScriptKeys own =
         new ScriptKeys(
             isInTransaction && call.keyCount() == 0 ? List.of() : keys.drafts(),
             keys.nowMillis(),
             events != null);
-    Meter meter = new Meter(occasion.instructions());
+    Meter meter = new Meter(execution.instructions());
     UpdateResult result;
-    occasion.mayAssume(true);
+    execution.mayAssume(true);
     try (meter) {
       result = new Interpreter(engine, call, own, meter).run();
     } finally {
-      occasion.mayAssume(false);
-      occasion.onInstructions(meter.instructions());
+      execution.mayAssume(false);
+      execution.onInstructions(meter.instructions());
     }
     if (!(result instanceof UpdateResult.Evaluated)) {
-      occasion.abandon();
-    } else if (occasion.hasAssumed()) {
-      throw new NotAtHand();
+      execution.abandon();
+    } else if (execution.hasAssumed()) {
+      throw new CacheMiss();
     } else if (events != null) {
       events.addAll(Objects.requireNonNull(own.events()));
     }

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ record Source(String sha, byte[] body) {
     if (!hasShebang()) {
       return List.of();
     }
-    String text = Words.text(body, MAX_SHEBANG_BYTES);
+    String text = Args.text(body, MAX_SHEBANG_BYTES);
     require(text.contains("\n"), "Invalid script shebang");
     String[] words = text.substring(0, text.indexOf('\n')).strip().split("\\s+", -1);
     require(words[0].equals("#!lua"), "Unexpected engine in script shebang: " + words[0]);
@@ -69,7 +69,7 @@ record Source(String sha, byte[] body) {
   }
 
   private boolean hasShebang() {
-    return Words.text(body, 2).equals("#!");
+    return Args.text(body, 2).equals("#!");
   }
 
   private static void require(boolean isSo, String otherwise) throws ReplyException {

@@ -4,11 +4,11 @@ import static io.cartwheel.resp.command.Handler.local;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ServerConfig;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -122,7 +122,7 @@ final class ConfigCommands {
     ServerConfig config = call.services().config();
     for (int i = 2; i < call.argc(); i += 2) {
       if (!config.knows(name(call, i))) {
-        String given = Words.text(call.arg(i));
+        String given = Args.text(call.arg(i));
         throw new ReplyException(
             Reply.err("Unknown option or number of arguments for CONFIG SET - '" + given + "'"));
       }
@@ -130,7 +130,7 @@ final class ConfigCommands {
     Map<String, String> wanted = new LinkedHashMap<>();
     for (int i = 2; i < call.argc(); i += 2) {
       String name = name(call, i);
-      String value = Words.text(call.arg(i + 1));
+      String value = Args.text(call.arg(i + 1));
       String reason = config.immutable(name, value);
       if (reason != null) {
         throw failed(name, reason);
@@ -146,7 +146,7 @@ final class ConfigCommands {
   }
 
   private static String name(Call call, int index) {
-    return Words.text(call.arg(index)).toLowerCase(Locale.ROOT);
+    return Args.text(call.arg(index)).toLowerCase(Locale.ROOT);
   }
 
   private static ReplyException failed(String name, String reason) {

@@ -5,9 +5,9 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.LinkedHashSet;
@@ -89,7 +89,7 @@ final class InfoCommand {
       named.addAll(DEFAULT);
     }
     for (int i = 1; i < call.argc(); i++) {
-      String word = Words.text(call.arg(i)).toLowerCase(Locale.ROOT);
+      String word = Args.text(call.arg(i)).toLowerCase(Locale.ROOT);
       switch (word) {
         case "default" -> named.addAll(DEFAULT);
         case "all", "everything" -> named.addAll(ALL);

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -30,7 +30,7 @@ record KeyUsage(long samples) implements Action {
     long samples = USUAL_SAMPLES;
     for (int i = 3; i < argv.length; i += 2) {
       samples =
-          Words.is(argv[i], "samples") && i + 1 < argv.length ? Arguments.integer(argv[i + 1]) : -1;
+          Args.is(argv[i], "samples") && i + 1 < argv.length ? Arguments.integer(argv[i + 1]) : -1;
       if (samples < 0) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }

@@ -2,10 +2,10 @@ package io.cartwheel.resp.command.server;
 
 import static io.cartwheel.resp.command.Handler.local;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.metrics.FrontMetrics.OfCommand;
 import io.cartwheel.resp.metrics.LatencyEvents;
 import io.cartwheel.resp.metrics.LatencyEvents.Event;
@@ -90,7 +90,7 @@ final class LatencyCommands {
   }
 
   private static Optional<Event> named(Call call) {
-    String name = Words.text(call.arg(2));
+    String name = Args.text(call.arg(2));
     return events(call).all().stream().filter(event -> event.name().equals(name)).findFirst();
   }
 
@@ -128,7 +128,7 @@ final class LatencyCommands {
   private static Reply graph(Call call) {
     Optional<Event> event = named(call);
     return event.isEmpty()
-        ? Reply.err("No samples available for event '" + Words.text(call.arg(2), 128) + "'")
+        ? Reply.err("No samples available for event '" + Args.text(call.arg(2), 128) + "'")
         : new Reply.Verbatim(
             LatencyGraph.of(event.get(), call.services().coordinator().nowMillis() / 1000));
   }
@@ -136,7 +136,7 @@ final class LatencyCommands {
   private static Reply reset(Call call) {
     Set<String> names = new LinkedHashSet<>();
     for (int i = 2; i < call.argc(); i++) {
-      names.add(Words.text(call.arg(i)));
+      names.add(Args.text(call.arg(i)));
     }
     if (call.argc() == 2) {
       events(call).all().forEach(event -> names.add(event.name()));
@@ -180,7 +180,7 @@ final class LatencyCommands {
       used.forEach(command -> show(command, shown));
     }
     for (int i = 2; i < call.argc(); i++) {
-      String name = Words.text(call.arg(i)).toLowerCase(Locale.ROOT);
+      String name = Args.text(call.arg(i)).toLowerCase(Locale.ROOT);
       used.stream()
           .filter(c -> c.name().equals(name) || c.name().startsWith(name + "|"))
           .forEach(command -> show(command, shown));

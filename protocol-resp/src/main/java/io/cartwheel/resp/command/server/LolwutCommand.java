@@ -5,9 +5,9 @@ import static io.cartwheel.resp.command.Handler.local;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -34,7 +34,7 @@ final class LolwutCommand {
   }
 
   private static Reply draw(Call call) throws ReplyException {
-    if (call.argc() > 2 && Words.is(call.arg(1), "version")) {
+    if (call.argc() > 2 && Args.is(call.arg(1), "version")) {
       Arguments.integer(call.arg(2));
     }
     RingView ring = call.services().ring();

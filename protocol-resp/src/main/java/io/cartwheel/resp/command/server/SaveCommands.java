@@ -3,11 +3,11 @@ package io.cartwheel.resp.command.server;
 import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.Handler.local;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.NodeProcess;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.protocol.Reply;
@@ -64,7 +64,7 @@ final class SaveCommands {
   }
 
   private static Reply beginSave(Call call) {
-    if (call.argc() > 2 || (call.argc() == 2 && !Words.is(call.arg(1), "schedule"))) {
+    if (call.argc() > 2 || (call.argc() == 2 && !Args.is(call.arg(1), "schedule"))) {
       return Arguments.SYNTAX_ERROR;
     }
     boolean begun = call.services().process().saveEverywhere();
@@ -85,7 +85,7 @@ final class SaveCommands {
   private static Reply shutdown(Call call) {
     List<String> options = new ArrayList<>();
     for (int i = 1; i < call.argc(); i++) {
-      options.add(Words.text(call.arg(i)).toLowerCase(Locale.ROOT));
+      options.add(Args.text(call.arg(i)).toLowerCase(Locale.ROOT));
     }
     boolean known = List.of("nosave", "save", "now", "force", "abort").containsAll(options);
     boolean abort = options.contains("abort");

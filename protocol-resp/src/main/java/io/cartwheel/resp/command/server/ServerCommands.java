@@ -5,10 +5,10 @@ import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
@@ -94,7 +94,7 @@ public final class ServerCommands {
     boolean valid =
         call.argc() == 1
             || (call.argc() == 2
-                && (Words.is(call.arg(1), "ASYNC") || Words.is(call.arg(1), "SYNC")));
+                && (Args.is(call.arg(1), "ASYNC") || Args.is(call.arg(1), "SYNC")));
     if (!valid) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }

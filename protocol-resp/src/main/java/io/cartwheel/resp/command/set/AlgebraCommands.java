@@ -7,9 +7,9 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.collection.Action;
@@ -102,7 +102,7 @@ final class AlgebraCommands {
     @Override
     public Reply run(Step step) throws ReplyException {
       List<byte[]> result = apply(operation, sets(step, 0));
-      result.forEach(name -> step.occasion().onShown(name.length));
+      result.forEach(name -> step.execution().onShown(name.length));
       return Sets.reply(result, step.limits());
     }
 
@@ -140,7 +140,7 @@ final class AlgebraCommands {
     }
     long limit = 0;
     for (int i = 2 + (int) keys; i < argv.length; i += 2) {
-      if (!Words.is(argv[i], "LIMIT") || i + 1 == argv.length) {
+      if (!Args.is(argv[i], "LIMIT") || i + 1 == argv.length) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
       limit = RedisNumbers.parseLong(argv[i + 1]).orElse(-1);

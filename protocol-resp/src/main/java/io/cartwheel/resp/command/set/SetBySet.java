@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.set;
 
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
@@ -55,7 +55,7 @@ final class SetBySet implements Plan.Sequel {
     set.items().forEach(item -> members.add(new Name(((Reply.Bulk) item).bytes())));
     bytes += members.stream().mapToLong(name -> name.bytes().length).sum();
     count += members.size();
-    if (count > Occasion.MAX_READ || bytes > maxBytes) {
+    if (count > ExecutionContext.MAX_READ || bytes > maxBytes) {
       return Plan.answering(Failures.reply(new Failure.TooLarge()));
     }
     if (read++ == 0) {

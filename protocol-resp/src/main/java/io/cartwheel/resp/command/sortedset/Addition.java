@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.sortedset;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -63,7 +63,7 @@ public record Addition(Set<Option> options, List<Element> given) implements Acti
   /** Collects the options that follow the key; returns the index of the first other word. */
   public static int readOptions(byte[][] argv, Option[] allowed, Set<Option> found) {
     for (int at = 2; at < argv.length; at++) {
-      Option option = Words.constant(allowed, argv[at]);
+      Option option = Args.constant(allowed, argv[at]);
       if (option == null) {
         return at;
       }

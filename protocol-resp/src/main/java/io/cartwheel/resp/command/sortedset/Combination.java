@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.sortedset;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.Element;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -84,7 +84,7 @@ final class Combination {
     return argv -> {
       long keyCount = Arguments.integer(argv[keysAt - 1]);
       if (keyCount < 1) {
-        String name = Words.text(argv[0]).toLowerCase(Locale.ROOT);
+        String name = Args.text(argv[0]).toLowerCase(Locale.ROOT);
         throw new ReplyException(
             Reply.err("at least 1 input key is needed for '" + name + "' command"));
       } else if (keyCount > argv.length - keysAt) {
@@ -116,20 +116,20 @@ final class Combination {
     while (at < argv.length) {
       byte[] word = argv[at++];
       int left = argv.length - at;
-      if (Words.is(word, "weights") && computesScores && left >= operands.size()) {
+      if (Args.is(word, "weights") && computesScores && left >= operands.size()) {
         for (int i = 0; i < operands.size(); i++) {
           double weight = Arguments.real(argv[at++], "weight value is not a float");
           operands.set(i, operands.get(i).times(weight));
         }
-      } else if (Words.is(word, "aggregate") && computesScores && left > 0) {
-        Aggregate named = Words.constant(Aggregate.values(), argv[at++]);
+      } else if (Args.is(word, "aggregate") && computesScores && left > 0) {
+        Aggregate named = Args.constant(Aggregate.values(), argv[at++]);
         if (named == null) {
           throw new ReplyException(Arguments.SYNTAX_ERROR);
         }
         aggregate = named;
-      } else if (Words.is(word, "withscores") && use == Use.LIST) {
+      } else if (Args.is(word, "withscores") && use == Use.LIST) {
         withScores = true;
-      } else if (Words.is(word, "limit") && use == Use.COUNT && left > 0) {
+      } else if (Args.is(word, "limit") && use == Use.COUNT && left > 0) {
         limit = Arguments.atLeast(0, argv[at++], "LIMIT can't be negative");
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.ElementScan;
@@ -58,7 +58,7 @@ final class Lookups {
     boolean withScore = argv.length == 4;
     if (argv.length > 4) {
       throw new ReplyException(Arguments.wrongArity(isReversed ? "zrevrank" : "zrank"));
-    } else if (withScore && !Words.is(argv[3], "withscore")) {
+    } else if (withScore && !Args.is(argv[3], "withscore")) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     return step -> {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * A key that goes into a union, an intersection or a difference: a sorted set, or a set whose
- * members all count as 1. Names are {@linkplain Words#text texts} here, to be the keys of maps.
+ * members all count as 1. Names are {@linkplain Args#text texts} here, to be the keys of maps.
  *
  * @param weight by which its scores are multiplied; zero times infinity gives NaN
  */
@@ -46,7 +46,7 @@ record Operand(Elements members, boolean hasScores, double weight) {
   Map<String, Double> range(long from, long to) {
     Map<String, Double> scores = new LinkedHashMap<>();
     for (Element member : (hasScores ? members.byValue() : members.byName()).range(from, to)) {
-      scores.put(Words.text(member.name()), weighted(member));
+      scores.put(Args.text(member.name()), weighted(member));
     }
     return scores;
   }
@@ -63,7 +63,7 @@ record Operand(Elements members, boolean hasScores, double weight) {
     for (byte[] name : wanted) {
       Element member = members.get(name);
       if (member != null) {
-        scores.put(Words.text(name), weighted(member));
+        scores.put(Args.text(name), weighted(member));
       }
     }
     return scores;

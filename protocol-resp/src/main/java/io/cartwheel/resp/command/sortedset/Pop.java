@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.sortedset;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Demand;
@@ -82,13 +82,13 @@ enum Pop {
     int keysAt = keyCountAt + 1;
     Pop pop =
         keyCount < argv.length - keysAt
-            ? Words.constant(values(), argv[keysAt + (int) keyCount])
+            ? Args.constant(values(), argv[keysAt + (int) keyCount])
             : null;
     if (pop == null) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     int at = keysAt + (int) keyCount + 1;
-    boolean hasCount = at + 1 < argv.length && Words.is(argv[at], "count");
+    boolean hasCount = at + 1 < argv.length && Args.is(argv[at], "count");
     long count =
         hasCount ? Arguments.atLeast(1, argv[at + 1], "count should be greater than 0") : 1;
     if (argv.length > at + (hasCount ? 2 : 0)) {

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.sortedset;
 
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Listing;
@@ -73,16 +73,16 @@ final class RangeQuery {
     int at = from;
     while (at < argv.length) {
       byte[] word = argv[at++];
-      if (Words.is(word, "limit") && at + 2 <= argv.length) {
+      if (Args.is(word, "limit") && at + 2 <= argv.length) {
         offset = Arguments.integer(argv[at++]);
         count = Arguments.integer(argv[at++]);
-      } else if (Words.is(word, "withscores") && form != Form.STORING) {
+      } else if (Args.is(word, "withscores") && form != Form.STORING) {
         withScores = true;
-      } else if (Words.is(word, "rev") && form != Form.OLD && !isReversed) {
+      } else if (Args.is(word, "rev") && form != Form.OLD && !isReversed) {
         isReversed = true;
-      } else if (Words.is(word, "byscore") && form != Form.OLD && by == By.RANK) {
+      } else if (Args.is(word, "byscore") && form != Form.OLD && by == By.RANK) {
         by = By.SCORE;
-      } else if (Words.is(word, "bylex") && form != Form.OLD && by == By.RANK) {
+      } else if (Args.is(word, "bylex") && form != Form.OLD && by == By.RANK) {
         by = By.LEX;
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);

@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.sortedset;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.Score;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -72,9 +72,9 @@ interface Selection {
   }
 
   private static Cut atName(byte[] word, boolean isUpper) throws ReplyException {
-    if (Words.is(word, "-")) {
+    if (Args.is(word, "-")) {
       return byScore -> 0;
-    } else if (Words.is(word, "+")) {
+    } else if (Args.is(word, "+")) {
       return Ranking::size;
     } else if (word.length == 0 || (word[0] != '(' && word[0] != '[')) {
       throw new ReplyException(Reply.err("min or max not valid string range item"));

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,7 +101,7 @@ final class Backlog {
         runs,
         run ->
             run.ranks
-                .first(Math.min(portion.entries(), Occasion.MAX_CHANGED / runs.size()))
+                .first(Math.min(portion.entries(), ExecutionContext.MAX_CHANGED / runs.size()))
                 .names());
     PriorityQueue<Run> queue =
         new PriorityQueue<>(Comparator.comparing(Run::firstName, Arrays::compareUnsigned));

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -65,18 +65,18 @@ final class Claim {
   private void readOptions(byte[][] argv, int from) throws ReplyException {
     for (int i = from; i < argv.length; i++) {
       boolean hasMore = i + 1 < argv.length;
-      if (Words.is(argv[i], "force")) {
+      if (Args.is(argv[i], "force")) {
         isForced = true;
-      } else if (Words.is(argv[i], "justid")) {
+      } else if (Args.is(argv[i], "justid")) {
         showsIdsOnly = true;
-      } else if (hasMore && Words.is(argv[i], "idle")) {
+      } else if (hasMore && Args.is(argv[i], "idle")) {
         deliveredMillis =
             step.nowMillis() - integer(argv[++i], "Invalid IDLE option argument for XCLAIM");
-      } else if (hasMore && Words.is(argv[i], "time")) {
+      } else if (hasMore && Args.is(argv[i], "time")) {
         deliveredMillis = integer(argv[++i], "Invalid TIME option argument for XCLAIM");
-      } else if (hasMore && Words.is(argv[i], "retrycount")) {
+      } else if (hasMore && Args.is(argv[i], "retrycount")) {
         deliveries = integer(argv[++i], "Invalid RETRYCOUNT option argument for XCLAIM");
-      } else if (hasMore && Words.is(argv[i], "lastid")) {
+      } else if (hasMore && Args.is(argv[i], "lastid")) {
         lastId = StreamId.parse(argv[++i]);
       } else {
         throw new ReplyException(
@@ -107,7 +107,7 @@ final class Claim {
     long count = countOf(argv);
     return step -> {
       Claim claim = new Claim(step, Group.of(step, argv), argv[3], minIdleMillis);
-      claim.showsIdsOnly = Arrays.stream(argv).skip(6).anyMatch(word -> Words.is(word, "justid"));
+      claim.showsIdsOnly = Arrays.stream(argv).skip(6).anyMatch(word -> Args.is(word, "justid"));
       return claim.takeFirst(ids, count);
     };
   }
@@ -115,10 +115,10 @@ final class Claim {
   private static long countOf(byte[][] argv) throws ReplyException {
     long count = DEFAULT_COUNT;
     for (int i = 6; i < argv.length; i++) {
-      if (i + 1 < argv.length && Words.is(argv[i], "count")) {
+      if (i + 1 < argv.length && Args.is(argv[i], "count")) {
         count = RedisNumbers.parseLong(argv[++i]).orElse(0);
         Replies.require(count > 0 && count <= MAX_COUNT, "COUNT must be > 0");
-      } else if (!Words.is(argv[i], "justid")) {
+      } else if (!Args.is(argv[i], "justid")) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
     }
@@ -166,7 +166,10 @@ final class Claim {
     List<List<Entry>> entries =
         group.stream().entriesOf(claimed.stream().map(group.stream()::withId).toList());
     return new Reply.Array(
-        entries.stream().flatMap(List::stream).map(entry -> entry.shown(step.occasion())).toList());
+        entries.stream()
+            .flatMap(List::stream)
+            .map(entry -> entry.shown(step.execution()))
+            .toList());
   }
 
   private static long integer(byte[] word, String error) throws ReplyException {

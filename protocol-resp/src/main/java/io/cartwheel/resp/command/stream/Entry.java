@@ -2,7 +2,7 @@ package io.cartwheel.resp.command.stream;
 
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.collection.Element;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RequestId;
@@ -77,8 +77,8 @@ record Entry(Element element) {
   }
 
   /** For a command that may name it any number of times: each reply is a copy. */
-  Reply shown(Occasion occasion) {
-    occasion.onShown(element.value().length);
+  Reply shown(ExecutionContext context) {
+    context.onShown(element.value().length);
     return reply();
   }
 

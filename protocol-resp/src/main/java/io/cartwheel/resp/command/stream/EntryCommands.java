@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Listing;
@@ -37,7 +37,7 @@ final class EntryCommands {
       return Reply.NULL;
     }
     StreamId id =
-        wanted.after(stream.lastId(), step.nowMillis(), step.occasion().coordinator().place());
+        wanted.after(stream.lastId(), step.nowMillis(), step.execution().coordinator().place());
     Ranks surplus = options.surplus(stream, step.limits());
     long slice = Portion.toRemove(step).of(surplus).size();
     if (slice < surplus.size()) {
@@ -47,7 +47,7 @@ final class EntryCommands {
     }
     byte[] packed = Entry.pack(fields);
     byte[] name =
-        wanted.hasSequence() ? Entry.name(id, packed) : Entry.name(id, step.occasion().request());
+        wanted.hasSequence() ? Entry.name(id, packed) : Entry.name(id, step.execution().request());
     stream.append(name, packed, step.limits());
     step.tell(0, KeyEvent.XADD);
     trim(
@@ -118,7 +118,7 @@ final class EntryCommands {
   private static long countOfRange(byte[][] argv) throws ReplyException {
     long count = Long.MAX_VALUE;
     for (int i = 4; i < argv.length; i += 2) {
-      if (!Words.is(argv[i], "count") || i + 1 == argv.length) {
+      if (!Args.is(argv[i], "count") || i + 1 == argv.length) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
       count = Arguments.integer(argv[i + 1]);
@@ -131,10 +131,10 @@ final class EntryCommands {
     StreamId maxDeletedId = StreamId.MIN;
     long added = Totals.UNKNOWN;
     for (int i = 3; i < argv.length; i += 2) {
-      if (i + 1 < argv.length && Words.is(argv[i], "entriesadded")) {
+      if (i + 1 < argv.length && Args.is(argv[i], "entriesadded")) {
         added = Arguments.integer(argv[i + 1]);
         Replies.require(added >= 0, "entries_added must be positive");
-      } else if (i + 1 < argv.length && Words.is(argv[i], "maxdeletedid")) {
+      } else if (i + 1 < argv.length && Args.is(argv[i], "maxdeletedid")) {
         maxDeletedId = StreamId.parse(argv[i + 1]);
         Replies.require(
             !maxDeletedId.isAfter(id),

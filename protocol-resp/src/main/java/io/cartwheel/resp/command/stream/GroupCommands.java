@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -21,9 +21,9 @@ final class GroupCommands {
     boolean makesStream = false;
     long entriesRead = Totals.UNKNOWN;
     for (int i = OPTIONS_AT; i < argv.length; i++) {
-      if (isCreating && Words.is(argv[i], "mkstream")) {
+      if (isCreating && Args.is(argv[i], "mkstream")) {
         makesStream = true;
-      } else if (i + 1 < argv.length && Words.is(argv[i], "entriesread")) {
+      } else if (i + 1 < argv.length && Args.is(argv[i], "entriesread")) {
         entriesRead = Arguments.integer(argv[++i]);
         Replies.require(
             entriesRead >= Totals.UNKNOWN, "value for ENTRIESREAD must be positive or -1");
@@ -57,7 +57,7 @@ final class GroupCommands {
       if (argv.length > OPTIONS_AT + 3) {
         return Arguments.wrongSubcommand("XGROUP", argv[1]);
       }
-      StreamId id = Words.is(argv[4], "$") ? stream.lastId() : StreamId.parse(argv[4]);
+      StreamId id = Args.is(argv[4], "$") ? stream.lastId() : StreamId.parse(argv[4]);
       Group group = new Group(stream, argv[3]);
       if (group.exists()) {
         return new Reply.Error("BUSYGROUP Consumer Group name already exists");
@@ -79,7 +79,7 @@ final class GroupCommands {
         return Arguments.wrongSubcommand("XGROUP", argv[1]);
       }
       StreamId id =
-          Words.is(argv[4], "$") ? group.stream().lastId() : Interval.parseBound(argv[4], 0);
+          Args.is(argv[4], "$") ? group.stream().lastId() : Interval.parseBound(argv[4], 0);
       group.store(
           new Progress(group.progress().epoch() + 1, id, id, options.entriesRead, List.of()));
       step.tell(0, KeyEvent.XGROUP_SETID);

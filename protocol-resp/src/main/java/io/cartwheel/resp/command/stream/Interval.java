@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
@@ -34,10 +34,10 @@ record Interval(StreamId first, StreamId last) {
 
   /** An ID, {@code -} or {@code +}. */
   static StreamId parseBound(byte[] word, long missingSequence) throws ReplyException {
-    if (Words.is(word, "-")) {
+    if (Args.is(word, "-")) {
       return StreamId.MIN;
     }
-    return Words.is(word, "+") ? StreamId.MAX : StreamId.parse(word, missingSequence);
+    return Args.is(word, "+") ? StreamId.MAX : StreamId.parse(word, missingSequence);
   }
 
   private static boolean isExclusive(byte[] word) {

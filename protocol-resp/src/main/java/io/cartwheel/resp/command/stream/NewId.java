@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 
@@ -18,7 +18,7 @@ record NewId(StreamId given, boolean hasMillis, boolean hasSequence) {
 
   /** Reads an ID, {@code millis-*} or {@code *}. */
   static NewId parse(byte[] word) throws ReplyException {
-    if (Words.is(word, "*")) {
+    if (Args.is(word, "*")) {
       return new NewId(StreamId.MIN, false, false);
     }
     int dash = word.length - 2;

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -26,7 +26,7 @@ final class PendingCommands {
     if (argv.length < 6 || argv.length > 9) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
-    boolean hasIdle = Words.is(argv[3], "idle");
+    boolean hasIdle = Args.is(argv[3], "idle");
     long minIdleMillis = hasIdle ? Arguments.integer(argv[4]) : 0;
     int at = hasIdle ? 5 : 3;
     if (at + 2 >= argv.length) {

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingList {
   private final Elements elements;
-  private final Occasion occasion;
+  private final ExecutionContext execution;
   private final byte[] group;
 
   /** With which all names and values begin. */
@@ -29,7 +29,7 @@ final class PendingList {
 
   PendingList(Draft draft, byte[] group) {
     this.elements = draft.elements(ElementKind.PENDING);
-    this.occasion = draft.occasion();
+    this.execution = draft.execution();
     this.group = group;
     this.prefix = new ByteWriter().writeBytes(group).toByteArray();
   }
@@ -68,7 +68,7 @@ final class PendingList {
   /** As {@link Elements#expect}. */
   void expect(List<StreamId> ids) {
     // Each name repeats that of the group.
-    if ((long) ids.size() * prefix.length > occasion.coordinator().maxBytes()) {
+    if ((long) ids.size() * prefix.length > execution.coordinator().maxBytes()) {
       throw new StepTooLarge();
     }
     elements.expect(ids.stream().map(id -> name(group, id)).toList());
@@ -81,7 +81,7 @@ final class PendingList {
     }
     ByteReader in = afterPrefix(element.value());
     byte[] consumer = in.readBytes();
-    occasion.onShown(consumer.length);
+    execution.onShown(consumer.length);
     return new Pending(id, consumer, in.readLong(), in.readLong());
   }
 

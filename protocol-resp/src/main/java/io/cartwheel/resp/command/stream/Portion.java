@@ -1,13 +1,13 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.resp.command.collection.Step;
 
-/** How much of one stream a step takes on, well within what {@link Occasion} allows it. */
+/** How much of one stream a step takes on, well within what {@link ExecutionContext} allows it. */
 record Portion(long entries, long bytes) {
   /** For a reply that the client follows up anyway, and which may so have less than its COUNT. */
   static Portion toRead(Step step, long count) {
-    long most = Math.max(1, Occasion.MAX_CHANGED / 2 / step.keyCount());
+    long most = Math.max(1, ExecutionContext.MAX_CHANGED / 2 / step.keyCount());
     return new Portion(Math.min(count, most), bytesOf(step) / step.keyCount());
   }
 
@@ -18,7 +18,7 @@ record Portion(long entries, long bytes) {
   }
 
   private static long bytesOf(Step step) {
-    return step.occasion().coordinator().maxBytes() / 4;
+    return step.execution().coordinator().maxBytes() / 4;
   }
 
   Ranks of(Ranks all) {

@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Collection;
@@ -32,7 +32,7 @@ final class Replies {
   }
 
   static String quoted(byte[] word) {
-    return "'" + Words.quoted(word, word.length) + "'";
+    return "'" + Args.quoted(word, word.length) + "'";
   }
 
   /** Refuses the command with this error, unless all is well. */

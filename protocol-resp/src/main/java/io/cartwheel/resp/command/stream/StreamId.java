@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.version.ByteReader;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -62,7 +62,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
     if (word.length > MAX_TEXT_BYTES) {
       return null;
     }
-    String[] parts = Words.quoted(word, MAX_TEXT_BYTES).split("-", 2);
+    String[] parts = Args.quoted(word, MAX_TEXT_BYTES).split("-", 2);
     try {
       return new StreamId(number(parts[0]), parts.length == 1 ? missingSequence : number(parts[1]));
     } catch (NumberFormatException wrong) {

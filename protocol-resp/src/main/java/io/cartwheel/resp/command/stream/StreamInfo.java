@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
@@ -117,8 +117,8 @@ final class StreamInfo {
   }
 
   private static long countOfFull(byte[][] argv) throws ReplyException {
-    boolean hasCount = argv.length == 6 && Words.is(argv[4], "count");
-    if (!Words.is(argv[3], "full") || (argv.length != 4 && !hasCount)) {
+    boolean hasCount = argv.length == 6 && Args.is(argv[4], "count");
+    if (!Args.is(argv[3], "full") || (argv.length != 4 && !hasCount)) {
       throw new ReplyException(Arguments.wrongSubcommand("XINFO", argv[1]));
     }
     long count = hasCount ? Arguments.integer(argv[5]) : DEFAULT_COUNT;

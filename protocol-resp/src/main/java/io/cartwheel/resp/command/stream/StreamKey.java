@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.Step;
@@ -123,7 +123,7 @@ final class StreamKey {
         new Span(
             dot.actor(),
             previous.isEmpty() ? 0 : Span.ofRanked(previous.get(0)).last() + 1,
-            dot.counter() * Occasion.MAX_CHANGED + draft.occasion().changed());
+            dot.counter() * ExecutionContext.MAX_CHANGED + draft.execution().changed());
     Tail tail = Tail.of(draft.note()).with(StreamId.of(name), packed.length, topId(), limits);
     entries.put(Entry.of(name, span, tail.node(), packed).element());
     draft.note(tail.note());

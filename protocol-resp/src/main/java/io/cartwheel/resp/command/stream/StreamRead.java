@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Demand;
@@ -37,23 +37,23 @@ final class StreamRead implements Action {
     this.isForGroup = isForGroup;
     for (int i = 1; keysAt == 0; i++) {
       int more = argv.length - i - 1;
-      if (more >= 1 && Words.is(argv[i], "block")) {
+      if (more >= 1 && Args.is(argv[i], "block")) {
         timeoutMillis = Timeouts.ofMillis(argv[++i]);
-      } else if (more >= 1 && Words.is(argv[i], "count")) {
+      } else if (more >= 1 && Args.is(argv[i], "count")) {
         long given = Arguments.integer(argv[++i]);
         count = given > 0 ? given : Long.MAX_VALUE;
-      } else if (more >= 1 && Words.is(argv[i], "streams")) {
+      } else if (more >= 1 && Args.is(argv[i], "streams")) {
         Replies.require(
             more % 2 == 0,
             "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
         keysAt = i + 1;
-      } else if (more >= 2 && Words.is(argv[i], "group")) {
+      } else if (more >= 2 && Args.is(argv[i], "group")) {
         Replies.require(
             isForGroup,
             "The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
         groupAt = i + 1;
         i += 2;
-      } else if (more >= 0 && Words.is(argv[i], "noack")) {
+      } else if (more >= 0 && Args.is(argv[i], "noack")) {
         Replies.require(
             isForGroup,
             "The NOACK option is only supported by XREADGROUP. You called XREAD instead.");
@@ -87,7 +87,7 @@ final class StreamRead implements Action {
     for (int key : keys) {
       int at = keysAt + step.keyCount() + key;
       after[key] = isForGroup ? idForGroup(step, key, argv[at]) : id(step, key, argv[at]);
-      if (Words.is(argv[at], "$")) {
+      if (Args.is(argv[at], "$")) {
         again[at] = after[key].toString().getBytes(ISO_8859_1);
       }
     }
@@ -113,21 +113,20 @@ final class StreamRead implements Action {
       return new Demand(Demand.Mode.READ, ElementKind.ENTRY, timeoutMillis);
     }
     int idsAt = keysAt + (argv.length - keysAt) / 2;
-    boolean wantsOnlyNew =
-        IntStream.range(idsAt, argv.length).allMatch(i -> Words.is(argv[i], ">"));
+    boolean wantsOnlyNew = IntStream.range(idsAt, argv.length).allMatch(i -> Args.is(argv[i], ">"));
     return new Demand(
         wantsOnlyNew ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
         ElementKind.ENTRY,
-        Words.text(argv[groupAt]),
+        Args.text(argv[groupAt]),
         timeoutMillis);
   }
 
   private static StreamId id(Step step, int key, byte[] word) throws ReplyException {
     StreamKey stream = StreamKey.of(step, key);
     Replies.require(
-        !Words.is(word, ">"),
+        !Args.is(word, ">"),
         "The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
-    return Words.is(word, "$") ? stream.lastId() : StreamId.parse(word);
+    return Args.is(word, "$") ? stream.lastId() : StreamId.parse(word);
   }
 
   /** As in Redis, the greatest ID is the same as {@code >}. */
@@ -146,9 +145,9 @@ final class StreamRead implements Action {
                   + " in XREADGROUP with GROUP option"));
     }
     Replies.require(
-        !Words.is(word, "$"),
+        !Args.is(word, "$"),
         "The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.");
-    return Words.is(word, ">") ? StreamId.MAX : StreamId.parse(word);
+    return Args.is(word, ">") ? StreamId.MAX : StreamId.parse(word);
   }
 
   private boolean isHistory(StreamId after) {
@@ -166,7 +165,7 @@ final class StreamRead implements Action {
     StreamKey stream = new StreamKey(step.key(key));
     Ranks shown = Portion.toRead(step, count).of(stream.within(Interval.after(after)));
     return Entry.in(stream.withWholeIds(shown)).stream()
-        .map(entry -> entry.shown(step.occasion()))
+        .map(entry -> entry.shown(step.execution()))
         .toList();
   }
 
@@ -189,7 +188,7 @@ final class StreamRead implements Action {
       group.pending().expect(ids);
       ids.forEach(id -> group.pending().put(new Pending(id, consumer, step.nowMillis(), 1)));
     }
-    return entries.stream().map(entry -> entry.shown(step.occasion())).toList();
+    return entries.stream().map(entry -> entry.shown(step.execution())).toList();
   }
 
   private List<Reply> deliverAgain(Step step, int key, StreamId after) {
@@ -209,7 +208,7 @@ final class StreamRead implements Action {
       if (entries.get(i).isEmpty()) {
         replies.add(Replies.array(one.id().reply(), Reply.NULL_ARRAY));
       } else {
-        entries.get(i).forEach(entry -> replies.add(entry.shown(step.occasion())));
+        entries.get(i).forEach(entry -> replies.add(entry.shown(step.execution())));
         group
             .pending()
             .put(new Pending(one.id(), consumer, step.nowMillis(), one.deliveries() + 1));

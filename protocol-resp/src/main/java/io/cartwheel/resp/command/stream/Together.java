@@ -1,6 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
-import io.cartwheel.cluster.collection.tree.NotAtHand;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,15 +13,15 @@ final class Together {
   /**
    * Tries all before it gives up, so that the command is not run again for each.
    *
-   * @throws NotAtHand if any look-up does
+   * @throws CacheMiss if any look-up does
    */
   static <T, R> List<R> map(Collection<T> all, Function<T, R> lookUp) {
     List<R> found = new ArrayList<>(all.size());
-    NotAtHand missing = null;
+    CacheMiss missing = null;
     for (T one : all) {
       try {
         found.add(lookUp.apply(one));
-      } catch (NotAtHand cold) {
+      } catch (CacheMiss cold) {
         missing = cold;
       }
     }

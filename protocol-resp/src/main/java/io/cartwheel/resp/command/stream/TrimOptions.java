@@ -2,8 +2,8 @@ package io.cartwheel.resp.command.stream;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.EncodingLimits;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import java.util.ArrayList;
@@ -34,15 +34,15 @@ final class TrimOptions {
     this.argv = argv;
     for (; end < argv.length; end++) {
       boolean hasMore = end + 1 < argv.length;
-      if (hasMore && Words.is(argv[end], "maxlen")) {
+      if (hasMore && Args.is(argv[end], "maxlen")) {
         maxLength = Arguments.integer(threshold());
         Replies.require(maxLength >= 0, "The MAXLEN argument must be >= 0.");
-      } else if (hasMore && Words.is(argv[end], "minid")) {
+      } else if (hasMore && Args.is(argv[end], "minid")) {
         minId = StreamId.parse(threshold());
-      } else if (hasMore && Words.is(argv[end], "limit")) {
+      } else if (hasMore && Args.is(argv[end], "limit")) {
         limit = Arguments.integer(argv[++end]);
         Replies.require(limit >= 0, "The LIMIT argument must be >= 0.");
-      } else if (isAdding && Words.is(argv[end], "nomkstream")) {
+      } else if (isAdding && Args.is(argv[end], "nomkstream")) {
         makesStream = false;
       } else {
         break;
@@ -53,8 +53,8 @@ final class TrimOptions {
   private byte[] threshold() throws ReplyException {
     Replies.require(
         !trims(), "syntax error, MAXLEN and MINID options at the same time are not compatible");
-    if (end + 2 < argv.length && (Words.is(argv[end + 1], "~") || Words.is(argv[end + 1], "="))) {
-      isApproximate = Words.is(argv[++end], "~");
+    if (end + 2 < argv.length && (Args.is(argv[end + 1], "~") || Args.is(argv[end + 1], "="))) {
+      isApproximate = Args.is(argv[++end], "~");
     }
     return argv[++end];
   }

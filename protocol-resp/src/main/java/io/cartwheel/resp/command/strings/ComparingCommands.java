@@ -4,9 +4,9 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Tokens;
 import io.cartwheel.resp.command.plan.Plan;
@@ -56,11 +56,11 @@ final class ComparingCommands {
       return new Plan.Write(key, DeleteUpdate.ALL);
     } else if (call.argc() != 4) {
       throw new ReplyException(Arguments.wrongArity(call.name()));
-    } else if (Words.is(call.arg(2), "CONTEXT")) {
+    } else if (Args.is(call.arg(2), "CONTEXT")) {
       VersionVector past = Tokens.read(key, call.arg(3));
       return new Plan.Write(List.of(key), new DeleteUpdate(past), past, 0);
     }
-    ValueCondition.Kind kind = Words.constant(ValueCondition.Kind.values(), call.arg(2));
+    ValueCondition.Kind kind = Args.constant(ValueCondition.Kind.values(), call.arg(2));
     // As in Redis, a wrong condition is an error only if there is something to delete.
     return kind == null
         ? new Plan.Read(key, StringViews.ofOne(value -> value == null ? Reply.ZERO : BAD_CONDITION))

@@ -1,9 +1,9 @@
 package io.cartwheel.resp.command.strings;
 
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -63,13 +63,13 @@ record LcsCommand(
     long minRunLength = 0;
     for (int i = 3; i < call.argc(); i++) {
       byte[] word = call.arg(i);
-      if (Words.is(word, "IDX")) {
+      if (Args.is(word, "IDX")) {
         runs = true;
-      } else if (Words.is(word, "LEN")) {
+      } else if (Args.is(word, "LEN")) {
         lengthOnly = true;
-      } else if (Words.is(word, "WITHMATCHLEN")) {
+      } else if (Args.is(word, "WITHMATCHLEN")) {
         runLengths = true;
-      } else if (Words.is(word, "MINMATCHLEN") && i + 1 < call.argc()) {
+      } else if (Args.is(word, "MINMATCHLEN") && i + 1 < call.argc()) {
         i++;
         minRunLength = Arguments.integer(call.arg(i));
       } else {

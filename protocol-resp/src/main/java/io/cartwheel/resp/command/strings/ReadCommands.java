@@ -4,9 +4,9 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
@@ -64,9 +64,9 @@ final class ReadCommands {
     boolean withToken = false;
     int r = 0;
     for (int i = 2; i < call.argc(); i++) {
-      if (Words.is(call.arg(i), "CONTEXT")) {
+      if (Args.is(call.arg(i), "CONTEXT")) {
         withToken = true;
-      } else if (Words.is(call.arg(i), "R") && i + 1 < call.argc()) {
+      } else if (Args.is(call.arg(i), "R") && i + 1 < call.argc()) {
         i++;
         r = Arguments.replicas(call, "R", key, call.arg(i));
       } else {

@@ -20,7 +20,7 @@ import java.util.List;
 /** SET, SETNX, SETEX, PSETEX, GETSET, MSET, MSETNX. */
 final class SetCommands {
   /** A longer MSET is a bulk load: as one step it would hold up all else on its shard. */
-  private static final int MOST_KEYS_IN_ONE_STEP = 1_024;
+  private static final int MAX_KEYS_IN_ONE_STEP = 1_024;
 
   private SetCommands() {}
 
@@ -118,7 +118,7 @@ final class SetCommands {
     List<Plan.Write> writes = pairs(call);
     boolean isOneStep =
         writes.size() > 1
-            && writes.size() <= MOST_KEYS_IN_ONE_STEP
+            && writes.size() <= MAX_KEYS_IN_ONE_STEP
             && call.keys().stream().allMatch(key -> key.slot() == call.key().slot())
             && writes.stream().mapToLong(write -> write.update().valueBytes()).sum()
                 <= OneSlot.maxValueBytes(call);

@@ -5,8 +5,8 @@ import static io.cartwheel.resp.command.strings.SetUpdate.IF_EXISTS;
 import static io.cartwheel.resp.command.strings.SetUpdate.IF_NONE;
 import static io.cartwheel.resp.command.strings.SetUpdate.KEEP_TTL;
 
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Words;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -75,13 +75,13 @@ final class SetOptions {
 
   private boolean takesFlag(byte[] word) {
     int flag;
-    if (Words.is(word, "NX") && !has(IF_EXISTS) && condition == null) {
+    if (Args.is(word, "NX") && !has(IF_EXISTS) && condition == null) {
       flag = IF_NONE;
-    } else if (Words.is(word, "XX") && !has(IF_NONE) && condition == null) {
+    } else if (Args.is(word, "XX") && !has(IF_NONE) && condition == null) {
       flag = IF_EXISTS;
-    } else if (Words.is(word, "GET")) {
+    } else if (Args.is(word, "GET")) {
       flag = GET;
-    } else if (Words.is(word, "KEEPTTL") && unit == null) {
+    } else if (Args.is(word, "KEEPTTL") && unit == null) {
       flag = KEEP_TTL;
     } else {
       return false;
@@ -91,7 +91,7 @@ final class SetOptions {
   }
 
   private boolean takesPersist(byte[] word) {
-    if (Words.is(word, "PERSIST") && unit == null) {
+    if (Args.is(word, "PERSIST") && unit == null) {
       persist = true;
       return true;
     }
@@ -100,7 +100,7 @@ final class SetOptions {
 
   private boolean takesTime(byte[] word, byte[] next) {
     for (Expiry.Unit candidate : Expiry.Unit.values()) {
-      if (Words.is(word, candidate.name())) {
+      if (Args.is(word, candidate.name())) {
         if (has(KEEP_TTL) || persist || (unit != null && unit != candidate)) {
           return false;
         }
@@ -113,7 +113,7 @@ final class SetOptions {
   }
 
   private boolean takesCondition(byte[] word, byte[] next) {
-    ValueCondition.Kind kind = Words.constant(ValueCondition.Kind.values(), word);
+    ValueCondition.Kind kind = Args.constant(ValueCondition.Kind.values(), word);
     boolean fits = condition == null || condition.kind() == kind;
     if (kind == null || !fits || has(IF_NONE) || has(IF_EXISTS)) {
       return false;
@@ -123,9 +123,9 @@ final class SetOptions {
   }
 
   private boolean takesOurs(byte[] word, byte[] next) {
-    if (Words.is(word, "CONTEXT") && token == null) {
+    if (Args.is(word, "CONTEXT") && token == null) {
       token = next;
-    } else if (Words.is(word, "W") && w == null) {
+    } else if (Args.is(word, "W") && w == null) {
       w = next;
     } else {
       return false;

@@ -6,7 +6,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.Words;
+import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Coded;
 import io.cartwheel.resp.protocol.Reply;
@@ -76,7 +76,7 @@ public record ValueCondition(Kind kind, byte[] operand) {
     } else if (operand.length != DIGEST_DIGITS) {
       throw new ReplyException(NO_DIGEST);
     }
-    return Words.is(operand, new String(digest(value), US_ASCII));
+    return Args.is(operand, new String(digest(value), US_ASCII));
   }
 
   /** How many bytes {@link #write} needs. */

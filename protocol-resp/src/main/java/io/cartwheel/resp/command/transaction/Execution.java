@@ -14,7 +14,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.transaction.TransactionUpdate.Watched;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.SignedUpdate;
+import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class Execution extends AtomicExecutor {
     }
     long maxBytes = OneSlot.maxValueBytes(exec) + BESIDE_VALUES_BYTES;
     CommandUpdate update =
-        SignedUpdate.of(
+        NoLoopUpdate.of(
             new TransactionUpdate(watched, List.copyOf(steps), maxBytes), exec.client().tracker());
     // EVALSHA is short, but brings its script along.
     if (hasScript && update.valueBytes() > maxBytes) {

@@ -97,10 +97,11 @@ public final class Flush {
     // 0, the end of the ring, after the last partition.
     long to = Position.firstOf(partition + 1, ringPartitions);
     Retries retries = new Retries();
-    Repetition.run(
+    AsyncLoop.run(
         again ->
             coordinator.scan(
-                new ScanRequest(from[0], to, PAGE_KEYS, Walk.CURSOR_BITS, false, PartitionSet.ALL),
+                new ScanRequest(
+                    from[0], to, PAGE_KEYS, KeyspaceScan.CURSOR_BITS, false, PartitionSet.ALL),
                 page -> {
                   if (page.failure() != null) {
                     retries.after(page.failure(), again, () -> onFailed(end));
@@ -111,7 +112,7 @@ public final class Flush {
                       all -> {
                         if (!all) {
                           onFailed(end);
-                        } else if (Walk.isLast(page.value().next(), to)) {
+                        } else if (KeyspaceScan.isLast(page.value().next(), to)) {
                           flushed.incrementAndGet();
                           end.run();
                         } else {
@@ -140,7 +141,7 @@ public final class Flush {
     List<Key> keys = List.of(new Key(key));
     WriteRequest<UpdateResult> request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
     Retries retries = new Retries();
-    Repetition.run(
+    AsyncLoop.run(
         again -> {
           if (!all.get()) {
             end.run();

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.antientropy.PeerSync;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Seat;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -39,7 +39,7 @@ class RingCommandsTest {
     String unknown = console.line("RING JOIN d");
     assertTrue(unknown.startsWith("-ERR no node d is waiting: start it"), unknown);
     Member fresh = new Member(new NodeName("d"), 9, "h:1", "h:2", "h:3", "", 1);
-    console.ring.admin.said.add(Seat.of(fresh, Seat.Status.WAITING));
+    console.ring.admin.said.add(MemberState.of(fresh, MemberState.Status.WAITING));
     assertTrue(console.line("RING NODES").contains("name=d resp=h:2"));
     assertEquals("+OK\r\n", console.line("RING JOIN h:1"));
     assertEquals("+OK\r\n", console.line("RING WEIGHT b 3"));
@@ -67,7 +67,7 @@ class RingCommandsTest {
   private void join(String name, String rack) {
     Member fresh =
         new Member(new NodeName(name), 9, name + ":1", name + ":2", name + ":3", rack, 1);
-    console.ring.admin.said.add(Seat.of(fresh, Seat.Status.WAITING));
+    console.ring.admin.said.add(MemberState.of(fresh, MemberState.Status.WAITING));
     assertEquals("+OK\r\n", console.line("RING JOIN " + name));
   }
 

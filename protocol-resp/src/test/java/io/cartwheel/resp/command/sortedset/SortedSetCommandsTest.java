@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.sortedset;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -46,7 +46,7 @@ class SortedSetCommandsTest {
 
   @Test
   void storeOfMoreThanAStep_isRefused_andLeavesItsDestination() {
-    fill("{z}all", 0, Occasion.MAX_CHANGED + 1);
+    fill("{z}all", 0, ExecutionContext.MAX_CHANGED + 1);
     console.line("ZADD {z}copy 1 old");
 
     String refusal = console.line("ZUNIONSTORE {z}copy 1 {z}all");

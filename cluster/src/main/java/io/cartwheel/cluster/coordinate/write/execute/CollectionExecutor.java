@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Occasion;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -10,7 +10,7 @@ import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.request.Notices;
+import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
@@ -69,9 +69,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       return AttemptResult.of(
           Outcome.NO_QUORUM, 0, operation.keys().get(0).policy().write(write.write().w()).size());
     }
-    Occasion occasion = drafts.get(0).occasion();
+    ExecutionContext execution = drafts.get(0).execution();
     WorkingSet workingSet =
-        WorkingSet.ofDrafts(drafts, occasion.nowMillis(), shard.events().areWanted());
+        WorkingSet.ofDrafts(drafts, execution.nowMillis(), shard.events().areWanted());
     if (write.requester().update() instanceof MaintenanceUpdate) {
       drafts.forEach(Draft::removeExpired);
     } else {
@@ -87,7 +87,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     refusal = refusalOfRows(write, made);
     if (refusal == null) {
       write.onExecuted(stage(made));
-      write.publishAtEnd(shard.events(), occasion.isAbandoned() ? null : workingSet.events());
+      write.publishAtEnd(shard.events(), execution.isAbandoned() ? null : workingSet.events());
     }
     return refusal;
   }
@@ -106,9 +106,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     for (int k = 0; events != null && k < drafts.size(); k++) {
       Draft draft = drafts.get(k);
       if (draft.expiredElements() > 0) {
-        events.add(new Update.Event(k, Notices.ELEMENTS_EXPIRED));
+        events.add(new Update.Event(k, ClusterBus.ELEMENTS_EXPIRED));
         if (draft.type() == Draft.NONE && !draft.isOverdue()) {
-          events.add(new Update.Event(k, Notices.DELETED));
+          events.add(new Update.Event(k, ClusterBus.DELETED));
         }
       }
     }

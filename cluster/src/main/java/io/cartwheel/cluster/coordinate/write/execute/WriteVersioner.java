@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
-import io.cartwheel.cluster.collection.Head;
+import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
@@ -12,10 +12,10 @@ import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteVersioner {
   /** What it needs of its shard. */
   record Ports(
-      Minter minter, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
+      DotAllocator minter, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
 
   /**
    * What is known of one key.
@@ -54,7 +54,7 @@ final class WriteVersioner {
   /** Live and dead siblings together may number this many times the limit for live ones. */
   private static final int DEAD_FACTOR = 2;
 
-  private final Minter minter;
+  private final DotAllocator minter;
   private final HybridClock clock;
   private final RequestEvents events;
   private final CoordinatorSettings settings;
@@ -230,7 +230,7 @@ final class WriteVersioner {
 
   /** Returns 0, or as {@link #siblingsInTheWay} if it has changed nothing. */
   private int stampKey(Write write, Update.Change change, int k, long nowMillis) {
-    Minter.NewValue value = newValue(write, change, k);
+    DotAllocator.NewValue value = newValue(write, change, k);
     if (value.value() == null && isDeleted(write, k)) {
       // There is nothing to stamp, but perhaps only this node knows what deleted it.
       return 0;
@@ -244,7 +244,8 @@ final class WriteVersioner {
     boolean knowsOnlyOwn = known[k] == stored[k].row();
     stored[k] = stamp(write, past, value, k, nowMillis);
     if (value.readModifyWrite() && change instanceof Update.Change.Put put && put.isIncrement()) {
-      stored[k] = Minter.counted(stored[k], Reading.of(known[k], keys.get(k).newest, nowMillis));
+      stored[k] =
+          DotAllocator.counted(stored[k], Reading.of(known[k], keys.get(k).newest, nowMillis));
     }
     known[k] = knowsOnlyOwn ? stored[k].row() : known[k].merge(stored[k].row());
     return 0;
@@ -256,7 +257,7 @@ final class WriteVersioner {
    * token would pile them up, and bytes, because a row that no message can carry cannot be
    * replicated.
    */
-  private int siblingsInTheWay(Row beside, Minter.NewValue value, int k, long nowMillis) {
+  private int siblingsInTheWay(Row beside, DotAllocator.NewValue value, int k, long nowMillis) {
     int siblings = beside.count();
     if (value.value() != null && beside.liveCount(nowMillis) + 1 > settings.siblingLimit()) {
       return known[k].liveCount(nowMillis);
@@ -272,11 +273,11 @@ final class WriteVersioner {
 
   /** Who overwrites a collection deletes the elements in its past; a new expiry keeps them. */
   private StoredRow stamp(
-      Write write, VersionVector past, Minter.NewValue value, int k, long nowMillis) {
+      Write write, VersionVector past, DotAllocator.NewValue value, int k, long nowMillis) {
     ElementContext elements = known[k].elements();
     if (Sibling.isCollection(value.type())) {
       return minter.stamp(
-          new StoredRow(Head.besideNext(known[k], nowMillis), stored[k].mint()),
+          new StoredRow(CollectionMetadata.besideNext(known[k], nowMillis), stored[k].mint()),
           VersionVector.EMPTY,
           value,
           clock);
@@ -293,16 +294,18 @@ final class WriteVersioner {
   }
 
   /** What to put under the new dot. */
-  private Minter.NewValue newValue(Write write, Update.Change change, int k) {
+  private DotAllocator.NewValue newValue(Write write, Update.Change change, int k) {
     boolean computed = write.kind() == Kind.READ_MODIFY_WRITE;
     if (change instanceof Update.Change.Put put) {
       byte[] value =
           Sibling.isCollection(put.type())
-              ? Head.of(put.value()).encode(known[k], true)
+              ? CollectionMetadata.of(put.value()).encode(known[k], true)
               : put.value();
-      return new Minter.NewValue(value, put.type(), put.expiryMillis(), write.request(), computed);
+      return new DotAllocator.NewValue(
+          value, put.type(), put.expiryMillis(), write.request(), computed);
     }
-    return new Minter.NewValue(null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
+    return new DotAllocator.NewValue(
+        null, Sibling.STRING, Sibling.NO_EXPIRY, write.request(), computed);
   }
 
   /**

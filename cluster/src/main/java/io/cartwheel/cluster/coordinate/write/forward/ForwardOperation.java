@@ -78,7 +78,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
   private @Nullable AttemptResult refusal;
 
   /** Since when there has been no room to send the attempt where it belongs, or -1. */
-  private long roomlessSinceNanos = -1;
+  private long overBudgetSinceNanos = -1;
 
   /**
    * @param id by which all nodes know the request
@@ -132,7 +132,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
       last = next;
       refusedInPass = false;
       sent = attempt(next, 0) && !refusedInPass;
-      if (!sent && !refusedInPass && shard.ring().isReachable(next) && mayAwaitRoom()) {
+      if (!sent && !refusedInPass && shard.ring().isReachable(next) && mayAwaitBudget()) {
         // Too much is already waiting to be sent to that node, and any other would bypass it.
         inPass = false;
         startAgainSoon();
@@ -151,10 +151,10 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
    * Whether to wait for room where the attempt belongs. Not for ever: by then something else is
    * wrong.
    */
-  private boolean mayAwaitRoom() {
+  private boolean mayAwaitBudget() {
     long now = shard.time().nanos();
-    roomlessSinceNanos = roomlessSinceNanos < 0 ? now : roomlessSinceNanos;
-    return now - roomlessSinceNanos < attemptTimeoutMillis() * NANOS_PER_MILLI;
+    overBudgetSinceNanos = overBudgetSinceNanos < 0 ? now : overBudgetSinceNanos;
+    return now - overBudgetSinceNanos < attemptTimeoutMillis() * NANOS_PER_MILLI;
   }
 
   private long attemptTimeoutMillis() {

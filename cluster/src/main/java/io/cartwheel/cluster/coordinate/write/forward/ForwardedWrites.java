@@ -42,7 +42,7 @@ public final class ForwardedWrites {
     this.pipeline = pipeline;
     this.decoder = decoder;
     CoordinatorSettings settings = shard.settings();
-    ByteBudget budget = settings.limits().rooms().answers();
+    ByteBudget budget = settings.limits().budgets().answers();
     this.recentSmall = new RecentAttempts(settings.requestTimeoutNanos(), budget);
     long longestMillis = settings.requestTimeoutMillis(settings.rowLimitBytes());
     this.recentLarge =

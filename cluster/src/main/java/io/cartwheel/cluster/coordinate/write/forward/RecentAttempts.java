@@ -47,7 +47,7 @@ final class RecentAttempts {
   private record Duplicates(Consumer<Forwarded> answer) {}
 
   private final long keepNanos;
-  private final ByteBudget room;
+  private final ByteBudget budget;
 
   /** How many places there are, a power of two; an attempt's place is its number modulo that. */
   private int places;
@@ -67,11 +67,11 @@ final class RecentAttempts {
   private Forwarded usual = Forwarded.unknown(0);
 
   /**
-   * @param room for the front end's replies to writes that have ended
+   * @param budget for the front end's replies to writes that have ended
    */
-  RecentAttempts(long keepNanos, ByteBudget room) {
+  RecentAttempts(long keepNanos, ByteBudget budget) {
     this.keepNanos = keepNanos;
-    this.room = room;
+    this.budget = budget;
     this.places = LEAST_PLACES;
     this.records = new long[places * FIELDS];
     this.fates = new Object[places];
@@ -179,7 +179,7 @@ final class RecentAttempts {
     long bytes = ended.reply().length;
     if (ended.isLike(usual)) {
       fates[placeOf(number)] = usual;
-    } else if (room.take(bytes)) {
+    } else if (budget.take(bytes)) {
       set(number, REPLY_BYTES, bytes);
       fates[placeOf(number)] = ended;
       usual = bytes > USUAL_BYTES ? usual : ended;
@@ -202,7 +202,7 @@ final class RecentAttempts {
   /** Forgets what nobody will ask for again. */
   void forget(long nowNanos) {
     while (first < next && nowNanos - get(first, SINCE_NANOS) > keepNanos) {
-      room.giveBack(get(first, REPLY_BYTES));
+      budget.giveBack(get(first, REPLY_BYTES));
       fates[placeOf(first)] = null;
       first++;
     }

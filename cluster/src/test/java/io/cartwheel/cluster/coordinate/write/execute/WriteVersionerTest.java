@@ -15,8 +15,8 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
-import io.cartwheel.cluster.version.Minter;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -51,11 +51,11 @@ class WriteVersionerTest {
 
   private final SimulatedTime time = new SimulatedTime(1);
   private final HybridClock clock = new HybridClock(time);
-  private final Minter minter = new Minter(new SplittableRandom(1), 7);
-  private final Minter otherMinter = new Minter(new SplittableRandom(2), 8);
+  private final DotAllocator dots = new DotAllocator(new SplittableRandom(1), 7);
+  private final DotAllocator otherMinter = new DotAllocator(new SplittableRandom(2), 8);
   private long requests;
 
-  private WriteVersioner stamping(Minter by, Row learned, StoredRow... own) {
+  private WriteVersioner stamping(DotAllocator by, Row learned, StoredRow... own) {
     List<WriteVersioner.Known> keys =
         Arrays.stream(own).map(row -> new WriteVersioner.Known(row, learned, true, false)).toList();
     return new WriteVersioner(
@@ -94,7 +94,7 @@ class WriteVersionerTest {
     return pending[0];
   }
 
-  private Row written(Minter by, String value) {
+  private Row written(DotAllocator by, String value) {
     WriteVersioner stamping = stamping(by, Row.EMPTY, StoredRow.ABSENT);
     execute(stamping, write(Kind.PLAIN, "SET " + value, VersionVector.EMPTY));
     return stamping.rows().get(0).row();
@@ -103,8 +103,8 @@ class WriteVersionerTest {
   @Test
   void plainWrite_coversWhatItKnowsByVersionsOnly() {
     Row elsewhere = written(otherMinter, "there");
-    StoredRow own = new StoredRow(written(minter, "here"), null);
-    WriteVersioner stamping = stamping(minter, elsewhere.versionsOnly(), own);
+    StoredRow own = new StoredRow(written(dots, "here"), null);
+    WriteVersioner stamping = stamping(dots, elsewhere.versionsOnly(), own);
     PendingWrite write = write(Kind.PLAIN, "SET v", VersionVector.EMPTY);
     assertEquals(Verdict.STAMPED, execute(stamping, write));
     Row row = stamping.rows().get(0).row();
@@ -116,8 +116,8 @@ class WriteVersionerTest {
   @Test
   void plainWriteThatChangesNothing_storesNoOmittedValue() {
     Row elsewhere = written(otherMinter, "there");
-    StoredRow own = new StoredRow(written(minter, "here"), null);
-    WriteVersioner stamping = stamping(minter, elsewhere.versionsOnly(), own);
+    StoredRow own = new StoredRow(written(dots, "here"), null);
+    WriteVersioner stamping = stamping(dots, elsewhere.versionsOnly(), own);
     assertEquals(
         Verdict.UNCHANGED, execute(stamping, write(Kind.PLAIN, "SETNX v", VersionVector.EMPTY)));
     assertSame(own, stamping.rows().get(0));
@@ -127,15 +127,15 @@ class WriteVersionerTest {
   @Test
   void contextWrite_keepsWhatItsTokenDoesNotCover() {
     Row elsewhere = written(otherMinter, "there");
-    StoredRow own = new StoredRow(written(minter, "here"), null);
-    WriteVersioner stamping = stamping(minter, elsewhere, own);
+    StoredRow own = new StoredRow(written(dots, "here"), null);
+    WriteVersioner stamping = stamping(dots, elsewhere, own);
     execute(stamping, write(Kind.CONTEXT, "SET v", own.row().context()));
     assertEquals(2, stamping.rows().get(0).row().siblings().size());
   }
 
   @Test
   void laterWriteOfAGroup_seesTheEarlier() {
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, StoredRow.ABSENT);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, StoredRow.ABSENT);
     for (int i = 1; i <= 5; i++) {
       PendingWrite write = write(Kind.READ_MODIFY_WRITE, "INCR", VersionVector.EMPTY);
       assertEquals(Verdict.STAMPED, execute(stamping, write));
@@ -146,7 +146,7 @@ class WriteVersionerTest {
 
   @Test
   void sibling_beyondTheLimitIsRefused() {
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, StoredRow.ABSENT);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, StoredRow.ABSENT);
     for (int i = 0; i < LIMIT; i++) {
       assertEquals(
           Verdict.STAMPED, execute(stamping, write(Kind.CONTEXT, "SET " + i, VersionVector.EMPTY)));
@@ -172,8 +172,8 @@ class WriteVersionerTest {
     StoredRow earlier = new StoredRow(written(otherMinter, "earlier"), null);
     long firstSent = clock.tick();
     time.advanceMillis(10);
-    StoredRow own = earlier.merge(written(new Minter(new SplittableRandom(7), 7), "later"));
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, own);
+    StoredRow own = earlier.merge(written(new DotAllocator(new SplittableRandom(7), 7), "later"));
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, own);
     PendingWrite plain = write(Kind.PLAIN, "SET v", VersionVector.EMPTY, 99, firstSent, true);
     assertEquals(Verdict.STAMPED, execute(stamping, plain));
     assertEquals("OK", replies.get(plain));
@@ -190,7 +190,7 @@ class WriteVersionerTest {
   void retry_afterEarlierWritesOverwritesThem() {
     StoredRow own = new StoredRow(written(otherMinter, "earlier"), null);
     time.advanceMillis(10);
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, own);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, own);
     PendingWrite plain = write(Kind.PLAIN, "SET v", VersionVector.EMPTY, 99, clock.tick(), true);
     assertEquals(Verdict.STAMPED, execute(stamping, plain));
   }
@@ -198,7 +198,7 @@ class WriteVersionerTest {
   @Test
   void executedRequest_isFound() {
     StoredRow own = new StoredRow(written(otherMinter, "v"), null);
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, own);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, own);
     long firstSent = clock.now();
     PendingWrite again = write(Kind.PLAIN, "SET v", VersionVector.EMPTY, requests, firstSent, true);
     assertEquals(Verdict.STAMPED, execute(stamping, again));
@@ -211,7 +211,7 @@ class WriteVersionerTest {
 
   @Test
   void delete_needsARowOrAToken() {
-    WriteVersioner nothing = stamping(minter, Row.EMPTY, StoredRow.ABSENT);
+    WriteVersioner nothing = stamping(dots, Row.EMPTY, StoredRow.ABSENT);
     assertEquals(
         Verdict.UNCHANGED, execute(nothing, write(Kind.PLAIN, "DEL", VersionVector.EMPTY)));
     VersionVector token = written(otherMinter, "v").context();
@@ -223,11 +223,11 @@ class WriteVersionerTest {
   void severalKeys_areAllOrNothing() {
     StoredRow full = StoredRow.ABSENT;
     for (int i = 0; i < LIMIT; i++) {
-      WriteVersioner one = stamping(minter, Row.EMPTY, full);
+      WriteVersioner one = stamping(dots, Row.EMPTY, full);
       execute(one, write(Kind.CONTEXT, "SET " + i, VersionVector.EMPTY));
       full = one.rows().get(0);
     }
-    WriteVersioner both = stamping(minter, Row.EMPTY, StoredRow.ABSENT, full);
+    WriteVersioner both = stamping(dots, Row.EMPTY, StoredRow.ABSENT, full);
     assertEquals(
         Verdict.TOO_MANY_SIBLINGS,
         execute(both, write(Kind.CONTEXT, "SET v", VersionVector.EMPTY)));
@@ -253,7 +253,7 @@ class WriteVersionerTest {
             false);
     StoredRow future =
         new StoredRow(new Row(VersionVector.of(ahead.dot(), wrong), List.of(ahead)), null);
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, future);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, future);
     PendingWrite plain = write(Kind.PLAIN, "SET v", VersionVector.EMPTY, 99, clock.tick(), true);
     assertEquals(Verdict.STAMPED, execute(stamping, plain));
   }
@@ -261,7 +261,7 @@ class WriteVersionerTest {
   @Test
   void retryOfSeveralKeys_writesThoseThatTheFirstAttemptHasNotReached() {
     StoredRow reached = new StoredRow(written(otherMinter, "v"), null);
-    WriteVersioner stamping = stamping(minter, Row.EMPTY, reached, StoredRow.ABSENT);
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, reached, StoredRow.ABSENT);
     PendingWrite again =
         write(Kind.PLAIN, "SET v", VersionVector.EMPTY, requests, clock.now(), true);
     assertEquals(Verdict.STAMPED, execute(stamping, again));
@@ -282,7 +282,7 @@ class WriteVersionerTest {
         otherMinter.stamp(
             new StoredRow(there.rows().get(0).row(), mint),
             VersionVector.EMPTY,
-            new Minter.NewValue(
+            new DotAllocator.NewValue(
                 new byte[] {'x'},
                 Sibling.STRING,
                 clock.nowMillis() + 5,
@@ -295,7 +295,7 @@ class WriteVersionerTest {
       siblings.add(s.expiryMillis() == 0 ? s : s.versionOnly());
     }
     Row learned = new Row(both.row().context(), siblings);
-    WriteVersioner stamping = stamping(minter, learned, StoredRow.ABSENT);
+    WriteVersioner stamping = stamping(dots, learned, StoredRow.ABSENT);
     PendingWrite again =
         write(Kind.CONTEXT, "SET first", VersionVector.EMPTY, request, clock.now(), true);
     execute(stamping, again);
@@ -305,11 +305,10 @@ class WriteVersionerTest {
   @Test
   void repeatedContextDelete_addsNothing() {
     VersionVector old = written(otherMinter, "v").context();
-    WriteVersioner stamping =
-        stamping(minter, Row.EMPTY, new StoredRow(written(minter, "w"), null));
+    WriteVersioner stamping = stamping(dots, Row.EMPTY, new StoredRow(written(dots, "w"), null));
     assertEquals(Verdict.STAMPED, execute(stamping, write(Kind.CONTEXT, "DELEX", old)));
     StoredRow once = stamping.rows().get(0);
-    WriteVersioner again = stamping(minter, Row.EMPTY, once);
+    WriteVersioner again = stamping(dots, Row.EMPTY, once);
     assertEquals(Verdict.STAMPED, execute(again, write(Kind.CONTEXT, "DELEX", old)));
     assertSame(once, again.rows().get(0));
     // What the first one did may be here alone: only others that store it make it a delete.
@@ -322,7 +321,7 @@ class WriteVersionerTest {
     Verdict last = Verdict.STAMPED;
     int writes = 0;
     while (last == Verdict.STAMPED && writes < 100) {
-      WriteVersioner one = stamping(minter, Row.EMPTY, row);
+      WriteVersioner one = stamping(dots, Row.EMPTY, row);
       String brief = "SETPXAT " + (time.wallMillis() + 5) + " v";
       last = execute(one, write(Kind.CONTEXT, brief, VersionVector.EMPTY));
       row = one.rows().get(0);
@@ -331,7 +330,7 @@ class WriteVersionerTest {
     }
     assertEquals(Verdict.TOO_MANY_SIBLINGS, last);
     assertEquals(2 * LIMIT, row.row().siblings().size());
-    WriteVersioner plain = stamping(minter, Row.EMPTY, row);
+    WriteVersioner plain = stamping(dots, Row.EMPTY, row);
     assertEquals(Verdict.STAMPED, execute(plain, write(Kind.PLAIN, "SET v", VersionVector.EMPTY)));
     assertEquals(1, plain.rows().get(0).row().siblings().size());
   }

@@ -34,8 +34,8 @@ class WriteBudgetTest {
   /** Two values of the largest size fit. */
   private static final long ROOM = 40L << 20;
 
-  private final CoordinatorSettings.Rooms rooms =
-      new CoordinatorSettings.Rooms(
+  private final CoordinatorSettings.Budgets budgets =
+      new CoordinatorSettings.Budgets(
           new ByteBudget(ROOM),
           new ByteBudget(ROOM),
           new ByteBudget(ROOM),
@@ -53,40 +53,40 @@ class WriteBudgetTest {
               32 << 20,
               5_000,
               30_000,
-              CoordinatorSettings.Limits.DEFAULTS.with(rooms)),
+              CoordinatorSettings.Limits.DEFAULTS.with(budgets)),
           CoordinatorCluster.keyspace(3, 2, 2));
   private final String value = "v".repeat(LARGEST_VALUE);
   private long mostBytes;
 
   /** Looks at a room whenever something is sent. */
-  private boolean watch(ByteBudget room) {
-    mostBytes = Math.max(mostBytes, room.bytes());
+  private boolean watch(ByteBudget budget) {
+    mostBytes = Math.max(mostBytes, budget.bytes());
     return false;
   }
 
-  private void checkFilled(ByteBudget room) {
+  private void checkFilled(ByteBudget budget) {
     assertTrue(mostBytes <= ROOM, mostBytes + " bytes were kept");
     assertTrue(mostBytes >= 2L * LARGEST_VALUE, "only " + mostBytes + " bytes were kept");
-    assertEquals(0, room.bytes());
+    assertEquals(0, budget.bytes());
     assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
   }
 
   @Test
   void writesThatWait_areBoundedAndOthersFollow() {
-    cluster.lost = s -> watch(rooms.writes());
+    cluster.lost = s -> watch(budgets.writes());
     List<Later<Result<byte[]>>> all = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       all.add(cluster.set(1, "k" + i, value));
     }
     all.forEach(cluster::awaitReply);
     cluster.settle();
-    checkFilled(rooms.writes());
+    checkFilled(budgets.writes());
     assertEquals("OK", cluster.awaitReply(cluster.set(1, "k4", value)));
   }
 
   @Test
   void writesOfPeersThatArePassedOn_areBoundedAndOthersAreBusy() {
-    cluster.lost = s -> watch(rooms.writes()) || s.is(Forward.class, "n1");
+    cluster.lost = s -> watch(budgets.writes()) || s.is(Forward.class, "n1");
     CoordinatorNode second = cluster.node(2);
     for (int i = 0; i < 5; i++) {
       Forward forward = forward(i);
@@ -102,7 +102,7 @@ class WriteBudgetTest {
     assertEquals(
         List.of(Outcome.BUSY, Outcome.BUSY, Outcome.BUSY, Outcome.NO_QUORUM, Outcome.NO_QUORUM),
         outcomes);
-    checkFilled(rooms.writes());
+    checkFilled(budgets.writes());
   }
 
   private Forward forward(int number) {
@@ -128,13 +128,13 @@ class WriteBudgetTest {
 
   @Test
   void answeredWritesThatWaitForTheirLastOwner_areBoundedAndItIsLeftToRepair() {
-    cluster.lost = s -> watch(rooms.lingering()) || s.is(Merge.class, "n3");
+    cluster.lost = s -> watch(budgets.lingering()) || s.is(Merge.class, "n3");
     for (int i = 0; i < 4; i++) {
       assertEquals("OK", cluster.awaitReply(cluster.set(1, "k" + i, value)));
     }
     cluster.time.advanceMillis(cluster.settings.requestTimeoutMillis(LARGEST_VALUE));
     cluster.settle();
-    checkFilled(rooms.lingering());
+    checkFilled(budgets.lingering());
     assertEquals(4, cluster.kept.size(), "what n3 missed is kept for it");
   }
 
@@ -145,7 +145,7 @@ class WriteBudgetTest {
   @Test
   void replyThatCannotLeave_waitsUntilItCan() {
     cluster.awaitReply(cluster.set(1, "k", value));
-    cluster.unsendable = s -> watch(rooms.replies()) || s.is(Forwarded.class);
+    cluster.unsendable = s -> watch(budgets.replies()) || s.is(Forwarded.class);
     Later<Result<byte[]>> taken = take(3, "k");
     cluster.time.advanceMillis(500);
     assertEquals(LARGEST_VALUE, mostBytes);
@@ -153,7 +153,7 @@ class WriteBudgetTest {
     cluster.unsendable = s -> false;
     assertEquals(LARGEST_VALUE, cluster.awaitReply(taken).length());
     cluster.settle();
-    assertEquals(0, rooms.replies().bytes());
+    assertEquals(0, budgets.replies().bytes());
     assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
   }
 
@@ -163,10 +163,10 @@ class WriteBudgetTest {
     cluster.unsendable = s -> s.is(Forwarded.class);
     take(3, "k");
     cluster.time.advanceMillis(100);
-    assertEquals(LARGEST_VALUE, rooms.replies().bytes());
+    assertEquals(LARGEST_VALUE, budgets.replies().bytes());
     cluster.kill(3, 1);
     cluster.settle();
-    assertEquals(0, rooms.replies().bytes());
+    assertEquals(0, budgets.replies().bytes());
     assertTrue(cluster.inFlight().isEmpty(), () -> "left: " + cluster.inFlight());
   }
 
@@ -177,7 +177,7 @@ class WriteBudgetTest {
       cluster.awaitReply(cluster.set(1, "k" + i, value));
     }
     cluster.settle();
-    cluster.unsendable = s -> watch(rooms.replies()) || isDone(s);
+    cluster.unsendable = s -> watch(budgets.replies()) || isDone(s);
     List<Later<Result<byte[]>>> taken = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       taken.add(take(3, "k" + i));
@@ -188,10 +188,10 @@ class WriteBudgetTest {
       deleted += cluster.held(1, "k" + i).isEmpty() ? 1 : 0;
     }
     assertEquals(2, deleted, "so many replies have room");
-    cluster.unsendable = s -> watch(rooms.replies());
+    cluster.unsendable = s -> watch(budgets.replies());
     taken.forEach(t -> assertEquals(LARGEST_VALUE, cluster.awaitReply(t).length()));
     cluster.settle();
-    checkFilled(rooms.replies());
+    checkFilled(budgets.replies());
   }
 
   /** The answer to a write that was executed. */
@@ -201,8 +201,8 @@ class WriteBudgetTest {
 
   @Test
   void answersForDoubledMessages_areBounded_andWithoutOneAWriteMayHaveTakenEffect() {
-    ByteBudget room = rooms.answers();
-    RecentAttempts recent = new RecentAttempts(1_000, room);
+    ByteBudget budget = budgets.answers();
+    RecentAttempts recent = new RecentAttempts(1_000, budget);
     for (int i = 0; i < 4; i++) {
       Write write = forward(i).write();
       recent
@@ -210,7 +210,7 @@ class WriteBudgetTest {
           .accept(
               new Message.Forwarded(
                   1, Message.Forwarded.Outcome.DONE, new byte[LARGEST_VALUE], 0, 0, 0));
-      assertTrue(room.bytes() <= ROOM);
+      assertTrue(budget.bytes() <= ROOM);
     }
     List<Outcome> outcomes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -220,12 +220,12 @@ class WriteBudgetTest {
         List.of(Outcome.DONE, Outcome.DONE, Outcome.NO_QUORUM, Outcome.NO_QUORUM), outcomes);
     assertFalse(recent.find(forward(9).write(), 2_000, ended -> {}));
     assertEquals(0, recent.size());
-    assertEquals(0, room.bytes());
+    assertEquals(0, budget.bytes());
   }
 
   @Test
   void attemptsThatAreRemembered_areCounted() {
-    RecentAttempts recent = new RecentAttempts(1_000, rooms.answers());
+    RecentAttempts recent = new RecentAttempts(1_000, budgets.answers());
     Write first = forward(0).write();
     for (int i = 0; i < RecentAttempts.MAX_ATTEMPTS; i++) {
       assertFalse(recent.isFull());

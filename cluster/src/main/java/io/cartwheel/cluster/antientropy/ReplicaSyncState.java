@@ -1,0 +1,116 @@
+package io.cartwheel.cluster.antientropy;
+
+import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The freshness of all this node's replicas; each is asked about on its shard's loop, except where
+ * noted.
+ */
+public final class ReplicaSyncState implements InSyncState {
+  private final Ring ring;
+  private final List<ShardSyncState> shards;
+  private final PassedOwners passed;
+  private final boolean isEmptied;
+  private final AtomicInteger unfilled;
+  private final Runnable onFilled;
+
+  /**
+   * @param of this node's shards
+   * @param reports of the peers, which may hold what this node has missed
+   * @param onFilled run once, on the loop of a shard, when the replicas of a new data directory
+   *     hold all they should
+   */
+  public ReplicaSyncState(
+      List<Shard> of, PeerReports reports, ShardSyncState.Settings settings, Runnable onFilled) {
+    this.ring = of.get(0).ring();
+    this.shards = of.stream().map(shard -> new ShardSyncState(shard, reports, settings)).toList();
+    this.passed = new PassedOwners(of);
+    this.isEmptied = settings.isEmptied();
+    this.unfilled = new AtomicInteger(of.size());
+    this.onFilled = onFilled;
+  }
+
+  ShardSyncState ofShard(int index) {
+    return shards.get(index);
+  }
+
+  PassedOwners passed() {
+    return passed;
+  }
+
+  /** All replicas of a shard hold what they should; once for each shard. */
+  void onShardFilled() {
+    if (unfilled.decrementAndGet() == 0 && isEmptied) {
+      onFilled.run();
+    }
+  }
+
+  private ShardSyncState of(int partition) {
+    return shards.get(Share.shardOf(partition, shards.size()));
+  }
+
+  @Override
+  public boolean isCurrent(int partition) {
+    return of(partition).isCurrent(partition);
+  }
+
+  @Override
+  public boolean isSurelyCurrent(int partition) {
+    return of(partition).isSurelyCurrent(partition);
+  }
+
+  @Override
+  public void onMissed(int partition) {
+    of(partition).onMissed(partition);
+  }
+
+  @Override
+  public long wokenNanos(int partition) {
+    return of(partition).wokenNanos();
+  }
+
+  @Override
+  public void onPassedOver(NodeName coordinator, int partition) {
+    Owners owners = ring.owners(partition);
+    if (owners.ownPlace() >= 0
+        && (!owners.include(coordinator) || owners.precedes(ring.self(), coordinator))) {
+      onMissed(partition);
+    }
+  }
+
+  /**
+   * Tells the owners that this node can reach: a bad link to the coordinator may be the very reason
+   * why they were passed over.
+   */
+  @Override
+  public void onPassedOverStored(NodeName coordinator, int partition) {
+    Owners owners = ring.owners(partition);
+    boolean isOwner = owners.ownPlace() >= 0;
+    for (NodeName owner : owners.committed()) {
+      if (owner.equals(coordinator)) {
+        return;
+      }
+      if (!owner.equals(ring.self()) && ring.isReachable(owner)) {
+        passed.tell(partition, owner, owners.epoch(), isOwner);
+      }
+    }
+  }
+
+  /** The peer cannot be reached any more; from any thread. */
+  public void onUnreachable(NodeName peer) {
+    passed.onUnreachable(peer);
+  }
+
+  /** How many own replicas are not current; from any thread. */
+  public int notCurrent() {
+    return shards.stream().mapToInt(ShardSyncState::notCurrent).sum();
+  }
+}

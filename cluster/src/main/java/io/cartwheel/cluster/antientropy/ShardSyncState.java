@@ -1,0 +1,286 @@
+package io.cartwheel.cluster.antientropy;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.membership.PeerReports;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which replicas of one shard are current. On its loop only, except where noted.
+ *
+ * <p>At the start none is. Anything that may have made a replica miss a write is noted at once, and
+ * an exchange that began earlier does not make up for it. A shard that stood still for longer than
+ * a coordinator waits for a replica may have been passed over. It notices that at its next step,
+ * before it calls any replica current.
+ */
+public final class ShardSyncState {
+  /** How often the shard notes that it is running. */
+  static final int TICK_MILLIS = 50;
+
+  /**
+   * The settings that all shards of a node share.
+   *
+   * @param partitions of the ring
+   * @param replicaTimeoutMillis a replica silent for longer may be passed over
+   * @param missedMillis a node that stands still for this long may be taken for dead
+   * @param isEmptied whether the data directory is new, so that its replicas need all rows from the
+   *     others
+   */
+  public record Settings(
+      int partitions, int replicaTimeoutMillis, int missedMillis, boolean isEmptied) {
+    private long pauseNanos() {
+      int passedOverMillis = Math.min(TICK_MILLIS + replicaTimeoutMillis, missedMillis);
+      return Math.max(2 * TICK_MILLIS, passedOverMillis) * 1_000_000L;
+    }
+  }
+
+  /** One partition of the shard. */
+  private static final class Replica {
+    final Exchanged exchanged = new Exchanged();
+
+    /** Computed at every event, because every write reads it. */
+    boolean current;
+
+    /** Of the entry for which it was computed. */
+    long epoch;
+
+    /** What was missed under another entry may not have been noticed yet. */
+    boolean isCurrent(long now) {
+      return current && epoch == now;
+    }
+
+    /** Whether it began in a new directory and has never yet held all it should. */
+    boolean empty;
+
+    /** Whether it is counted in {@link #notCurrent}. */
+    boolean counted;
+  }
+
+  private final Share share;
+  private final Ring ring;
+  private final PeerReports reports;
+  private final Clock clock;
+  private final LongSupplier stepNanos;
+  private final long pauseNanos;
+  private final long missedNanos;
+
+  /** The replicas by their places in the share. */
+  private final Replica[] replicas;
+
+  private @Nullable PartitionTable table;
+  private boolean ticked;
+  private long wokenNanos;
+
+  /** Written only on this loop, after what the tick has found. */
+  private volatile long lastTickNanos;
+
+  /** How many own replicas are not current; written only on this loop, read from any thread. */
+  private volatile int notCurrent;
+
+  /**
+   * @param reports of the peers, which may hold what this node has missed
+   */
+  ShardSyncState(Shard shard, PeerReports reports, Settings settings) {
+    this.share = shard.share();
+    this.ring = shard.ring();
+    this.reports = reports;
+    this.clock = shard.clock();
+    this.stepNanos = shard::nanos;
+    this.pauseNanos = settings.pauseNanos();
+    this.missedNanos = settings.missedMillis * 1_000_000L;
+    this.wokenNanos = clock.monotonicNanos();
+    this.replicas = new Replica[share.size(settings.partitions)];
+    for (int i = 0; i < replicas.length; i++) {
+      replicas[i] = new Replica();
+      replicas[i].empty = settings.isEmptied;
+    }
+  }
+
+  private Replica of(int partition) {
+    return replicas[share.placeOf(partition)];
+  }
+
+  /** Whether this node's replica has missed no acknowledged write. */
+  boolean isCurrent(int partition) {
+    return of(partition).isCurrent(ring.epochOf(partition))
+        && !ring.isDiskLow(ring.self())
+        && !wasPaused()
+        && !reports.areHintsForUs(partition);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.InSyncState#isSurelyCurrent}; from any thread. */
+  boolean isSurelyCurrent(int partition) {
+    // In this order: what was found missing before the last tick is seen after it.
+    return clock.monotonicNanos() - lastTickNanos <= pauseNanos
+        && of(partition).isCurrent(ring.epochOf(partition))
+        && !ring.isDiskLow(ring.self())
+        && !reports.areHintsForUs(partition);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.InSyncState#wokenNanos}. */
+  long wokenNanos() {
+    wasPaused();
+    return wokenNanos;
+  }
+
+  /** The replica may have missed a write. */
+  void onMissed(int partition) {
+    of(partition).exchanged.end();
+    look(share.placeOf(partition));
+  }
+
+  /** A peer has come or gone, or has had to do without this node. */
+  void onMissedWith(NodeName peer) {
+    for (int i = 0; i < replicas.length; i++) {
+      if (table != null && ring.owners(share.partitionAt(i)).include(peer)) {
+        replicas[i].exchanged.end();
+        look(i);
+      }
+    }
+  }
+
+  /** Called at least every {@link #TICK_MILLIS}. */
+  void onTick() {
+    wasPaused();
+    ticked = true;
+    boolean isDiskLow = ring.isDiskLow(ring.self());
+    for (int i = 0; i < replicas.length; i++) {
+      int partition = share.partitionAt(i);
+      if (isDiskLow || reports.areHintsForUs(partition)) {
+        // Writes that it missed or refuses are still on their way, or may yet be given up.
+        onMissed(partition);
+      }
+    }
+    lastTickNanos = clock.monotonicNanos();
+  }
+
+  private boolean wasPaused() {
+    // What this step answers had arrived before it: a later pause hides no earlier write from it.
+    if (!ticked || stepNanos.getAsLong() - lastTickNanos <= pauseNanos) {
+      return false;
+    }
+    ticked = false;
+    if (stepNanos.getAsLong() - lastTickNanos > missedNanos) {
+      wokenNanos = stepNanos.getAsLong();
+    }
+    for (int i = 0; i < replicas.length; i++) {
+      replicas[i].exchanged.end();
+      look(i);
+    }
+    return true;
+  }
+
+  /** The table may have changed: a partition with other owners, present or next, starts over. */
+  void onRing() {
+    PartitionTable now = ring.table();
+    PartitionTable before = table;
+    table = now;
+    for (int i = 0; i < replicas.length && now != null; i++) {
+      int partition = share.partitionAt(i);
+      if (before == null || !now.entry(partition).hasOwnersOf(before.entry(partition))) {
+        replicas[i].exchanged.end();
+        // Who was to take the partition has been given all of it.
+        replicas[i].empty |= before != null && isNew(now.entry(partition), before.entry(partition));
+        look(i);
+      }
+    }
+  }
+
+  private boolean isNew(PartitionTable.Entry now, PartitionTable.Entry before) {
+    return now.isOwner(ring.self()) && !before.isKeeper(ring.self());
+  }
+
+  /** To be passed to {@link #onExchanged} by an exchange that begins now. */
+  long generation(int partition) {
+    return of(partition).exchanged.generation();
+  }
+
+  void onExchanged(int partition, NodeName peer, long generation) {
+    if (of(partition).exchanged.onCompleted(peer, generation)) {
+      look(share.placeOf(partition));
+    }
+  }
+
+  /** Whether an exchange with this owner is missing, and would count if it began now. */
+  boolean lacks(int partition, NodeName peer) {
+    return !of(partition).exchanged.isWith(peer) && !reports.areHintsForUs(partition);
+  }
+
+  /** Whether a peer holds hints of this partition for this node. */
+  boolean awaitsHints(int partition) {
+    return reports.areHintsForUs(partition);
+  }
+
+  /** Of how many partitions of the shard. */
+  int awaitingHints() {
+    int count = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      count += awaitsHints(share.partitionAt(i)) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** Whether the replica has never held all it should, and so needs dead rows too. */
+  boolean isEmpty(int partition) {
+    return of(partition).empty;
+  }
+
+  /** Whether none of this node's own replicas is empty; false without a table. */
+  boolean isFilled() {
+    for (int i = 0; i < replicas.length; i++) {
+      if (table == null || (replicas[i].empty && isOwn(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** How many of this shard's own replicas are not current; from any thread. */
+  int notCurrent() {
+    return notCurrent;
+  }
+
+  private boolean isOwn(int place) {
+    return ring.owners(share.partitionAt(place)).ownPlace() >= 0;
+  }
+
+  /** Something has changed for the replica at this place: works out whether it is current now. */
+  private void look(int place) {
+    Replica replica = replicas[place];
+    boolean isOwn = table != null && isOwn(place);
+    replica.current = isOwn && hasExchangedEnough(place);
+    replica.epoch = table == null ? 0 : table.epochOf(share.partitionAt(place));
+    replica.empty &= !replica.current;
+    count(replica, isOwn && !replica.current);
+  }
+
+  private boolean hasExchangedEnough(int place) {
+    int partition = share.partitionAt(place);
+    Ownership ownership = ring.ownership();
+    // If the table is later than the one this shard knows, exchanges have yet to begin.
+    return table != null
+        && ownership != null
+        && ownership.of(partition).epoch() == table.epochOf(partition)
+        && InSyncRule.isCurrent(
+            ownership,
+            partition,
+            ring.keyspaces().all(),
+            ring::isReachable,
+            replicas[place].exchanged::isWith);
+  }
+
+  // Only this loop writes it.
+  @SuppressWarnings("NonAtomicVolatileUpdate")
+  private void count(Replica replica, boolean isToCount) {
+    if (replica.counted != isToCount) {
+      replica.counted = isToCount;
+      notCurrent += isToCount ? 1 : -1;
+    }
+  }
+}

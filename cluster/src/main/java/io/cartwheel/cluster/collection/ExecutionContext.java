@@ -1,0 +1,196 @@
+package io.cartwheel.cluster.collection;
+
+import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a request on its {@linkplain Draft drafts}: who asks, when, and how much it has done.
+ * All runs of an attempt have the same request and time, so that they look for the same elements.
+ */
+public final class ExecutionContext {
+  /** So many elements a step may read; nothing else runs on its loop meanwhile. */
+  public static final int MAX_READ = 1 << 18;
+
+  /** And so many it may change. */
+  public static final int MAX_CHANGED = 1 << 15;
+
+  /**
+   * So many of these may be fields that it finds expired, in each key; then it {@link #isOverdue}.
+   */
+  public static final int MAX_EXPIRED = 1_024;
+
+  /** So many instructions of a script take about as long as an element does. */
+  private static final int INSTRUCTIONS_PER_ELEMENT = 32;
+
+  /**
+   * The node that runs it.
+   *
+   * @param place in the preference list; 0 for the first owner
+   * @param maxBytes that a step may read, and write
+   */
+  public record Coordinator(DotAllocator minter, HybridClock clock, int place, long maxBytes) {}
+
+  private final Coordinator coordinator;
+  private final RequestId request;
+  private final long nowMillis;
+  private @Nullable SplittableRandom random;
+  private final BlockingQueues lines;
+  private BlockingQueues.@Nullable Visit visit;
+  private long read;
+  private long readBytes;
+  private long changed;
+  private long changedBytes;
+  private long shownBytes;
+  private long instructions;
+  private boolean mayAssume;
+  private boolean hasAssumed;
+  private boolean isAbandoned;
+  private boolean isOverdue;
+
+  /** Where nobody waits. */
+  public ExecutionContext(Coordinator coordinator, RequestId request, long nowMillis) {
+    this(coordinator, request, nowMillis, BlockingQueues.NONE);
+  }
+
+  public ExecutionContext(
+      Coordinator coordinator, RequestId request, long nowMillis, BlockingQueues lines) {
+    this.lines = lines;
+    this.coordinator = coordinator;
+    this.request = request;
+    this.nowMillis = nowMillis;
+  }
+
+  public Coordinator coordinator() {
+    return coordinator;
+  }
+
+  /** No other request has the same, ever. */
+  public RequestId request() {
+    return request;
+  }
+
+  /** Gives the same numbers in each run. */
+  public SplittableRandom random() {
+    if (random == null) {
+      random = new SplittableRandom(request.process() + request.sequence());
+    }
+    return random;
+  }
+
+  /** The time by which expiry is judged. */
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  /** How many elements have been read or changed, or could have been while scripts ran. */
+  public long work() {
+    return read + changed + instructions / INSTRUCTIONS_PER_ELEMENT;
+  }
+
+  /** How many instructions its scripts have run. */
+  public long instructions() {
+    return instructions;
+  }
+
+  public void onInstructions(long count) {
+    instructions += count;
+  }
+
+  /**
+   * Says whether a run goes on without the row of an element that does not live, while that is
+   * fetched. Whoever allows it throws {@code CacheMiss} in the end if it {@link #hasAssumed}: the
+   * row may hold a tombstone.
+   */
+  public void mayAssume(boolean may) {
+    mayAssume = may;
+  }
+
+  boolean mayAssume() {
+    return mayAssume;
+  }
+
+  void onAssumed() {
+    hasAssumed = true;
+  }
+
+  public boolean hasAssumed() {
+    return hasAssumed;
+  }
+
+  void onOverdue() {
+    isOverdue = true;
+  }
+
+  /**
+   * Whether it has been broken off for expired fields: no disk helps, but only other steps that
+   * {@linkplain Draft#removeExpired remove} them.
+   */
+  public boolean isOverdue() {
+    return isOverdue;
+  }
+
+  /** The request is answered, but nothing of what it has done to its drafts is stored. */
+  public void abandon() {
+    isAbandoned = true;
+  }
+
+  public boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  /** How many elements have been changed; it tells apart the names that one request makes. */
+  public long changed() {
+    return changed;
+  }
+
+  /**
+   * So many bytes go into a reply that may be longer than what was read, since it repeats elements.
+   *
+   * @throws StepTooLarge if they have become too many
+   */
+  public void onShown(long bytes) {
+    shownBytes += bytes;
+    if (shownBytes > coordinator.maxBytes) {
+      throw new StepTooLarge();
+    }
+  }
+
+  /** As {@link BlockingQueues#isTurnOf}. */
+  public boolean isTurnOf(BlockingQueues.Claim claim, BlockingQueues.Line line, long supply) {
+    return lines.isTurnOf(claim, line, supply);
+  }
+
+  /**
+   * The request is a waiter's; the lines hear of it only if this run {@linkplain #onAccepted
+   * counts}.
+   */
+  public void visit(BlockingQueues.Visit outcome) {
+    visit = outcome;
+  }
+
+  /** This run is the one that counts, and is about to be staged. */
+  public void onAccepted() {
+    if (visit != null) {
+      lines.onVisit(visit, request);
+    }
+  }
+
+  void onRead(long elements, long bytes) {
+    read += elements;
+    readBytes += bytes;
+    if (read > MAX_READ || readBytes > coordinator.maxBytes) {
+      throw new StepTooLarge();
+    }
+  }
+
+  void onChanged(long bytes) {
+    changed++;
+    changedBytes += bytes;
+    if (changed > MAX_CHANGED || changedBytes > coordinator.maxBytes) {
+      throw new StepTooLarge();
+    }
+  }
+}

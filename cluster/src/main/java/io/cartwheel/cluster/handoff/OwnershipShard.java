@@ -1,0 +1,331 @@
+package io.cartwheel.cluster.handoff;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.replica.OutgoingMove;
+import io.cartwheel.cluster.replica.RowRanges;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.OwnershipTransfer;
+import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the steps by which the partitions of a shard get the owners that a plan wants: those in
+ * which this node is the giver, one partition at a time.
+ *
+ * <p>The giver names the taker as a future owner, and sends it all rows of the partition as hints
+ * are sent. When few are left it {@linkplain OutgoingMove closes}, waits until the taker has all
+ * that was ever acknowledged here, and only then writes down that the taker is the owner. A crash
+ * before that leaves the giver the owner, and it begins again. Afterwards it drops the rows. On the
+ * shard's loop only.
+ */
+public final class OwnershipShard implements ShardService {
+  private static final int IDLE_MILLIS = 200;
+  private static final int BUSY_MILLIS = 10;
+
+  /** The departure closes once so few are left. */
+  private static final int FEW = 32;
+
+  /** Acknowledgements wait no longer than this for a taker that is silent. */
+  private static final long CLOSING_NANOS = 2_000_000_000L;
+
+  /** How many rows are dropped in one step. */
+  private static final int ROWS_PER_COMMIT = 128;
+
+  private final HandoffPorts ports;
+  private final RowRanges ranges;
+  private @Nullable Giving giving;
+
+  /**
+   * Partitions in which there may be rows that others own, and for which there are no hints: those
+   * that this node has lost without giving them away, and all at the start, because an earlier
+   * process may have ended before it had dropped them.
+   */
+  private final Queue<Integer> unchecked = new ArrayDeque<>();
+
+  private boolean checking;
+
+  private @Nullable PartitionTable table;
+  private volatile boolean quiet;
+
+  public OwnershipShard(HandoffPorts ports, RowRanges ranges) {
+    this.ports = ports;
+    this.ranges = ranges;
+  }
+
+  @Override
+  public void start() {
+    onRing();
+    look();
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    return false;
+  }
+
+  /** What this node no longer owns may still have to be handed on. */
+  @Override
+  public void onRing() {
+    PartitionTable now = ring().table();
+    if (now == null) {
+      return;
+    }
+    for (int place = 0; place < ports.shard().share().size(now.partitions()); place++) {
+      int partition = ports.shard().share().partitionAt(place);
+      if (table != null
+          && table.entry(partition).isKeeper(self())
+          && !now.entry(partition).isKeeper(self())
+          && (giving == null || giving.partition != partition)) {
+        unchecked.add(partition);
+      }
+    }
+    if (table == null) {
+      for (int place = 0; place < ports.shard().share().size(now.partitions()); place++) {
+        unchecked.add(ports.shard().share().partitionAt(place));
+      }
+    }
+    table = now;
+    quiet = false;
+  }
+
+  /** Whether all rows here that others own have hints, and none is on its way; from any thread. */
+  boolean isQuiet() {
+    return quiet;
+  }
+
+  private Ring ring() {
+    return ports.ring();
+  }
+
+  private NodeName self() {
+    return ports.shard().self();
+  }
+
+  private void look() {
+    PartitionTable now = table;
+    boolean isBusy = false;
+    if (now != null && !ring().isSelfRemoved() && ports.hintTable().isLoaded()) {
+      checkRows(now);
+    }
+    if (now != null && !ring().isGone(self()) && ports.hintTable().isLoaded()) {
+      if (giving == null) {
+        isBusy = begin(now);
+      } else {
+        giving.go(now);
+        isBusy = true;
+      }
+      quiet = giving == null && !checking && unchecked.isEmpty();
+    }
+    ports.loop().schedule(isBusy ? busyMillis() : IDLE_MILLIS, this::look);
+  }
+
+  private int busyMillis() {
+    // Clients wait for the end of a departure that closes; a pause would only hold them up.
+    return giving != null && giving.departure.isClosing()
+        ? 1
+        : BUSY_MILLIS + ports.shard().admission().pauseMillis();
+  }
+
+  /** Returns whether there is a step to make. */
+  private boolean begin(PartitionTable table) {
+    for (int place = 0; place < ports.shard().share().size(table.partitions()); place++) {
+      int partition = ports.shard().share().partitionAt(place);
+      PartitionTable.Entry entry = table.entry(partition);
+      OwnershipTransfer step = OwnershipTransfer.due(entry, this::isKept);
+      if (step == null || !self().equals(step.maker(entry, ring()::isGone))) {
+        continue;
+      }
+      NodeName taker = step.taker();
+      if (taker == null || !step.giver().equals(self())) {
+        // Nobody needs anything, or who has it is gone: then the new owner gets it from all others.
+        ring().change(partition, step.made(entry));
+      } else if (isObsolete(entry, taker)) {
+        ring().announce(partition, step.cancelled(entry));
+      } else if (!ring().isReachable(taker)) {
+        continue;
+      } else if (entry.isSettled()) {
+        ring().announce(partition, step.announced(entry));
+      } else {
+        giving = new Giving(table, partition, step, taker);
+      }
+      return true;
+    }
+    return false;
+  }
+
+  /** Whether the taker has been named, and a later plan, or an administrator, does without it. */
+  private boolean isObsolete(PartitionTable.Entry entry, NodeName taker) {
+    return !entry.isSettled()
+        && (ring().isGone(taker) || !entry.placing().wanted().contains(taker));
+  }
+
+  private boolean isKept(int copies) {
+    return ring().keyspaces().all().stream().anyMatch(keyspace -> keyspace.n() == copies);
+  }
+
+  /** One partition on its way to another owner. */
+  private final class Giving {
+    private final int partition;
+    private final PartitionTable.Entry entry;
+    private final OwnershipTransfer step;
+    private final NodeName taker;
+    private final OutgoingMove departure;
+    private final Transfer transfer;
+    private final StorageKey end;
+
+    /** Where the next page of rows begins that are to be dropped. */
+    private StorageKey next;
+
+    private boolean dropping;
+    private long closedNanos;
+    private boolean written;
+
+    Giving(PartitionTable table, int partition, OwnershipTransfer step, NodeName taker) {
+      this.step = step;
+      this.partition = partition;
+      this.entry = table.entry(partition);
+      this.taker = taker;
+      this.next = StorageKey.startOf(partition, table.partitions());
+      this.end = StorageKey.endOf(partition, table.partitions());
+      this.departure = ports.hints().depart(partition, taker);
+      this.transfer = new Transfer(ports, ranges, partition, table.partitions(), taker);
+    }
+
+    void go(PartitionTable table) {
+      if (dropping) {
+        return;
+      }
+      if (written) {
+        // From now on there is no way back; once it is written down, the rows go.
+        boolean isMade = table.entry(partition).epoch() > entry.epoch();
+        if (isMade && (departure.isQuiet() || !ring().isReachable(taker))) {
+          departure.end();
+          drop();
+        }
+      } else if (!table.entry(partition).hasOwnersOf(entry)) {
+        // Another owner has made another step, perhaps of the same epoch: nodes may be apart.
+        end();
+      } else if (!ring().isReachable(taker) || isObsolete(table.entry(partition), taker)) {
+        // Others may go meanwhile.
+        end();
+      } else if (departure.isClosing()) {
+        close();
+      } else {
+        send();
+      }
+    }
+
+    private void end() {
+      transfer.end();
+      departure.end();
+      giving = null;
+    }
+
+    private void send() {
+      if (transfer.step() && ports.hintTable().missed(taker, partition) <= FEW) {
+        closedNanos = ports.shard().clock().monotonicNanos();
+        departure.close();
+      }
+    }
+
+    private void close() {
+      if (departure.isThrough() && !departure.isSealed()) {
+        departure.seal();
+      }
+      if (departure.isThrough()) {
+        written = true;
+        ring().change(partition, step.made(entry));
+      } else if (ports.shard().clock().monotonicNanos() - closedNanos > CLOSING_NANOS) {
+        departure.reopen();
+      }
+    }
+
+    /** The taker has all rows for which there is no hint. */
+    private void drop() {
+      dropping = true;
+      ranges.versions(next, end, key -> true, this::dropPage);
+    }
+
+    private void dropPage(RowRanges.Page page) {
+      List<EntryId> ids = new ArrayList<>();
+      page.rows().forEach(row -> ids.add(row.entry()));
+      dropFrom(ids, 0, page.until());
+    }
+
+    private void dropFrom(List<EntryId> ids, int from, StorageKey until) {
+      if (from >= ids.size()) {
+        next = until;
+        if (next.equals(end)) {
+          giving = null;
+        } else {
+          drop();
+        }
+        return;
+      }
+      int to = Math.min(ids.size(), from + ROWS_PER_COMMIT);
+      List<EntryId> some = ids.subList(from, to);
+      ports
+          .rows()
+          .update(
+              some,
+              rows -> withoutForeign(some, rows),
+              Durability.BUFFERED,
+              () -> ports.loop().schedule(1, () -> dropFrom(ids, to, until)));
+    }
+  }
+
+  private List<StoredRow> withoutForeign(List<EntryId> ids, List<StoredRow> rows) {
+    List<StoredRow> left = new ArrayList<>(rows);
+    for (int i = 0; i < ids.size(); i++) {
+      if (ring().isForeign(ids.get(i)) && !ports.hintTable().isHeld(ids.get(i))) {
+        left.set(i, StoredRow.ABSENT);
+      }
+    }
+    return left;
+  }
+
+  /** Nobody knows whether the owners have such rows, so they are kept for them. */
+  private void checkRows(PartitionTable now) {
+    if (!checking && !unchecked.isEmpty()) {
+      checking = true;
+      int partition = unchecked.remove();
+      check(
+          StorageKey.startOf(partition, now.partitions()),
+          StorageKey.endOf(partition, now.partitions()));
+    }
+  }
+
+  private void check(StorageKey from, StorageKey end) {
+    if (from.equals(end)) {
+      checking = false;
+      PartitionTable now = table;
+      if (now != null) {
+        checkRows(now);
+      }
+      return;
+    }
+    ranges.versions(
+        from,
+        end,
+        key -> true,
+        page -> {
+          for (KeyedRow row : page.rows()) {
+            if (ring().isForeign(row.entry()) && !ports.hintTable().isHeld(row.entry())) {
+              ports.hints().keepForOwners(row.entry(), row.row());
+            }
+          }
+          check(page.until(), end);
+        });
+  }
+}

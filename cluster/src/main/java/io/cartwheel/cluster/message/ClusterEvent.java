@@ -1,0 +1,74 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What one node tells another for the sake of that node's clients. Nothing of it is stored. */
+public sealed interface ClusterEvent {
+  /** What a notice takes in memory besides its bytes. */
+  int OVERHEAD_BYTES = 96;
+
+  /** About how much memory it takes. */
+  default long sizeBytes() {
+    return OVERHEAD_BYTES;
+  }
+
+  /** A client has published something; sharded channels have names of their own. */
+  record Published(byte[] channel, byte[] payload, boolean sharded) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return (long) OVERHEAD_BYTES + channel.length + payload.length;
+    }
+  }
+
+  /**
+   * Something has happened to a key.
+   *
+   * @param event its number, which the front end understands
+   */
+  record Happened(EntryId entry, int event) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return (long) OVERHEAD_BYTES + entry.key().length;
+    }
+  }
+
+  /**
+   * What was read of a key may be out of date. Owners that tell of the same change send equal
+   * notices.
+   *
+   * @param time tells changes of one key apart
+   * @param writer the request that alone has made the change; null if there is no such one
+   */
+  record Changed(EntryId entry, long time, @Nullable RequestId writer) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return (long) OVERHEAD_BYTES + entry.key().length;
+    }
+  }
+
+  /**
+   * What the sender wants to be told from now on.
+   *
+   * @param events a bit for the number of each
+   * @param prefixes of the keys of which it wants every change
+   */
+  record Interest(long events, List<byte[]> prefixes) implements ClusterEvent {
+    public boolean isEmpty() {
+      return events == 0 && prefixes.isEmpty();
+    }
+  }
+
+  /** A blocked client of each place with one of these tickets is to try again. */
+  record Called(List<Long> tickets) implements ClusterEvent {
+    @Override
+    public long sizeBytes() {
+      return OVERHEAD_BYTES + (long) Long.BYTES * tickets.size();
+    }
+  }
+
+  /** The sender may have dropped notices for the receiver, and forgotten its interest. */
+  record Gap() implements ClusterEvent {}
+}

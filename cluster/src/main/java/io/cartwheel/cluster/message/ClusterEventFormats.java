@@ -1,0 +1,112 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.Notified;
+import io.cartwheel.cluster.message.Message.Notify;
+import io.cartwheel.cluster.message.Message.Track;
+import io.cartwheel.cluster.message.Message.Tracked;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+
+/** The binary forms of notices, and of the messages that ask for them and bring them. */
+final class ClusterEventFormats {
+  private static final int PUBLISHED = 0;
+  private static final int HAPPENED = 1;
+  private static final int CHANGED = 2;
+  private static final int INTEREST = 3;
+  private static final int GAP = 4;
+  private static final int CALLED = 5;
+
+  /** Tags never change; those of removed types are not used again. */
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+              100,
+              Notify.class,
+              (out, m) -> {
+                out.writeLong(m.id()).writeLong(m.stream()).writeLong(m.number());
+                out.writeList(m.notices(), ClusterEventFormats::write);
+              },
+              in ->
+                  new Notify(
+                      in.readLong(),
+                      in.readLong(),
+                      in.readLong(),
+                      in.readList(ClusterEventFormats::read))),
+          new Format<>(
+              101,
+              Notified.class,
+              (out, m) ->
+                  out.writeLong(m.id())
+                      .writeList(m.receivers(), (to, count) -> to.writeVarint(count)),
+              in ->
+                  new Notified(
+                      in.readLong(), in.readList(from -> from.readVarint(Integer.MAX_VALUE)))),
+          new Format<>(
+              102,
+              Track.class,
+              (out, m) -> {
+                Fields.request(out, m);
+                Fields.entry(out, m.entry());
+                out.writeLong(m.nowMillis());
+              },
+              in ->
+                  new Track(
+                      in.readLong(),
+                      Fields.partition(in),
+                      in.readVarint(),
+                      Fields.entry(in),
+                      in.readLong())),
+          new Format<>(
+              103,
+              Tracked.class,
+              (out, m) -> out.writeLong(m.id()),
+              in -> new Tracked(in.readLong())));
+
+  private ClusterEventFormats() {}
+
+  private static void write(ByteWriter out, ClusterEvent clusterEvent) {
+    if (clusterEvent instanceof ClusterEvent.Published published) {
+      out.writeByte(PUBLISHED).writeBytes(published.channel()).writeBytes(published.payload());
+      out.writeBoolean(published.sharded());
+    } else if (clusterEvent instanceof ClusterEvent.Happened happened) {
+      Fields.entry(out.writeByte(HAPPENED), happened.entry());
+      out.writeVarint(happened.event());
+    } else if (clusterEvent instanceof ClusterEvent.Changed changed) {
+      Fields.entry(out.writeByte(CHANGED), changed.entry());
+      RequestId writer = changed.writer();
+      out.writeLong(changed.time()).writeBoolean(writer != null);
+      if (writer != null) {
+        out.writeLong(writer.process()).writeVarint(writer.sequence());
+      }
+    } else if (clusterEvent instanceof ClusterEvent.Interest interest) {
+      out.writeByte(INTEREST).writeLong(interest.events());
+      out.writeList(interest.prefixes(), ByteWriter::writeBytes);
+    } else if (clusterEvent instanceof ClusterEvent.Called called) {
+      out.writeByte(CALLED).writeList(called.tickets(), ByteWriter::writeLong);
+    } else {
+      out.writeByte(GAP);
+    }
+  }
+
+  private static ClusterEvent read(ByteReader in) {
+    int kind = in.readByte();
+    return switch (kind) {
+      case PUBLISHED ->
+          new ClusterEvent.Published(in.readBytes(), in.readBytes(), in.readBoolean());
+      case HAPPENED ->
+          new ClusterEvent.Happened(Fields.entry(in), in.readVarint(Integer.MAX_VALUE));
+      case CHANGED ->
+          new ClusterEvent.Changed(
+              Fields.entry(in),
+              in.readLong(),
+              in.readBoolean() ? new RequestId(in.readLong(), in.readVarint()) : null);
+      case INTEREST -> new ClusterEvent.Interest(in.readLong(), in.readList(ByteReader::readBytes));
+      case CALLED -> new ClusterEvent.Called(in.readList(ByteReader::readLong));
+      case GAP -> new ClusterEvent.Gap();
+      default -> throw new MalformedException("a notice of kind " + kind);
+    };
+  }
+}

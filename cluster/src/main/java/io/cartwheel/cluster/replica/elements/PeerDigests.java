@@ -1,0 +1,222 @@
+package io.cartwheel.cluster.replica.elements;
+
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.message.ElementState;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node knows of its peers' elements of one key, and what it tells them of its own. On the
+ * shard's loop only.
+ */
+final class PeerDigests {
+  /** Fewer dead rows are not worth a question to all owners. */
+  private static final int LEAST_SPENT = 8;
+
+  /** They are asked no more often, and awaited no longer. */
+  private static final int SPENT_MILLIS = 500;
+
+  /** So many may wait for the next pull from a peer. */
+  private static final int MAX_WAITING = 1_024;
+
+  private static final class Peer {
+    /** This node knew all of that when there had been so many arrivals. */
+    @Nullable ElementState known;
+
+    long arrivals;
+    boolean isPulled;
+    long sinceNanos;
+    List<Consumer<Boolean>> waiting = new ArrayList<>();
+  }
+
+  private final OpenKey open;
+  private final Shard shard;
+  private final LongSupplier names;
+  private final Map<NodeName, Peer> peers = new HashMap<>(4);
+  private long arrivals;
+  private long run;
+  private long runActor;
+  private long changes;
+
+  /** The latest write that this node has stamped, unless it has let go of anything since. */
+  private @Nullable Sibling ownWrite;
+
+  private Frontier spent = Frontier.EMPTY;
+  private boolean asksForSpent;
+
+  /**
+   * The floor is raised only if it passes this time: that of the first removal since it last was.
+   * Else each replica would sweep in vain, again and again while a long queue is emptied.
+   */
+  private long removalTime;
+
+  /**
+   * @param names none twice, at any node
+   */
+  PeerDigests(OpenKey open, LongSupplier names) {
+    this.open = open;
+    this.shard = open.ports.shard();
+    this.names = names;
+    this.run = names.getAsLong();
+  }
+
+  /** An element has changed, by a write that this node stamps or otherwise. */
+  void onStaged(Row after, boolean isOwn) {
+    long actor = after.count() == 1 ? after.sibling(0).actor() : 0;
+    if (actor == 0 || actor != runActor) {
+      run = names.getAsLong();
+      runActor = actor;
+    }
+    changes++;
+    if (isOwn) {
+      ownWrite = after.sibling(0).versionOnly();
+      removalTime = Element.isIn(after) ? removalTime : Math.min(removalTime, ownWrite.time());
+    } else {
+      arrivals++;
+    }
+  }
+
+  void onLetGo() {
+    ownWrite = null;
+  }
+
+  long arrivals() {
+    return arrivals;
+  }
+
+  ElementState state(ElementIndex index) {
+    return new ElementState(index.tree().digest(), run, runActor, changes);
+  }
+
+  /** As {@link LocalElements.Held#knows}, without the head. */
+  boolean knows(NodeName name, ElementState told, ElementIndex index) {
+    Peer peer = peerOf(name);
+    if (told.digest() == index.tree().digest()) {
+      peer.known = told;
+      peer.arrivals = arrivals;
+      return true;
+    }
+    // What has come here since may be just what the peer had removed.
+    return peer.known != null
+        && peer.arrivals == arrivals
+        && peer.known.run() == told.run()
+        && (told.equals(peer.known) || (ownWrite != null && ownWrite.actor() == told.actor()));
+  }
+
+  private Peer peerOf(NodeName name) {
+    return peers.computeIfAbsent(name, any -> new Peer());
+  }
+
+  /** As {@link LocalElements.Held#pull}; one that is under way may have begun too early. */
+  void pull(NodeName name, Consumer<Boolean> done) {
+    Peer peer = peerOf(name);
+    if (peer.waiting.size() == MAX_WAITING) {
+      shard.loop().execute(() -> done.accept(false));
+      return;
+    }
+    peer.waiting.add(done);
+    pullNext(name, peer);
+  }
+
+  private void pullNext(NodeName name, Peer peer) {
+    if (peer.isPulled || peer.waiting.isEmpty()) {
+      return;
+    }
+    List<Consumer<Boolean>> served = peer.waiting;
+    peer.waiting = new ArrayList<>();
+    peer.isPulled = true;
+    peer.sinceNanos = shard.nanos();
+    long before = arrivals;
+    new RangeSync(
+            open,
+            name,
+            (state, merged) -> {
+              peer.isPulled = false;
+              peer.known = state;
+              peer.arrivals = before + merged;
+              served.forEach(done -> done.accept(state != null));
+              pullNext(name, peer);
+            })
+        .start();
+  }
+
+  long pullingNanos(NodeName name) {
+    Peer peer = peerOf(name);
+    return peer.isPulled ? shard.nanos() - peer.sinceNanos : 0;
+  }
+
+  /** As {@link StoredKey#spent}. */
+  Frontier spent() {
+    return spent;
+  }
+
+  /**
+   * Finds out whether the floor may pass this node's own writes before the oldest live element, so
+   * that a queue does not leave a tombstone for each item. It has all of these writes, and none
+   * lives. But all owners must hold the same: else one could drop a value by the floor, and never
+   * get what has overwritten it.
+   */
+  void lookForSpent(ElementIndex index) {
+    removalTime = index.dead() == 0 ? Long.MAX_VALUE : removalTime;
+    if (asksForSpent || ownWrite == null || index.dead() < LEAST_SPENT) {
+      return;
+    }
+    long time = Math.min(ownWrite.time(), index.tree().oldestTime() - 1);
+    if (time < removalTime) {
+      return;
+    }
+    Frontier candidate = Frontier.of(ownWrite.actor(), time);
+    Owners owners = shard.ring().ownersOf(open.key);
+    if (index.context().floor().covers(candidate) || owners.ownPlace() < 0 || !owners.isSettled()) {
+      return;
+    }
+    long digest = index.tree().digest();
+    List<NodeName> missing = new ArrayList<>(owners.committed());
+    Consumer<NodeName> onSame =
+        owner -> {
+          if (missing.remove(owner) && missing.isEmpty()) {
+            spent = candidate;
+            removalTime = Long.MAX_VALUE;
+          }
+        };
+    // Like the others, this node counts only with what a crash would leave it.
+    open.ports.rows().atBoundary(() -> onSame.accept(shard.self()));
+    List<Long> calls = new ArrayList<>();
+    for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
+      calls.add(
+          shard
+              .calls()
+              .ask(
+                  owner,
+                  id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), open.key),
+                  (from, reply) -> {
+                    if (reply instanceof Message.ElementsChecked told
+                        && told.state().digest() == digest) {
+                      onSame.accept(from);
+                    }
+                  }));
+    }
+    asksForSpent = true;
+    shard
+        .loop()
+        .schedule(
+            SPENT_MILLIS,
+            () -> {
+              calls.forEach(shard.calls()::close);
+              asksForSpent = false;
+            });
+  }
+}

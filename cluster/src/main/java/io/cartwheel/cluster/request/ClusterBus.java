@@ -1,0 +1,89 @@
+package io.cartwheel.cluster.request;
+
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a front end tells the clients of all nodes something, and hears what happens to keys. Methods
+ * may be called from any thread; whatever they call back runs on one of this node's loops.
+ *
+ * <p>Between two nodes that reach each other a notice arrives once, and in order. Nothing is kept
+ * for a node that cannot be reached.
+ */
+public interface ClusterBus {
+  /** The number of the event that a key has expired; the front end numbers all others, up to 63. */
+  int EXPIRED = 0;
+
+  /** The numbers of the events that a key is deleted, and that elements of it have expired. */
+  int DELETED = 3;
+
+  int ELEMENTS_EXPIRED = 17;
+
+  /** Sets who hears what arrives; until then it reaches nobody. */
+  void listen(Listener listener);
+
+  /**
+   * Brings a message to all nodes that can be reached, this one too. Those of one thread keep their
+   * order.
+   *
+   * @param done told how many clients it has reached; the caller bounds what is under way until
+   *     then
+   */
+  void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done);
+
+  /**
+   * Says what this node wants to hear of from now on.
+   *
+   * @param events a bit for the number of each
+   * @param prefixes of the keys of which it wants every change
+   * @param done run when all nodes know that can be reached
+   */
+  void want(long events, List<byte[]> prefixes, Runnable done);
+
+  /**
+   * Asks to be told once when a key changes or expires.
+   *
+   * @param done run when the key may be read: should what is read after this go out of date, the
+   *     listener will have been told so after this call began
+   */
+  void track(Key key, Runnable done);
+
+  /** Tells the nodes that want it of an event that is not a write's. Cheap if none does. */
+  void raise(Key key, int event);
+
+  /** Hears what arrives; called on any loop, and must not block. */
+  interface Listener {
+    /** Returns how many clients the message goes to. */
+    default int onPublished(byte[] channel, byte[] payload, boolean sharded) {
+      return 0;
+    }
+
+    /**
+     * Something has happened to a key; after a write, reads see it by now.
+     *
+     * @param isOwn whether it happened at this node
+     */
+    default void onEvent(EntryId key, int event, boolean isOwn) {}
+
+    /**
+     * What was read of a key may be out of date.
+     *
+     * @param writer the request that alone has changed it, as {@link Update#onNamed} was told; or
+     *     null
+     */
+    default void onChanged(EntryId key, @Nullable RequestId writer) {}
+
+    /**
+     * The places with these tickets are called, see {@link
+     * io.cartwheel.cluster.collection.BlockingQueues}.
+     */
+    default void onCalled(List<Long> tickets) {}
+
+    /** Changes and calls may have gone untold: whatever was read may be out of date. */
+    default void onLost() {}
+  }
+}

@@ -1,0 +1,84 @@
+package io.cartwheel.cluster.shard;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.StoredKey;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.storage.Durability;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The collections of this shard on this node, as its coordinator uses them. On the shard's loop
+ * only.
+ */
+@FunctionalInterface
+public interface LocalElements {
+  /** A key of whatever type; what is fetched of it stays at hand until it is released. */
+  Held hold(Key key);
+
+  /** Notes what peers merge into a key, until it is closed. */
+  interface ArrivalWatch {
+    /** The hybrid time of the oldest value since the last call; {@link Long#MAX_VALUE} if none. */
+    long takeOldest();
+
+    void close();
+  }
+
+  /** A key that is held. */
+  interface Held extends StoredKey {
+    /** Once for each time that it was held. */
+    void release();
+
+    /** Runs a task, later, when all has come that was not at hand; never if the disk breaks. */
+    void whenResident(Runnable task);
+
+    /** Whether there was no room for what was fetched, because of other keys. */
+    boolean isCrowded();
+
+    /** Whether this key alone wanted more room than there is. */
+    boolean isTooLarge();
+
+    /** Stages what a draft has made in this very step. */
+    void stage(List<Draft.Made> rows);
+
+    /** As {@code stored} in {@link LocalRows#update}, for what has been staged of these entries. */
+    void whenStored(List<EntryId> ids, Durability durability, Runnable stored);
+
+    /** Counts the changes of elements that this node has not stamped itself. */
+    long arrivals();
+
+    /** Begins to note the ages of the values that these bring. */
+    ArrivalWatch watchArrivals();
+
+    /**
+     * Lets go of fetched rows that nobody has used since the last call: a busy key is always held.
+     */
+    void ageFetched();
+
+    /** Counts the rows that it has handed on and let go. */
+    long departures();
+
+    /**
+     * Whether this node knows all that a peer held when it answered.
+     *
+     * @throws CacheMiss as {@link #index} does
+     */
+    boolean knows(NodeName peer, Message.ElementsChecked answer);
+
+    /**
+     * Merges into this node's rows all that a peer holds now, and they lack.
+     *
+     * @param done told, later, whether all has come
+     */
+    void pull(NodeName peer, Consumer<Boolean> done);
+
+    /** For how long this node has been pulling from a peer; 0 if it is not. */
+    long pullingNanos(NodeName peer);
+
+    /** The head and the elements may be at odds, or some have expired: somebody is to look soon. */
+    void onUnsettled();
+  }
+}

@@ -1,0 +1,159 @@
+package io.cartwheel.resp.push;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the connections of this node to what all nodes tell. Safe for use by all threads. */
+public final class PushRouter implements ClusterBus.Listener {
+  /**
+   * Owners compare every key that changes with the prefixes: rather than more than so many, all
+   * changes are asked for.
+   */
+  private static final int MAX_PREFIXES = 64;
+
+  /** Of a longer prefix, owners get the beginning. */
+  private static final int MAX_PREFIX_BYTES = 256;
+
+  /** What is published on this shard channel is for the nodes themselves. */
+  private static final byte[] OF_NODES = "__cartwheel__:nodes".getBytes(ISO_8859_1);
+
+  private final ClusterBus notices;
+  private final Supplier<EventFilter> filter;
+  private final LongFunction<@Nullable Receiver> connections;
+  private final Channels channels = new Channels();
+  private final Trackers trackers;
+  private final WaitQueues waitQueues = new WaitQueues(InstantSource.system());
+  private volatile Consumer<byte[]> nodeListener = payload -> {};
+
+  /**
+   * @param filter the present value of notify-keyspace-events
+   * @param trackedBytes how much may be remembered of what connections have read
+   * @param connections finds them by their ids
+   */
+  public PushRouter(
+      ClusterBus notices,
+      Supplier<EventFilter> filter,
+      LongSupplier trackedBytes,
+      LongFunction<@Nullable Receiver> connections) {
+    this.notices = notices;
+    this.filter = filter;
+    this.connections = connections;
+    this.trackers = new Trackers(trackedBytes);
+  }
+
+  /** Begins to listen. */
+  public void start() {
+    notices.listen(this);
+    announce(() -> {});
+  }
+
+  public ClusterBus notices() {
+    return notices;
+  }
+
+  public Channels channels() {
+    return channels;
+  }
+
+  public WaitQueues waitQueues() {
+    return waitQueues;
+  }
+
+  public Trackers trackers() {
+    return trackers;
+  }
+
+  /** The connection of this id, or null if there is none. */
+  public @Nullable Receiver connection(long id) {
+    return connections.apply(id);
+  }
+
+  /**
+   * Tells all nodes which events and prefixes are wanted here now.
+   *
+   * @param done run on any loop when they know
+   */
+  public synchronized void announce(Runnable done) {
+    List<String> all = trackers.prefixes();
+    List<byte[]> prefixes = new ArrayList<>();
+    for (String prefix : all.size() > MAX_PREFIXES ? List.of("") : all) {
+      prefixes.add(
+          prefix.substring(0, Math.min(prefix.length(), MAX_PREFIX_BYTES)).getBytes(ISO_8859_1));
+    }
+    notices.want(filter.get().events(), prefixes, done);
+  }
+
+  /** Sets who hears what {@link #tellNodes} says. A client can say anything there, too. */
+  public void listenToNodes(Consumer<byte[]> listener) {
+    nodeListener = listener;
+  }
+
+  /** Tells all nodes that can be reached, this one too; then runs {@code done}, on any loop. */
+  public void tellNodes(byte[] payload, Runnable done) {
+    notices.publish(OF_NODES, payload, true, reached -> done.run());
+  }
+
+  /** A client of this node has read a key that does not exist. */
+  public void onMiss(Key key) {
+    notices.raise(key, KeyEvent.KEYMISS.number());
+  }
+
+  @Override
+  public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
+    if (sharded && Arrays.equals(channel, OF_NODES)) {
+      nodeListener.accept(payload);
+      return 0;
+    }
+    return channels.deliver(channel, payload, sharded, receiver -> true);
+  }
+
+  @Override
+  public void onEvent(EntryId key, int number, boolean isOwn) {
+    EventFilter wanted = filter.get();
+    KeyEvent event = wanted.published(number);
+    if (event == null) {
+      return;
+    }
+    // Clients of Redis Cluster subscribe at every node, and expect each event from one.
+    Predicate<Receiver> meant = receiver -> isOwn || !receiver.isClusterClient();
+    if (wanted.isByKey()) {
+      String channel = "__keyspace@0__:" + new String(key.key(), ISO_8859_1);
+      channels.deliver(
+          channel.getBytes(ISO_8859_1), event.text().getBytes(ISO_8859_1), false, meant);
+    }
+    if (wanted.isByEvent()) {
+      channels.deliver(
+          ("__keyevent@0__:" + event.text()).getBytes(ISO_8859_1), key.key(), false, meant);
+    }
+  }
+
+  @Override
+  public void onChanged(EntryId key, @Nullable RequestId writer) {
+    trackers.onChanged(key, writer);
+  }
+
+  @Override
+  public void onLost() {
+    trackers.onLost();
+    waitQueues.callAll();
+  }
+
+  @Override
+  public void onCalled(List<Long> tickets) {
+    waitQueues.call(tickets);
+  }
+}
