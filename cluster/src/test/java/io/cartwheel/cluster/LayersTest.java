@@ -93,8 +93,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
         .definedBy("io.cartwheel.cluster.reap..")
-        .layer("notice")
-        .definedBy("io.cartwheel.cluster.notice..")
+        .layer("bus")
+        .definedBy("io.cartwheel.cluster.bus..")
         .layer("node")
         .definedBy("io.cartwheel.cluster.node..")
         .whereLayer("node")
@@ -105,26 +105,19 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("notice")
+        .whereLayer("bus")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "notice", "node")
+        .mayOnlyBeAccessedByLayers("coordinate", "bus", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "notice", "node")
+        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "bus", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers(
-            "coordinate",
-            "replica",
-            "membership",
-            "handoff",
-            "antientropy",
-            "reap",
-            "notice",
-            "node")
+            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "bus", "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
             "transport",
@@ -136,7 +129,7 @@ class LayersTest {
             "handoff",
             "antientropy",
             "reap",
-            "notice",
+            "bus",
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(

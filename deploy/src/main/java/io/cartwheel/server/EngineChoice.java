@@ -1,7 +1,7 @@
 package io.cartwheel.server;
 
 import com.typesafe.config.ConfigUtil;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;

@@ -2,7 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.node.Node;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

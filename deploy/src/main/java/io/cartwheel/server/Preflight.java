@@ -1,7 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.membership.DirectoryOwner;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;

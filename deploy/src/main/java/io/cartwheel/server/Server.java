@@ -11,7 +11,7 @@ import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
-import io.cartwheel.resp.server.ServerLimits;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -21,8 +21,8 @@ class FileCirclesTest {
   private static final List<Pair> DELIBERATE =
       List.of(
           new Pair(
-              "io.cartwheel.resp.server.PendingCall",
-              "io.cartwheel.resp.server.SessionCommands",
+              "io.cartwheel.resp.server.dispatch.PendingCall",
+              "io.cartwheel.resp.server.dispatch.SessionCommands",
               "a command is answered from any thread, and brings its reply to where it came from"),
           new Pair(
               "io.cartwheel.cluster.request.Update",

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.replica.HintTable;
+import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.BitSet;
 

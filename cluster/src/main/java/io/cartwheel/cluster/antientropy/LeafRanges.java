@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.replica.HashTree;
+import io.cartwheel.cluster.replica.hashtree.HashTree;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -2,12 +2,12 @@
  * Anti-entropy: replicas converge on their own, and know when they have missed nothing.
  *
  * <p>Two owners of a partition compare their hash trees ({@link
- * io.cartwheel.cluster.replica.HashTree}) level by level: first the roots of all partitions they
- * share, in one message, then the leaves of those that differ, then the versions of the rows below,
- * then the rows themselves, both ways (the paper, section 4.7). The node that begins an exchange
- * drives it ({@code Exchange}, {@code PartitionExchange}); the other only answers ({@code
- * Comparer}). Whether a replica is current depends on what its node has exchanged, and with whom
- * ({@code ShardSyncState}).
+ * io.cartwheel.cluster.replica.hashtree.HashTree}) level by level: first the roots of all
+ * partitions they share, in one message, then the leaves of those that differ, then the versions of
+ * the rows below, then the rows themselves, both ways (the paper, section 4.7). The node that
+ * begins an exchange drives it ({@code Exchange}, {@code PartitionExchange}); the other only
+ * answers ({@code Comparer}). Whether a replica is current depends on what its node has exchanged,
+ * and with whom ({@code ShardSyncState}).
  *
  * <p>{@code InSyncRule}, {@code Exchanged} and {@code LeafRanges} decide, without ports or time of
  * their own.

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.replica.HintBudget;
-import io.cartwheel.cluster.replica.HintTable;
-import io.cartwheel.cluster.replica.Hints;
+import io.cartwheel.cluster.replica.hints.HintBudget;
+import io.cartwheel.cluster.replica.hints.HintTable;
+import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;

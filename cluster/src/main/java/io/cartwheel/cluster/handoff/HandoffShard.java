@@ -2,7 +2,7 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.HintTable;
+import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;

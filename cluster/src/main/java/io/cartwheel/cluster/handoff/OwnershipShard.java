@@ -2,8 +2,8 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.replica.OutgoingMove;
 import io.cartwheel.cluster.replica.RowRanges;
+import io.cartwheel.cluster.replica.hints.OutgoingMove;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.OwnershipTransfer;

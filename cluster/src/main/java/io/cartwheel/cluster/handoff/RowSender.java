@@ -80,7 +80,9 @@ final class RowSender {
     return false;
   }
 
-  /** The target is no owner any more; see {@link io.cartwheel.cluster.replica.Hints#passOn}. */
+  /**
+   * The target is no owner any more; see {@link io.cartwheel.cluster.replica.hints.Hints#passOn}.
+   */
   void passOn(EntryId entry) {
     drop(
         entry,
@@ -135,7 +137,8 @@ final class RowSender {
   }
 
   /**
-   * Stops delivering the row to the target; see {@link io.cartwheel.cluster.replica.Hints#giveUp}.
+   * Stops delivering the row to the target; see {@link
+   * io.cartwheel.cluster.replica.hints.Hints#giveUp}.
    */
   void giveUp(EntryId entry, @Nullable NodeName besides) {
     drop(entry, row -> ports.hints().giveUp(target, entry, row, besides));

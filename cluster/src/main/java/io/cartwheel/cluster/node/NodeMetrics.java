@@ -4,11 +4,11 @@ import static io.cartwheel.cluster.metric.Metric.Unit.MILLISECONDS;
 import static io.cartwheel.cluster.metric.Metric.gauge;
 
 import io.cartwheel.cluster.antientropy.RepairMetrics;
+import io.cartwheel.cluster.bus.BusMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.metric.Metric;
-import io.cartwheel.cluster.notice.BusMetrics;
 import io.cartwheel.cluster.reap.ReapMetrics;
-import io.cartwheel.cluster.replica.rows.StorageMetrics;
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import java.util.List;
 import java.util.stream.Stream;

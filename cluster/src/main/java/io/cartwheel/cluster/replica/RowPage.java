@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.replica.rows.KeyIterator;
+import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
 import java.util.List;

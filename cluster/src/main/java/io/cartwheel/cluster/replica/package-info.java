@@ -1,9 +1,8 @@
 /**
- * This node as a replica. Two parts of each shard answer from the rows: {@link
- * io.cartwheel.cluster.replica.ReplicaShard} reads, merges and lists those of its shard for
- * coordinators; {@code LiveKeys} counts the keys of the whole node, or draws one. {@code Hints}
- * with their {@code HintTable}, {@code HashTrees} and {@code LiveCounts} are kept beside the rows,
- * and follow every change. Peers' rows come in through {@code PeerMerges}.
+ * This node as a replica. {@link io.cartwheel.cluster.replica.ReplicaShard} reads, merges and lists
+ * the rows of its shard for coordinators, and {@code PeerMerges} takes the rows that peers send.
+ * The subpackages store the rows ({@code rows}, {@code elements}) and what follows each change of
+ * them ({@code hints}, {@code hashtree}, {@code count}, {@code expiry}).
  *
  * <p>Where peers' bytes wait, and what limits them, besides what {@code rows} holds:
  *

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.antientropy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.replica.HashTree;
+import io.cartwheel.cluster.replica.hashtree.HashTree;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;

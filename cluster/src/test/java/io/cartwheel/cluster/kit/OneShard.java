@@ -1,15 +1,15 @@
 package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.replica.HintBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
-import io.cartwheel.cluster.replica.rows.Disk;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;
-import io.cartwheel.cluster.replica.rows.StorageMetrics;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;

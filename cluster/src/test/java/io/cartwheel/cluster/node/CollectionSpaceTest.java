@@ -3,7 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import org.junit.jupiter.api.Test;
 
 /** The elements of a small collection leave the disk without waiting for a pass over all rows. */

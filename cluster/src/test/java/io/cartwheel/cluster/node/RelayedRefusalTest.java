@@ -7,7 +7,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
-import io.cartwheel.cluster.replica.rows.FreeSpace;
+import io.cartwheel.cluster.replica.rows.disk.FreeSpace;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;

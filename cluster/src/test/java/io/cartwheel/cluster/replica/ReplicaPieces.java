@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.replica.hints.HintBudget;
+import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Sender;

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RandomKey;
+import io.cartwheel.cluster.replica.count.LiveKeys;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.replica.rows.Disk;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.hints.HintKey;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;

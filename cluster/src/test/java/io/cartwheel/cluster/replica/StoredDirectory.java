@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.storage.StorageEngine;

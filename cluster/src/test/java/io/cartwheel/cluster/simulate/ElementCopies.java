@@ -4,7 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.Disk;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;

@@ -9,7 +9,7 @@ import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.RowProbe;
-import io.cartwheel.cluster.replica.rows.Disk;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.Table;

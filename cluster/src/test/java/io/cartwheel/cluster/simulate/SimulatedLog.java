@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.storage.BackingStore;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;

@@ -4,6 +4,8 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.command.session.Transaction;
 import java.util.List;
 
 /** One command as a client has sent it. */

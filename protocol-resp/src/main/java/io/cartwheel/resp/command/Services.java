@@ -98,7 +98,7 @@ public interface Services {
     /** Ends the pause. */
     void unpause();
 
-    /** As {@link Blocking#unblock}; false also if there is no such connection. */
+    /** As {@code Blocking.unblock}; false also if there is no such connection. */
     boolean unblock(long id, boolean withError);
   }
 

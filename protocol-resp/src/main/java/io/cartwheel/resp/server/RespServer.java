@@ -5,6 +5,8 @@ import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.server.dispatch.Refusals;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

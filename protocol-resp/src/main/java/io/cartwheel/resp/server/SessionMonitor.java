@@ -2,6 +2,10 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.control.Monitors;
+import io.cartwheel.resp.server.dispatch.Connection;
+import io.cartwheel.resp.server.dispatch.PendingCall;
+import io.cartwheel.resp.server.dispatch.SessionReplies;
 import java.util.function.Consumer;
 
 /** MONITOR of one client. On the session's loop, except for {@link #offer}. */

@@ -1,6 +1,11 @@
 package io.cartwheel.resp.server;
 
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.dispatch.ClientState;
+import io.cartwheel.resp.server.dispatch.Connection;
+import io.cartwheel.resp.server.dispatch.SessionReplies;
+import io.cartwheel.resp.server.flow.ClientBudget;
+import io.cartwheel.resp.server.io.SessionOutput;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;

@@ -2,7 +2,13 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.resp.command.Services.ClientFilter;
 import io.cartwheel.resp.command.Services.Clients;
-import io.cartwheel.resp.server.Eviction.Holder;
+import io.cartwheel.resp.server.control.Pause;
+import io.cartwheel.resp.server.dispatch.ClientState;
+import io.cartwheel.resp.server.flow.ClientBudget;
+import io.cartwheel.resp.server.flow.ClientMemory;
+import io.cartwheel.resp.server.flow.Eviction;
+import io.cartwheel.resp.server.flow.Eviction.Holder;
+import io.cartwheel.resp.server.flow.RecentMaximum;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;

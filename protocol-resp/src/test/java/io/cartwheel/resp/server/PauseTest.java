@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.fake.ManualClock;
+import io.cartwheel.resp.server.control.Pause;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.AfterEach;

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.fake.RealRedis;
 import io.cartwheel.resp.push.Channels;
 import io.cartwheel.resp.push.Trackers;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

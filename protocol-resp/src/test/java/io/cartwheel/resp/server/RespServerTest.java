@@ -9,6 +9,8 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.fake.InMemoryCoordinator;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.server.flow.ConcurrencyLimiter;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

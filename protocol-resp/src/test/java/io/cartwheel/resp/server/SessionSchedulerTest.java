@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.command.Services.ClientFilter;
+import io.cartwheel.resp.server.flow.ConcurrencyLimiter;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -21,6 +21,7 @@ import io.cartwheel.resp.fake.InMemoryCoordinator;
 import io.cartwheel.resp.fake.LocalNotices;
 import io.cartwheel.resp.fake.PartlyFailing;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

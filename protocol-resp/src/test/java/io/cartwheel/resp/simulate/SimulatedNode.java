@@ -20,7 +20,7 @@ import io.cartwheel.resp.fake.FakeConfig;
 import io.cartwheel.resp.fake.FakeProcess;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.FrontEnd;
-import io.cartwheel.resp.server.ServerLimits;
+import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngines;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.collection.tree.Pages;
-import io.cartwheel.cluster.replica.rows.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;

@@ -8,7 +8,7 @@ import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.rows.RecordCache;
+import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;

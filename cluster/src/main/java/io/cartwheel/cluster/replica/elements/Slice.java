@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;

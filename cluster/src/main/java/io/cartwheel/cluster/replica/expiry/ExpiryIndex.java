@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.replica.expiry;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.replica.rows.Disk;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Shard;

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.replica.expiry;
 
-import io.cartwheel.cluster.replica.rows.Disk;
-import io.cartwheel.cluster.replica.rows.NodeStore;
 import io.cartwheel.cluster.replica.rows.RowStore;
-import io.cartwheel.cluster.replica.rows.SecondaryIndex;
+import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VectorLimit;

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
+import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;

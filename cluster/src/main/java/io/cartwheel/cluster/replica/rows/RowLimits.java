@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.replica.rows.cache.RowCache;
 
 /**
  * What a {@code RowStore} keeps in memory.

@@ -2,6 +2,13 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
+import io.cartwheel.cluster.replica.rows.commit.RowTable;
+import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.replica.rows.load.ColdRows;
+import io.cartwheel.cluster.replica.rows.load.RowLoader;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -21,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of one shard, on its loop only. What a turn changes is staged: visible to this shard at
  * once, written as one batch in the phase COMMIT, and acknowledged in RELEASE; in that of a later
- * turn if it must be on the disk first (see {@link UnsyncedRows}).
+ * turn if it must be on the disk first (see {@code UnsyncedRows}).
  *
  * <p>A row that is not in memory is read on an I/O thread. Meanwhile, everything that wants the row
  * queues behind the read, in order (see {@link ColdRows}). So no update slips in between, and what
@@ -38,7 +45,7 @@ public final class RowStore {
    * More than can be of requests that are under way: when so many operations wait for cold rows,
    * the engine has been silent for long, and nobody waits for most of them any more.
    */
-  static final int CROWD = 1 << 15;
+  public static final int CROWD = 1 << 15;
 
   /** So many rows can be {@linkplain #expect expected} at once. */
   public static final int EXPECTED = 64;

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.Orphans;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.version.Dot;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.FakeEngine.Written;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;

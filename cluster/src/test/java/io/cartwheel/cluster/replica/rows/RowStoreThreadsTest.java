@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.transport.loop.NettyLoops;

@@ -6,14 +6,14 @@ import static io.cartwheel.resp.command.connection.ClientSubcommand.plain;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Client;
-import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.Services.ClientFilter;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;

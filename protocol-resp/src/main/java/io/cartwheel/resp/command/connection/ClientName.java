@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.connection;
 
 import io.cartwheel.resp.command.Args;
-import io.cartwheel.resp.command.Client;
+import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
 
 /** The name that a client gives to its connection. */

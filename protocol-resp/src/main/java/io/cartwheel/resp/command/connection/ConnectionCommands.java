@@ -3,13 +3,13 @@ package io.cartwheel.resp.command.connection;
 import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Database;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Client;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.session.Client;
 import java.util.List;
 
 /** A command that a script calls. */

@@ -5,11 +5,11 @@ import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.Client.ReplyMode;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;

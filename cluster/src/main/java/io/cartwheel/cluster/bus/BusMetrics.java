@@ -1,0 +1,18 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.metric.Metric;
+import java.util.List;
+
+/** What is counted of notices. */
+public final class BusMetrics {
+  static final String DROPPED = "notices.dropped";
+
+  /** All of them, in the order in which they are shown. */
+  public static final List<Metric> ALL =
+      List.of(
+          Metric.counter(
+              DROPPED,
+              "keyspace notifications and invalidations not sent because too many were waiting; clients' caches are flushed instead"));
+
+  private BusMetrics() {}
+}

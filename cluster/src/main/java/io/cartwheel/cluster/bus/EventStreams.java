@@ -1,0 +1,90 @@
+package io.cartwheel.cluster.bus;
+
+import com.codahale.metrics.Counter;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The streams from one shard to all nodes, and the room for what waits in them. On the shard's loop
+ * only.
+ */
+final class EventStreams {
+  private final Shard shard;
+  private final ByteBudget budget;
+  private final Counter dropped;
+  private final SortedMap<NodeName, EventStream> streams = new TreeMap<>();
+
+  EventStreams(Shard shard, ByteBudget budget, Counter dropped) {
+    this.shard = shard;
+    this.budget = budget;
+    this.dropped = dropped;
+  }
+
+  EventStream to(NodeName node) {
+    return streams.computeIfAbsent(node, name -> new EventStream(shard, name, shard.incarnation()));
+  }
+
+  /** Sends a notice for which nobody waits, if there is room for it. */
+  void tell(NodeName node, ClusterEvent notice) {
+    if (reserve(notice)) {
+      to(node).add(notice, receivers -> releaseBudget(notice));
+    } else {
+      to(node).onGap();
+    }
+  }
+
+  /**
+   * Sends a notice to this node and all that can be reached.
+   *
+   * @param done told how many clients it has reached
+   */
+  void tellAll(ClusterEvent notice, LongConsumer done) {
+    SortedSet<NodeName> nodes = new TreeSet<>(shard.ring().reachable());
+    nodes.add(shard.self());
+    IntConsumer sum =
+        new IntConsumer() {
+          private int missing = nodes.size();
+          private long reached;
+
+          @Override
+          public void accept(int receivers) {
+            reached += receivers;
+            missing--;
+            if (missing == 0) {
+              done.accept(reached);
+            }
+          }
+        };
+    nodes.forEach(node -> to(node).add(notice, sum));
+  }
+
+  /** Returns false, and counts the notice as dropped, if there is none. */
+  boolean reserve(ClusterEvent notice) {
+    boolean found = budget.take(notice.sizeBytes());
+    if (!found) {
+      dropped.inc();
+    }
+    return found;
+  }
+
+  void releaseBudget(ClusterEvent notice) {
+    budget.giveBack(notice.sizeBytes());
+  }
+
+  void onReachability(NodeName peer, boolean reachable) {
+    EventStream stream = streams.get(peer);
+    if (stream != null && reachable) {
+      stream.resume();
+    } else if (stream != null) {
+      stream.drop();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.Row;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Publishes one {@code expired} event for each key of which this node is the first reachable owner.
+ *
+ * <p>An expired value stays in its row for some seconds. The event is published when the key is
+ * found expired, and the key is remembered until its value is removed or overwritten, so that this
+ * change does not publish it again. If there is no memory left for that, the change publishes the
+ * event instead. Every owner remembers, so that the next one can take over. On the shard's loop
+ * only.
+ */
+final class Expiries {
+  /** What a boxed long takes in a hash set. */
+  private static final int ENTRY_BYTES = 64;
+
+  private final Shard shard;
+  private final Interests interests;
+  private final KeyEvents events;
+  private final long maxPublished;
+
+  /** The 64-bit hashes of the keys whose event is out while their value is still stored. */
+  private final Set<Long> published = new HashSet<>();
+
+  Expiries(Shard shard, Interests interests, KeyEvents events, long maxBytes) {
+    this.shard = shard;
+    this.interests = interests;
+    this.events = events;
+    this.maxPublished = maxBytes / ENTRY_BYTES;
+  }
+
+  /** All values of the key have expired; may be called more than once. */
+  void onExpired(EntryId key) {
+    if (interests.isWanted(ClusterBus.EXPIRED)
+        && published.size() < maxPublished
+        && published.add(key.hash())
+        && shard.ring().heads(key)) {
+      events.tell(key, ClusterBus.EXPIRED);
+    }
+  }
+
+  void onStaged(EntryId id, Row before, Row after) {
+    if (published.isEmpty() && !interests.isWanted(ClusterBus.EXPIRED)) {
+      return;
+    }
+    if (Lifetimes.lastMillis(after) != Lifetimes.lastMillis(before)
+        && !published.remove(id.hash())
+        && Lifetimes.endsExpired(before, after, shard.hybrid().expiry().nowMillis())
+        && shard.ring().heads(id)) {
+      events.tellNow(new ClusterEvent.Happened(id, ClusterBus.EXPIRED));
+    }
+  }
+}

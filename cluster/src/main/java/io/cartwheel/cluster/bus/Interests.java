@@ -1,0 +1,79 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What each node, this one too, wants to be told. Changed by one thread, read by all. */
+final class Interests {
+  private volatile SortedMap<NodeName, ClusterEvent.Interest> byNode = new TreeMap<>();
+
+  /** What all of them want together: this is asked with every write. */
+  private volatile long events;
+
+  private volatile boolean anyPrefix;
+
+  /**
+   * @param interest null for none
+   * @return whether the node had one before
+   */
+  boolean set(NodeName node, ClusterEvent.@Nullable Interest interest) {
+    SortedMap<NodeName, ClusterEvent.Interest> next = new TreeMap<>(byNode);
+    ClusterEvent.Interest before =
+        interest == null || interest.isEmpty() ? next.remove(node) : next.put(node, interest);
+    byNode = next;
+    events =
+        next.values().stream().mapToLong(ClusterEvent.Interest::events).reduce(0, (a, b) -> a | b);
+    anyPrefix = next.values().stream().anyMatch(one -> !one.prefixes().isEmpty());
+    return before != null;
+  }
+
+  boolean isAnyEventWanted() {
+    return events != 0;
+  }
+
+  boolean isWanted(int event) {
+    return has(events, event);
+  }
+
+  boolean isAnyPrefixWanted() {
+    return anyPrefix;
+  }
+
+  /** Calls {@code action} with each node that wants this event. */
+  void inEvent(int event, Consumer<NodeName> action) {
+    byNode.forEach(
+        (node, interest) -> {
+          if (has(interest.events(), event)) {
+            action.accept(node);
+          }
+        });
+  }
+
+  /** The nodes that want every change of this key; the set is the caller's. */
+  SortedSet<NodeName> inChanges(byte[] key) {
+    SortedSet<NodeName> nodes = new TreeSet<>();
+    byNode.forEach(
+        (node, interest) -> {
+          if (interest.prefixes().stream().anyMatch(prefix -> begins(key, prefix))) {
+            nodes.add(node);
+          }
+        });
+    return nodes;
+  }
+
+  private static boolean has(long events, int event) {
+    return (events >>> event & 1) != 0;
+  }
+
+  private static boolean begins(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+}

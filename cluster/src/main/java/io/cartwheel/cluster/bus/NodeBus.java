@@ -1,0 +1,182 @@
+package io.cartwheel.cluster.bus;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The notices of one node, with a part for each of its shards. Threads as in {@link ClusterBus}.
+ */
+public final class NodeBus implements ClusterBus {
+  private final Interests interests = new Interests();
+  private final List<ShardNotices> parts = new ArrayList<>();
+  private final ShardNotices first;
+  private final Inbox inbox;
+  private final Settings settings;
+
+  /**
+   * @param partitions how many the ring has
+   * @param replicaTimeoutMillis how long a read waits for owners to track its key
+   * @param budgetBytes half for tracked keys, a quarter each for keys that have expired and for
+   *     notices that wait; clients that block may take another half
+   */
+  public record Settings(int partitions, int replicaTimeoutMillis, long budgetBytes) {}
+
+  public NodeBus(
+      Settings settings, List<Shard> shards, ReplicaService replica, MetricRegistry metrics) {
+    this.settings = settings;
+    ByteBudget waiting = new ByteBudget(Math.max(1, settings.budgetBytes / 4));
+    for (Shard shard : shards) {
+      EventStreams streams = new EventStreams(shard, waiting, metrics.counter(BusMetrics.DROPPED));
+      RowStore rows = replica.rows(shard.index());
+      ShardNotices part =
+          new ShardNotices(shard, rows, streams, settings.budgetBytes / shards.size());
+      rows.listen(part);
+      parts.add(part);
+    }
+    this.first = parts.get(0);
+    this.inbox = new Inbox(first.shard, interests, first.streams);
+  }
+
+  /** What takes a shard's messages. */
+  public ShardService part(int shard) {
+    return parts.get(shard);
+  }
+
+  /** What takes the events of a shard's writes. */
+  public RequestEvents events(int shard) {
+    return parts.get(shard).events;
+  }
+
+  /** All values of a key have expired; on the loop of its shard, perhaps more than once. */
+  public void onExpired(Key key) {
+    partOf(key).expiries.onExpired(key);
+  }
+
+  @Override
+  public void listen(Listener listener) {
+    inbox.listen(listener);
+  }
+
+  @Override
+  public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
+    ClusterEvent published = new ClusterEvent.Published(channel, payload, sharded);
+    first.shard.loop().execute(() -> first.streams.tellAll(published, done));
+  }
+
+  @Override
+  public void want(long events, List<byte[]> prefixes, Runnable done) {
+    first.shard.loop().execute(() -> inbox.want(new ClusterEvent.Interest(events, prefixes), done));
+  }
+
+  @Override
+  public void track(Key key, Runnable done) {
+    Consumer<Boolean> onEnded =
+        isTracked -> {
+          if (!isTracked) {
+            invalidate(key);
+          }
+          done.run();
+        };
+    Shard shard = partOf(key).shard;
+    shard
+        .loop()
+        .execute(
+            () -> new TrackOperation(shard, settings.replicaTimeoutMillis, onEnded).start(key));
+  }
+
+  @Override
+  public void raise(Key key, int event) {
+    if (interests.isWanted(event)) {
+      ShardNotices part = partOf(key);
+      part.shard.loop().execute(() -> part.events.tell(key, event));
+    }
+  }
+
+  private void invalidate(EntryId key) {
+    inbox.listener().onChanged(key, null);
+  }
+
+  private ShardNotices partOf(Key key) {
+    return parts.get(Share.shardOf(key.partition(settings.partitions), parts.size()));
+  }
+
+  private final class ShardNotices implements ShardService, RowStore.Listener {
+    private final Shard shard;
+    private final EventStreams streams;
+    private final KeyEvents events;
+    private final Expiries expiries;
+    private final TrackedKeys tracked;
+    private final BlockedClients lines;
+
+    ShardNotices(Shard shard, RowStore rows, EventStreams streams, long budgetBytes) {
+      this.shard = shard;
+      this.streams = streams;
+      this.lines =
+          new BlockedClients(
+              shard.loop(),
+              (node, tickets) -> streams.tell(node, new ClusterEvent.Called(tickets)),
+              settings.replicaTimeoutMillis,
+              budgetBytes / 2);
+      this.events = new KeyEvents(interests, streams, lines, NodeBus.this::invalidate);
+      this.expiries = new Expiries(shard, interests, events, budgetBytes / 4);
+      this.tracked = new TrackedKeys(shard, rows, interests, streams, budgetBytes / 2);
+    }
+
+    @Override
+    public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+      if (id instanceof Key) {
+        expiries.onStaged(id, before.row(), after.row());
+        tracked.onStaged(id, before.row(), after.row());
+        lines.onStaged(id, after.row());
+      } else {
+        tracked.onElementStaged(id, before.row(), after.row());
+      }
+    }
+
+    @Override
+    public boolean onMessage(NodeName from, Message message) {
+      if (message instanceof Message.Track asked) {
+        tracked.onTrack(from, asked);
+      } else if (message instanceof Message.Notify batch) {
+        inbox.onNotify(from, batch);
+      } else {
+        return false;
+      }
+      return true;
+    }
+
+    @Override
+    public void onReachability(NodeName peer, boolean reachable) {
+      streams.onReachability(peer, reachable);
+      if (!reachable) {
+        lines.dismiss(peer);
+      }
+      if (this == first) {
+        inbox.onReachability(peer, reachable);
+      }
+    }
+
+    @Override
+    public void onRing() {
+      tracked.onRing();
+      lines.onRing(key -> shard.ring().heads(key));
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package io.cartwheel.cluster.bus;
+
+import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Alarms;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which nodes have read which of a shard's keys for clients that keep what they read. A node is
+ * told once of the next change that is stored here, whether a write, a hint or a repair brings it;
+ * a node that wants a prefix is told of every one. Whatever is forgotten for another reason is told
+ * as a change too. On the shard's loop only.
+ */
+final class TrackedKeys {
+  /** What a key takes here besides its bytes. */
+  private static final int OVERHEAD_BYTES = 240;
+
+  /** While partitions move, all keys are looked at no more often than this. */
+  private static final int REVIEW_MILLIS = 200;
+
+  private static final class Readers {
+    private final List<NodeName> nodes = new ArrayList<>(1);
+    private Alarms.@Nullable Alarm alarm;
+  }
+
+  private final Shard shard;
+  private final RowStore rows;
+  private final Interests interests;
+  private final EventStreams streams;
+  private final Alarms alarms;
+
+  /** The oldest first. */
+  private final Map<EntryId, Readers> tracked = new LinkedHashMap<>();
+
+  /** The collections that have changed just now, and whether that is still to be told. */
+  private final Map<EntryId, Boolean> changing = new LinkedHashMap<>();
+
+  private long freeBytes;
+  private boolean reviewComes;
+
+  TrackedKeys(
+      Shard shard, RowStore rows, Interests interests, EventStreams streams, long budgetBytes) {
+    this.shard = shard;
+    this.rows = rows;
+    this.interests = interests;
+    this.streams = streams;
+    this.alarms = new Alarms(shard, alarm -> tell(alarm.entry(), alarm.atMillis(), null));
+    this.freeBytes = budgetBytes;
+  }
+
+  void onTrack(NodeName from, Message.Track asked) {
+    if (!rows.tryReadVersions(asked.entry(), stored -> track(from, asked, stored.row()))) {
+      shard.send(from, new Message.Overloaded(asked.id()));
+    }
+  }
+
+  private void track(NodeName from, Message.Track asked, Row row) {
+    Message refusal = shard.ring().refusal(from, asked);
+    if (refusal == null) {
+      changing.remove(asked.entry(), false);
+      Readers readers = remember(asked.entry(), Lifetimes.nextMillis(row, asked.nowMillis()));
+      if (!readers.nodes.contains(from)) {
+        readers.nodes.add(from);
+      }
+      makeRoom();
+    }
+    shard.send(from, refusal == null ? new Message.Tracked(asked.id()) : refusal);
+  }
+
+  void onStaged(EntryId id, Row before, Row after) {
+    boolean isFollowed = interests.isAnyPrefixWanted() && !interests.inChanges(id.key()).isEmpty();
+    if (!isFollowed && (tracked.isEmpty() || !tracked.containsKey(id))) {
+      return;
+    }
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    if (!before.context().covers(after.context())
+        || before.liveCount(nowMillis) != after.liveCount(nowMillis)) {
+      tell(id, after.latestTime(), onlyWriter(before, after));
+      if (!after.elements().isEmpty()) {
+        onChanging(id, false);
+      }
+      long expiryMillis = Lifetimes.nextMillis(after, nowMillis);
+      if (isFollowed && expiryMillis != Lifetimes.NEVER) {
+        Readers unused = remember(id, expiryMillis);
+        makeRoom();
+      }
+    } else if (isFollowed
+        && Lifetimes.endsExpired(before, after, nowMillis)
+        && shard.ring().heads(id)) {
+      // It had no alarm if it was written before its prefix was wanted.
+      tell(id, 0, null);
+    }
+  }
+
+  /**
+   * A write brings its elements together with their head, which tells for them all. Hints and
+   * repair may bring one alone, long after that head.
+   */
+  void onElementStaged(EntryId element, Row before, Row after) {
+    boolean isWanted =
+        (interests.isAnyPrefixWanted() && !interests.inChanges(element.key()).isEmpty())
+            || (!tracked.isEmpty() && tracked.containsKey(Key.of(element)));
+    if (isWanted && !before.context().covers(after.context())) {
+      onChanging(Key.of(element), true);
+    }
+  }
+
+  private void onChanging(EntryId key, boolean isUntold) {
+    if (changing.isEmpty()) {
+      shard.loop().execute(this::tellUntold);
+    }
+    changing.merge(key, isUntold, Boolean::logicalAnd);
+  }
+
+  private void tellUntold() {
+    changing.forEach(
+        (key, isUntold) -> {
+          if (isUntold) {
+            tell(key, 0, null);
+          }
+        });
+    changing.clear();
+  }
+
+  /**
+   * The request that has made one row of the other; null if more than one dot lies between them.
+   */
+  private static @Nullable RequestId onlyWriter(Row before, Row after) {
+    if (after.count() != 1) {
+      return null;
+    }
+    Sibling only = after.sibling(0);
+    return before.context().covers(after.context().before(only.dot())) ? only.request() : null;
+  }
+
+  private Readers remember(EntryId id, long expiryMillis) {
+    Readers readers = tracked.get(id);
+    if (readers == null) {
+      readers = new Readers();
+      tracked.put(id, readers);
+      freeBytes -= OVERHEAD_BYTES + id.key().length;
+    }
+    if (expiryMillis < (readers.alarm == null ? Lifetimes.NEVER : readers.alarm.atMillis())) {
+      cancelAlarm(readers);
+      readers.alarm = alarms.set(expiryMillis, id);
+    }
+    return readers;
+  }
+
+  private void cancelAlarm(Readers readers) {
+    if (readers.alarm != null) {
+      alarms.cancel(readers.alarm);
+    }
+  }
+
+  private void makeRoom() {
+    while (freeBytes < 0) {
+      tell(tracked.keySet().iterator().next(), 0, null);
+    }
+  }
+
+  /** Tells all whom it concerns, and forgets the key. */
+  private void tell(EntryId id, long time, @Nullable RequestId writer) {
+    SortedSet<NodeName> nodes = interests.inChanges(id.key());
+    Readers readers = tracked.remove(id);
+    if (readers != null) {
+      freeBytes += OVERHEAD_BYTES + id.key().length;
+      nodes.addAll(readers.nodes);
+      cancelAlarm(readers);
+    }
+    ClusterEvent changed = new ClusterEvent.Changed(id, time, writer);
+    nodes.forEach(node -> streams.tell(node, changed));
+  }
+
+  /** Keys may have moved away; their changes would not be seen here. */
+  void onRing() {
+    if (!reviewComes && !tracked.isEmpty()) {
+      reviewComes = true;
+      shard.loop().schedule(REVIEW_MILLIS, this::review);
+    }
+  }
+
+  private void review() {
+    reviewComes = false;
+    tracked.keySet().stream()
+        .filter(shard.ring()::isForeign)
+        .toList()
+        .forEach(id -> tell(id, 0, null));
+  }
+}

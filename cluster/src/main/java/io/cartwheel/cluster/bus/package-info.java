@@ -1,0 +1,16 @@
+/**
+ * What nodes tell each other for their clients: published messages, events of keys, and that what a
+ * client has read is out of date. While no client uses any of it, nothing is sent and no timer
+ * runs.
+ *
+ * <p>All of it travels in an {@code EventStream} from a shard to a node, once and in order, or is
+ * followed by word of a gap. Nodes say what they want to hear ({@code Interests}). The coordinator
+ * of a write tells its events ({@code KeyEvents}), the first owner that a key has expired ({@code
+ * Expiries}). Every owner tells of the changes that it stores ({@code TrackedKeys}), and who has
+ * asked ({@code TrackOperation}) makes one of them ({@code Changes}). Clients that block are called
+ * by the coordinator of their key ({@code BlockedClients}).
+ *
+ * <p>May import {@code replica}, {@code request}, {@code shard} and the floors below. Start with
+ * {@link io.cartwheel.cluster.bus.NodeBus}.
+ */
+package io.cartwheel.cluster.bus;

@@ -1,0 +1,134 @@
+package io.cartwheel.cluster.replica.count;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Count;
+import io.cartwheel.cluster.message.Message.Counted;
+import io.cartwheel.cluster.message.Message.Overloaded;
+import io.cartwheel.cluster.message.Message.RandomKey;
+import io.cartwheel.cluster.message.Message.RandomKeyFound;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The live keys of a node, in all its shards together: how many there are, and any one of them.
+ * Whichever shard is asked answers for the node.
+ */
+public final class LiveKeys {
+  /** The most searches for a random key at once; each may keep an I/O thread for milliseconds. */
+  public static final int MAX_SEARCHES = 16;
+
+  private final int partitions;
+  private final List<LiveCounts> counts;
+  private final Disk disk;
+  private final AtomicInteger searches = new AtomicInteger();
+
+  /**
+   * @param partitions how many the ring has
+   * @param counts of all shards
+   */
+  public LiveKeys(int partitions, List<LiveCounts> counts, Disk disk) {
+    this.partitions = partitions;
+    this.counts = List.copyOf(counts);
+    this.disk = disk;
+  }
+
+  /**
+   * The part of a shard that answers what it is asked.
+   *
+   * @param random draws keys
+   */
+  public ShardService part(Shard shard, SplittableRandom random) {
+    return new Answering(shard, random);
+  }
+
+  private final class Answering implements ShardService {
+    private final Shard shard;
+    private final SplittableRandom random;
+
+    Answering(Shard shard, SplittableRandom random) {
+      this.shard = shard;
+      this.random = random;
+    }
+
+    @Override
+    public boolean onMessage(NodeName from, Message message) {
+      if (message instanceof Count asked) {
+        onCount(from, asked);
+      } else if (message instanceof RandomKey asked) {
+        onRandomKey(from, asked);
+      } else {
+        return false;
+      }
+      return true;
+    }
+
+    private void onCount(NodeName from, Count asked) {
+      askShards(
+          ofShard -> ofShard.sum(asked.partitions(), nowMillis()),
+          all -> {
+            boolean isKnown = all.stream().allMatch(sum -> sum.live() >= 0);
+            long live = all.stream().mapToLong(LiveCounts.Sum::live).sum();
+            long expiring = all.stream().mapToLong(LiveCounts.Sum::expiring).sum();
+            shard.send(from, new Counted(asked.id(), isKnown ? live : -1, expiring));
+          });
+    }
+
+    /** Asks each shard's counts on their loop, and hands over all answers on this shard's. */
+    private <T> void askShards(Function<LiveCounts, T> question, Consumer<List<T>> then) {
+      List<T> answers = new ArrayList<>();
+      Consumer<T> onAnswer =
+          answer -> {
+            answers.add(answer);
+            if (answers.size() == counts.size()) {
+              then.accept(answers);
+            }
+          };
+      for (LiveCounts ofShard : counts) {
+        ofShard
+            .loop()
+            .execute(
+                () -> {
+                  T answer = question.apply(ofShard);
+                  shard.loop().execute(() -> onAnswer.accept(answer));
+                });
+      }
+    }
+
+    private void onRandomKey(NodeName from, RandomKey asked) {
+      if (searches.get() >= MAX_SEARCHES) {
+        disk.metrics().overloads.inc();
+        shard.send(from, new Overloaded(asked.id()));
+        return;
+      }
+      searches.incrementAndGet();
+      askShards(
+          ofShard -> ofShard.occupied(asked.partitions(), nowMillis()),
+          all -> search(from, asked.id(), all.stream().flatMap(List::stream).sorted().toList()));
+    }
+
+    /** Partitions without live keys are left out: they may hold any number of tombstones. */
+    private void search(NodeName from, long id, List<Integer> occupied) {
+      SplittableRandom draws = random.split();
+      LiveSearch search = new LiveSearch(disk, partitions, nowMillis());
+      disk.onIo(
+          () -> new RandomKeyFound(id, search.in(occupied, draws), occupied),
+          shard.loop(),
+          found -> {
+            searches.decrementAndGet();
+            shard.send(from, found);
+          });
+    }
+
+    private long nowMillis() {
+      return shard.hybrid().expiry().nowMillis();
+    }
+  }
+}

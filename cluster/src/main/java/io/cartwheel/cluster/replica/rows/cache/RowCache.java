@@ -1,0 +1,95 @@
+package io.cartwheel.cluster.replica.rows.cache;
+
+import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Committed rows: those that were used last in a {@link RecordCache}, and all but the values of
+ * others in a {@link VersionTable}. For one thread, except where noted.
+ */
+public final class RowCache {
+  /** One part in this many is for the versions of rows that were dropped. */
+  private static final int VERSIONS_SHARE = 3;
+
+  private final RecordCache records;
+
+  /**
+   * Gets each row that is dropped, or not kept in the first place: so it has the last state of all
+   * rows that are there and not among the records.
+   */
+  private final VersionTable versions;
+
+  /**
+   * @param maxBytes that it may take; 0 to keep nothing
+   * @param moreVersionBytes that it may take besides, for versions alone
+   */
+  public RowCache(long maxBytes, long moreVersionBytes) {
+    this.versions = new VersionTable(maxBytes / VERSIONS_SHARE + moreVersionBytes);
+    this.records = new RecordCache(maxBytes - maxBytes / VERSIONS_SHARE, this::keepVersions);
+  }
+
+  /** How many whole rows are here. */
+  public int size() {
+    return records.size();
+  }
+
+  /** As {@link RecordCache#takes(long)}. */
+  public boolean takes(long bytes) {
+    return records.takes(bytes);
+  }
+
+  /** As {@link RecordCache#expect}; from any thread. */
+  public void expect(List<? extends EntryId> ids, int from, int to) {
+    records.expect(ids, from, to);
+  }
+
+  public @Nullable StoredRow get(EntryId id) {
+    return records.get(id, RowCodec::decode);
+  }
+
+  /** The row without its values; null if nothing is known of it. */
+  public @Nullable StoredRow versions(EntryId id) {
+    StoredRow row = records.get(id, RowCodec::decodeVersions);
+    return row != null ? row : dropped(id);
+  }
+
+  /** The same for one that is not among the records; of one that is, it may be out of date. */
+  public @Nullable StoredRow dropped(EntryId id) {
+    return versions.get(RecordCache.mix(id.hash()), id);
+  }
+
+  /** As {@link RecordCache#tryLocalRead}; from any thread. */
+  public @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
+    byte[] row = records.tryLocalRead(id, shown);
+    return row == null ? null : RowCodec.decode(row);
+  }
+
+  /** As {@link RecordCache#put}, for a row that {@link RowCodec} has encoded. */
+  public void put(EntryId id, long turn, byte[] from, int at, int length) {
+    records.put(id, turn, from, at, length);
+    if (!records.takes(id, length)) {
+      versions.put(RecordCache.mix(id.hash()), id, from, at, length);
+    }
+  }
+
+  /** Nothing is known of it any more. */
+  public void forget(ElementId id) {
+    records.remove(id);
+    versions.remove(RecordCache.mix(id.hash()), id);
+  }
+
+  private void keepVersions(byte[] page, int at) {
+    versions.put(
+        CachedRecord.hash(page, at),
+        page,
+        CachedRecord.keyAt(at),
+        CachedRecord.keyBytes(page, at),
+        CachedRecord.elementBytes(page, at),
+        CachedRecord.rowAt(page, at),
+        CachedRecord.rowBytes(page, at));
+  }
+}

@@ -1,0 +1,264 @@
+package io.cartwheel.cluster.replica.rows.cache;
+
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StoredRow;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known of rows without their values: enough to overwrite one that is no longer on the
+ * heap, and a fraction of its size. So a write seldom has to read the engine. Of elements it takes
+ * those that are {@linkplain Element#isPlain plain}.
+ *
+ * <p>A row goes to the emptier of two small buckets, so that all fill evenly and a table that is
+ * large enough for all rows loses next to none (Azar, Broder, Karlin and Upfal, "Balanced
+ * Allocations", 1994). From a full bucket the first rows go. A search reads the directory, which
+ * usually is one line of the processor's cache, and then one record.
+ *
+ * <p>An id is known by a hash of its own, beside the one that finds its buckets: together about 80
+ * bits, so that even of a billion rows no two are mistaken for each other. For one thread.
+ *
+ * <pre>
+ * bucket     number of records (1 byte), their bytes (2), directory, free bytes,
+ *            records from the end backwards
+ * directory  for each record: highest byte of the hash, length of the versions (1)
+ * record     the other bytes of the hash (7), versions as in {@link VersionFormat}
+ * </pre>
+ */
+final class VersionTable {
+  private static final int BUCKET_BYTES = 512;
+  private static final int USED_AT = 1;
+  private static final int DIRECTORY_AT = 3;
+  private static final int ENTRY_BYTES = 2;
+  private static final int HASH_BYTES = 7;
+  private static final int HASH_BITS = HASH_BYTES * Byte.SIZE;
+  private static final int MAX_VERSION_BYTES = 255;
+
+  /** They are allocated one by one, when they are first needed. */
+  private static final int PART_BUCKETS = 2_048;
+
+  /** Independent of the hash that places keys. */
+  private static final Hasher64 HASHER = Hashing.xxh3_64(1);
+
+  private static final Hasher64 ELEMENT_HASHER = Hashing.xxh3_64(2);
+
+  private static final VarHandle SHORTS =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final int buckets;
+  private final byte[][] parts;
+  private final VersionFormat format = new VersionFormat();
+  private final ByteWriter writer = new ByteWriter();
+
+  /**
+   * @param maxBytes that it may take; 0 to keep nothing
+   */
+  VersionTable(long maxBytes) {
+    this.buckets = (int) Math.min(maxBytes / BUCKET_BYTES, Integer.MAX_VALUE);
+    this.parts = new byte[(int) (((long) buckets + PART_BUCKETS - 1) / PART_BUCKETS)][];
+  }
+
+  /**
+   * The row without its values, null if nothing is known of it.
+   *
+   * @param idHash a hash of the id, whose halves find the buckets
+   */
+  @Nullable StoredRow get(long idHash, EntryId id) {
+    if (!takes(id)) {
+      return null;
+    }
+    long hash = hashOf(id);
+    StoredRow row = get(indexOf(idHash), hash);
+    return row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
+  }
+
+  private @Nullable StoredRow get(int bucket, long hash) {
+    return parts[bucket / PART_BUCKETS] == null ? null : bucketAt(bucket).get(hash);
+  }
+
+  /**
+   * Keeps what is known of a row in place of what was.
+   *
+   * @param idHash as for {@link #get}
+   * @param bytes has the whole row, as {@link RowCodec} has encoded it
+   * @param at where it begins there
+   * @param length how long it is
+   */
+  void put(long idHash, EntryId id, byte[] bytes, int at, int length) {
+    if (takes(id)) {
+      put(idHash, hashOf(id), id instanceof ElementId, bytes, at, length);
+    }
+  }
+
+  /**
+   * The same for an id that lies in the array too.
+   *
+   * @param keyAt where the key begins, which the element follows
+   */
+  void put(
+      long idHash, byte[] bytes, int keyAt, int keyBytes, int elementBytes, int at, int length) {
+    int elementAt = keyAt + keyBytes;
+    if (takes(bytes, elementAt, elementBytes)) {
+      long hash =
+          HASHER.hashBytesToLong(bytes, keyAt, keyBytes) + hashOf(bytes, elementAt, elementBytes);
+      put(idHash, hash, elementBytes > 0, bytes, at, length);
+    }
+  }
+
+  /** Nothing is known of a row any more. */
+  void remove(long idHash, EntryId id) {
+    if (takes(id)) {
+      bucketAt(indexOf(idHash)).remove(hashOf(id));
+      bucketAt(indexOf(idHash >>> Integer.SIZE)).remove(hashOf(id));
+    }
+  }
+
+  private boolean takes(EntryId id) {
+    return takes(id.element(), 0, id.element().length);
+  }
+
+  /** Not the elements of queues: one would push out all keys. */
+  private boolean takes(byte[] bytes, int elementAt, int elementBytes) {
+    return buckets > 0 && (elementBytes == 0 || ElementKind.isOverwrittenByName(bytes[elementAt]));
+  }
+
+  private static long hashOf(EntryId id) {
+    return HASHER.hashBytesToLong(id.key()) + hashOf(id.element(), 0, id.element().length);
+  }
+
+  private static long hashOf(byte[] bytes, int elementAt, int elementBytes) {
+    return elementBytes == 0 ? 0 : ELEMENT_HASHER.hashBytesToLong(bytes, elementAt, elementBytes);
+  }
+
+  private void put(long idHash, long hash, boolean isElement, byte[] bytes, int rowAt, int length) {
+    Bucket one = bucketAt(indexOf(idHash));
+    Bucket other = bucketAt(indexOf(idHash >>> Integer.SIZE));
+    one.remove(hash);
+    other.remove(hash);
+    if (isElement && !Element.isPlain(RowCodec.decode(bytes, rowAt, length).row())) {
+      return;
+    }
+    writer.clear();
+    format.write(writer, RowCodec.decodeVersions(bytes, rowAt, length));
+    if (writer.size() <= MAX_VERSION_BYTES) {
+      (other.freeBytes() > one.freeBytes() ? other : one).add(hash, writer.buffer(), writer.size());
+    }
+  }
+
+  /** The bucket that the lower half of these bits stands for. */
+  private int indexOf(long bits) {
+    return (int) (((bits & 0xffffffffL) * buckets) >>> Integer.SIZE);
+  }
+
+  private Bucket bucketAt(int bucket) {
+    int index = bucket / PART_BUCKETS;
+    if (parts[index] == null) {
+      int held = Math.min(PART_BUCKETS, buckets - index * PART_BUCKETS);
+      parts[index] = new byte[held * BUCKET_BYTES];
+    }
+    return new Bucket(parts[index], bucket % PART_BUCKETS * BUCKET_BYTES);
+  }
+
+  /** A view of the bytes of one bucket; zeros are an empty one. */
+  private final class Bucket {
+    private final byte[] part;
+    private final int start;
+
+    /** Where the record begins that {@link #find} has found. */
+    private int foundAt;
+
+    Bucket(byte[] part, int start) {
+      this.part = part;
+      this.start = start;
+    }
+
+    @Nullable StoredRow get(long hash) {
+      int index = find(hash);
+      return index < 0 ? null : format.read(part, foundAt + HASH_BYTES, versionBytes(index));
+    }
+
+    /** Adds a record whose hash is not here, and removes as many of the first as it takes. */
+    void add(long hash, byte[] versions, int length) {
+      while (freeBytes() < ENTRY_BYTES + HASH_BYTES + length) {
+        remove(0, end() - HASH_BYTES - versionBytes(0));
+      }
+      int entry = entryAt(count());
+      part[entry] = (byte) (hash >>> HASH_BITS);
+      part[entry + 1] = (byte) length;
+      resize(1, HASH_BYTES + length);
+      int at = end() - usedBytes();
+      // In this order: the versions take the place of the eighth byte.
+      LONGS.set(part, at, hash);
+      System.arraycopy(versions, 0, part, at + HASH_BYTES, length);
+    }
+
+    void remove(long hash) {
+      int index = find(hash);
+      if (index >= 0) {
+        remove(index, foundAt);
+      }
+    }
+
+    private void remove(int index, int at) {
+      int length = HASH_BYTES + versionBytes(index);
+      int lowest = end() - usedBytes();
+      System.arraycopy(part, lowest, part, lowest + length, at - lowest);
+      int next = entryAt(index + 1);
+      System.arraycopy(part, next, part, entryAt(index), entryAt(count()) - next);
+      resize(-1, -length);
+    }
+
+    /** Which record has this hash, -1 if none. */
+    private int find(long hash) {
+      foundAt = end();
+      for (int i = 0; i < count(); i++) {
+        foundAt -= HASH_BYTES + versionBytes(i);
+        if (part[entryAt(i)] == (byte) (hash >>> HASH_BITS)
+            && ((long) LONGS.get(part, foundAt) ^ hash) << (Long.SIZE - HASH_BITS) == 0) {
+          return i;
+        }
+      }
+      return -1;
+    }
+
+    int freeBytes() {
+      return end() - usedBytes() - entryAt(count());
+    }
+
+    private void resize(int byRecords, int byBytes) {
+      part[start] = (byte) (count() + byRecords);
+      SHORTS.set(part, start + USED_AT, (short) (usedBytes() + byBytes));
+    }
+
+    private int count() {
+      return part[start];
+    }
+
+    private int usedBytes() {
+      return (short) SHORTS.get(part, start + USED_AT);
+    }
+
+    private int entryAt(int index) {
+      return start + DIRECTORY_AT + index * ENTRY_BYTES;
+    }
+
+    private int versionBytes(int index) {
+      return part[entryAt(index) + 1] & 0xff;
+    }
+
+    private int end() {
+      return start + BUCKET_BYTES;
+    }
+  }
+}

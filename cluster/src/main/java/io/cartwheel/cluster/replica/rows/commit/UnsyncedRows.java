@@ -1,0 +1,125 @@
+package io.cartwheel.cluster.replica.rows.commit;
+
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.EntryId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits of a shard that must be on the disk before anybody hears of them. The loop goes on while
+ * they are being synced: what it commits meanwhile waits for the next sync, which so serves many
+ * turns. On the shard's loop only.
+ *
+ * <p>If the disk breaks, nobody hears anything.
+ */
+final class UnsyncedRows {
+  /**
+   * @param number as {@link Disk#commit} has returned it
+   * @param turn of the {@link RowTable}
+   * @param sinceNanos by the machine's clock
+   * @param waiting what to run once it is on the disk
+   */
+  private record Commit(
+      long number, long turn, long sinceNanos, List<EntryId> rows, List<Runnable> waiting) {}
+
+  /** A sound disk takes less. */
+  private static final long SLOW_NANOS = 100_000_000;
+
+  private final EventLoop loop;
+  private final Disk disk;
+  private final Runnable onFewer;
+  private final ArrayDeque<Commit> commits = new ArrayDeque<>();
+
+  /** The last of these commits that has changed each row. */
+  private final Map<EntryId, Commit> byRow = new HashMap<>();
+
+  private boolean syncing;
+
+  /**
+   * @param onFewer run when commits have reached the disk, before anybody else hears of it
+   */
+  UnsyncedRows(EventLoop loop, Disk disk, Runnable onFewer) {
+    this.loop = loop;
+    this.disk = disk;
+    this.onFewer = onFewer;
+  }
+
+  /** Runs what waits for a commit, and for those before it, once they are on the disk. */
+  void add(long number, long turn, List<RowTable.Staged> changed, List<Runnable> waiting) {
+    List<EntryId> rows = new ArrayList<>(changed.size());
+    Commit commit = new Commit(number, turn, disk.nanos(), rows, waiting);
+    for (RowTable.Staged row : changed) {
+      rows.add(row.id());
+      byRow.put(row.id(), commit);
+    }
+    commits.add(commit);
+    sync();
+  }
+
+  /** Runs a task once the row is on the disk; returns false if there is nothing to wait for. */
+  boolean await(EntryId id, Runnable task) {
+    @Nullable Commit commit = byRow.isEmpty() ? null : byRow.get(id);
+    if (commit == null) {
+      return false;
+    }
+    commit.waiting.add(task);
+    return true;
+  }
+
+  boolean isEmpty() {
+    return commits.isEmpty();
+  }
+
+  /** The turn of the first of these commits; {@link Long#MAX_VALUE} if there is none. */
+  long firstTurn() {
+    Commit first = commits.peek();
+    return first == null ? Long.MAX_VALUE : first.turn;
+  }
+
+  /** Whether one of these commits has changed the row. */
+  boolean has(EntryId id) {
+    return !byRow.isEmpty() && byRow.containsKey(id);
+  }
+
+  /** Whether the disk takes so long that whoever waits for it must be patient. */
+  boolean isDiskSlow() {
+    Commit first = commits.peek();
+    return first != null && disk.nanos() - first.sinceNanos > SLOW_NANOS;
+  }
+
+  /** Runs a task once all commits so far are on the disk that have to be. */
+  void awaitAll(Runnable task) {
+    Commit last = commits.peekLast();
+    if (last == null) {
+      task.run();
+    } else {
+      last.waiting.add(task);
+    }
+  }
+
+  private void sync() {
+    if (!syncing && !commits.isEmpty()) {
+      syncing = true;
+      disk.afterSync(loop, this::onSynced);
+    }
+  }
+
+  private void onSynced() {
+    syncing = false;
+    for (Commit first = commits.peek();
+        first != null && disk.isSynced(first.number);
+        first = commits.peek()) {
+      Commit synced = commits.remove();
+      synced.rows.forEach(id -> byRow.remove(id, synced));
+      loop.atTurnEnd(Phase.RELEASE, () -> synced.waiting.forEach(Runnable::run));
+    }
+    onFewer.run();
+    sync();
+  }
+}

@@ -1,0 +1,434 @@
+package io.cartwheel.cluster.replica.rows.disk;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.RowCodec;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageException;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.UnavailableException;
+import io.cartwheel.storage.WriteBatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of all shards in the node's one storage engine, and the threads that may wait for it.
+ * Measures what it does. The first failure breaks it for good: it tells the node, which stops. From
+ * then on it commits nothing and answers nothing, because nobody can tell what the disk kept. Safe
+ * for use by all threads.
+ */
+public final class Disk {
+  /** After this many rows a walk lets other work have its thread. */
+  private static final int ROWS_PER_SLICE = 4_096;
+
+  /** Or after keys of this many bytes, which the caller may be collecting. */
+  private static final int KEY_BYTES_PER_SLICE = 1 << 20;
+
+  /** An engine that could not be reached is not asked for the same again any sooner. */
+  private static final long AGAIN_MILLIS = 200;
+
+  private final StorageEngine engine;
+  private final Executor io;
+  private final Executor readers;
+  private final Clock clock;
+  private final StorageMetrics metrics;
+  private final Consumer<StorageException> onBroken;
+  private final SharedSync shared;
+  private final AtomicBoolean broken = new AtomicBoolean();
+
+  /** Numbers the commits; those up to {@link #syncedUpTo} are on the disk. */
+  private final AtomicLong commits = new AtomicLong();
+
+  private final AtomicLong syncedUpTo = new AtomicLong();
+
+  private final RefusedBatches refused = new RefusedBatches();
+
+  private volatile long lastProgressNanos;
+  private volatile LongConsumer onCommitted = bytes -> {};
+
+  /** What {@link StorageEngine#progress} said when a batch was last refused. */
+  private final AtomicLong progress = new AtomicLong();
+
+  /** The last commit with a row that must be on the disk within a second. */
+  private final AtomicLong lastToSync = new AtomicLong();
+
+  /**
+   * @param engine with the tables of {@link NodeStore}
+   * @param io runs what may wait for the disk; needs more threads than there are shards, because
+   *     each shard may have a long walk under way. A task that throws has broken an invariant. The
+   *     owner stops it before closing the engine
+   * @param readers runs reads of short rows, if the engine has {@linkplain
+   *     StorageEngine#readThreads a use for more threads}; stopped like {@code io}
+   * @param onBroken stops the process; called once, on any thread
+   */
+  public Disk(
+      StorageEngine engine,
+      Executor io,
+      Executor readers,
+      Clock clock,
+      StorageMetrics metrics,
+      Consumer<StorageException> onBroken) {
+    this.engine = engine;
+    this.io = io;
+    this.readers = readers;
+    this.clock = clock;
+    this.metrics = metrics;
+    this.onBroken = onBroken;
+    this.lastProgressNanos = clock.monotonicNanos();
+    this.shared = new SharedSync(io, this::sync);
+  }
+
+  /** Sets who is told the size of each committed batch, on the loop that commits it. */
+  public void listen(LongConsumer listener) {
+    onCommitted = listener;
+  }
+
+  public boolean isBroken() {
+    return broken.get();
+  }
+
+  /** Breaks the disk: what it holds can no longer be relied on. */
+  public void fail(StorageException failure) {
+    if (broken.compareAndSet(false, true)) {
+      onBroken.accept(failure);
+    }
+  }
+
+  public StorageMetrics metrics() {
+    return metrics;
+  }
+
+  public long nanos() {
+    return clock.monotonicNanos();
+  }
+
+  /** The stored row, or null if only the disk knows it or the disk is broken. */
+  public @Nullable StoredRow getIfWarm(EntryId id) {
+    if (isBroken()) {
+      return null;
+    }
+    try {
+      byte[] stored = engine.getIfWarm(NodeStore.ROWS, StorageKey.bytesOf(id));
+      return stored == StorageEngine.COLD ? null : decode(stored);
+    } catch (StorageException failure) {
+      fail(failure);
+      return null;
+    }
+  }
+
+  /**
+   * The stored row; may wait for the disk, so on an I/O thread only.
+   *
+   * @throws StorageException for whoever runs {@link #onIo} to handle
+   */
+  public StoredRow get(EntryId id) {
+    return decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
+  }
+
+  /**
+   * @param stored null if there is no row
+   * @throws StorageException if the row is damaged
+   */
+  public static StoredRow decode(byte @Nullable [] stored) {
+    try {
+      return stored == null ? StoredRow.ABSENT : RowCodec.decode(stored);
+    } catch (MalformedException damaged) {
+      throw new StorageException(
+          "the data directory is damaged, or of a later format: " + damaged.getMessage(), damaged);
+    }
+  }
+
+  /**
+   * The entry that is stored under a key.
+   *
+   * @throws StorageException if no entry can have this key
+   */
+  public static EntryId entryAt(byte[] place) {
+    EntryId entry = StorageKey.entryAt(place);
+    if (entry == null) {
+      throw new StorageException(
+          "the data directory is damaged, or of a later format: a row's key of "
+              + place.length
+              + " bytes");
+    }
+    return entry;
+  }
+
+  /** About how many bytes all rows take; may wait for the disk. */
+  public long rowBytes() {
+    return engine.approximateSizeBytes(NodeStore.ROWS, null, null);
+  }
+
+  /**
+   * Runs {@code work} on an I/O thread, and then {@code then} with its result on {@code loop}. If
+   * the disk is broken, or breaks meanwhile, {@code then} is not called. Where the engine cannot be
+   * reached, the work is run again from its beginning, until it can.
+   */
+  public <T> void onIo(DiskWork<T> work, EventLoop loop, Consumer<T> then) {
+    on(io, work, loop, then);
+  }
+
+  /** The same on one of the {@link #readThreads}, where it holds up no sync and no walk. */
+  public <T> void onReader(DiskWork<T> work, EventLoop loop, Consumer<T> then) {
+    on(readers, work, loop, then);
+  }
+
+  /** As {@link StorageEngine#readThreads}. */
+  public int readThreads() {
+    return engine.readThreads();
+  }
+
+  private <T> void on(Executor threads, DiskWork<T> work, EventLoop loop, Consumer<T> then) {
+    threads.execute(
+        () -> {
+          if (isBroken()) {
+            return;
+          }
+          T result;
+          try {
+            result = work.run();
+          } catch (UnavailableException away) {
+            // Others need this thread meanwhile: the log is synced by one of them.
+            loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
+            return;
+          } catch (StorageException failure) {
+            fail(failure);
+            return;
+          }
+          loop.execute(
+              () -> {
+                if (!isBroken()) {
+                  then.accept(result);
+                }
+              });
+        });
+  }
+
+  /**
+   * Work that may wait for the disk, and fail with it. After an {@link UnavailableException} it may
+   * be run again: a walk that it does not begin itself goes on from where it was.
+   */
+  public interface DiskWork<T> {
+    T run();
+  }
+
+  /**
+   * A snapshot of the rows in a range, as of now. Creating it does not wait for the disk; walking
+   * it does.
+   */
+  public StorageIterator snapshot(StorageKey from, StorageKey to) {
+    return engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes());
+  }
+
+  /**
+   * A page of an index, null if there is none; {@link StorageEngine#COLD} if only the disk knows,
+   * or it is broken.
+   */
+  public byte @Nullable [] pageIfWarm(byte[] place) {
+    try {
+      return isBroken() ? StorageEngine.COLD : engine.getIfWarm(NodeStore.PAGES, place);
+    } catch (StorageException failure) {
+      fail(failure);
+      return StorageEngine.COLD;
+    }
+  }
+
+  /** The same on an I/O thread, which may wait for the disk. */
+  public byte @Nullable [] page(byte[] place) {
+    return engine.get(NodeStore.PAGES, place);
+  }
+
+  /** Like {@link #snapshot}, for pages. */
+  public StorageIterator snapshotOfPages(byte[] from, byte[] to) {
+    return engine.iterate(NodeStore.PAGES, from, to);
+  }
+
+  /** Like {@link #snapshot}, for the expiry index. */
+  public StorageIterator snapshotOfExpiries(byte[] from, byte[] to) {
+    return engine.iterate(NodeStore.EXPIRIES, from, to);
+  }
+
+  /** Like {@link #snapshot}, for all hints. */
+  public StorageIterator snapshotOfHints() {
+    return engine.iterate(NodeStore.HINTS, null, null);
+  }
+
+  /** Walks a snapshot on an I/O thread; the snapshot is taken when the walk begins. */
+  public <T> void walk(
+      StorageKey from,
+      StorageKey to,
+      Function<StorageIterator, T> walker,
+      EventLoop loop,
+      Consumer<T> then) {
+    onIo(
+        () -> {
+          try (StorageIterator rows = snapshot(from, to)) {
+            return walker.apply(rows);
+          }
+        },
+        loop,
+        then);
+  }
+
+  /**
+   * Hands all rows of a snapshot to {@code each} on I/O threads, and closes it. Lets other work
+   * have the threads between slices.
+   *
+   * @param afterSlice called on the loop after each slice; the walk goes on when it runs its
+   *     argument
+   * @param then runs on the loop
+   */
+  public void walkAll(
+      StorageIterator snapshot,
+      BiConsumer<EntryId, Row> each,
+      EventLoop loop,
+      Consumer<Runnable> afterSlice,
+      Runnable then) {
+    Consumer<Boolean> onSlice =
+        more ->
+            afterSlice.accept(more ? () -> walkAll(snapshot, each, loop, afterSlice, then) : then);
+    onIo(() -> walkSlice(snapshot, each), loop, onSlice);
+  }
+
+  /** Returns whether there is more; closes the snapshot at its end. */
+  private static boolean walkSlice(StorageIterator snapshot, BiConsumer<EntryId, Row> each) {
+    long keyBytes = 0;
+    for (int i = 0; i < ROWS_PER_SLICE && keyBytes < KEY_BYTES_PER_SLICE; i++) {
+      if (!snapshot.next()) {
+        snapshot.close();
+        return false;
+      }
+      byte[] key = snapshot.key();
+      keyBytes += key.length;
+      each.accept(entryAt(key), decode(snapshot.value()).row());
+    }
+    return true;
+  }
+
+  public WriteBatch newBatch() {
+    return engine.newBatch();
+  }
+
+  /** What {@link #commit} returns if the disk is broken and nothing is known of the batch. */
+  public static final long BROKEN = -1;
+
+  /** What {@link #commit} returns if the engine takes no writes now; nothing was written. */
+  public static final long STALLED = -2;
+
+  /** What {@link #commit} returns if other batches have waited for longer; nothing was written. */
+  public static final long QUEUED = -3;
+
+  /**
+   * Writes a batch; on a loop. Waits neither for the disk nor for the engine's background work.
+   * Batches that the engine has not taken come in the order of their first attempts: where it takes
+   * little at a time, a shard would else find others before it again and again.
+   *
+   * @param batch after {@link #STALLED} or {@link #QUEUED} to be tried again until it is taken; it
+   *     may have grown
+   * @param toSync whether the batch holds a row that must be on the disk within a second
+   * @return the number of this commit, {@link #BROKEN}, {@link #STALLED}, or {@link #QUEUED}
+   */
+  public long commit(WriteBatch batch, boolean toSync) {
+    if (isBroken()) {
+      return BROKEN;
+    }
+    WriteBatch first = refused.first();
+    if (first != null && first != batch) {
+      refused.add(batch);
+      return QUEUED;
+    }
+    long begun = clock.monotonicNanos();
+    int rows = batch.size();
+    int bytes = batch.end();
+    try {
+      if (!engine.tryWrite(batch, Durability.BUFFERED)) {
+        long now = engine.progress();
+        if (progress.getAndSet(now) != now) {
+          lastProgressNanos = begun;
+        }
+        refused.add(batch);
+        return STALLED;
+      }
+    } catch (StorageException failure) {
+      fail(failure);
+      return BROKEN;
+    }
+    if (first != null) {
+      refused.removeFirst();
+    }
+    lastProgressNanos = begun;
+    metrics.commitMicros.update(microsSince(begun));
+    metrics.commitRows.update(rows);
+    onCommitted.accept(bytes);
+    long number = commits.incrementAndGet();
+    if (toSync) {
+      lastToSync.accumulateAndGet(number, Math::max);
+    }
+    return number;
+  }
+
+  /** When the engine last took a batch, of whatever shard, or came nearer to taking one. */
+  public long lastProgressNanos() {
+    return lastProgressNanos;
+  }
+
+  /** Whether a commit is on the disk by now. */
+  public boolean isSynced(long commit) {
+    return commit <= syncedUpTo.get();
+  }
+
+  /** Whether a row is waiting that must be on the disk within a second. */
+  boolean isSyncDue() {
+    return lastToSync.get() > syncedUpTo.get();
+  }
+
+  /** As {@link SharedSync#await}. */
+  public void afterSync(EventLoop loop, Runnable then) {
+    shared.await(
+        loop,
+        () -> {
+          if (!isBroken()) {
+            then.run();
+          }
+        });
+  }
+
+  /**
+   * Brings everything that was committed before to the disk.
+   *
+   * @return false if the disk is broken
+   */
+  public boolean sync() {
+    if (isBroken()) {
+      return false;
+    }
+    long committed = commits.get();
+    long begun = clock.monotonicNanos();
+    try {
+      engine.sync();
+    } catch (StorageException failure) {
+      fail(failure);
+      return false;
+    }
+    metrics.syncMicros.update(microsSince(begun));
+    syncedUpTo.accumulateAndGet(committed, Math::max);
+    return true;
+  }
+
+  public long microsSince(long begunNanos) {
+    return TimeUnit.NANOSECONDS.toMicros(clock.monotonicNanos() - begunNanos);
+  }
+}

@@ -1,0 +1,112 @@
+package io.cartwheel.cluster.replica.rows.disk;
+
+import static io.cartwheel.cluster.metric.Metric.Unit.BYTES;
+import static io.cartwheel.cluster.metric.Metric.Unit.MICROSECONDS;
+import static io.cartwheel.cluster.metric.Metric.counter;
+import static io.cartwheel.cluster.metric.Metric.gauge;
+import static io.cartwheel.cluster.metric.Metric.histogram;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.metric.Metric;
+import io.cartwheel.storage.StorageEngine;
+import java.util.List;
+
+/** The metrics of a node's storage. Safe for use by all threads. */
+public final class StorageMetrics {
+  /** One in this many reads that stay on the loop is timed: the clock costs as much as the read. */
+  public static final int READS_PER_SAMPLE = 64;
+
+  private static final String UNREACHABLE = "storage.unreachable";
+
+  public static final List<Metric> ALL =
+      List.of(
+          histogram(
+                  "storage.read",
+                  "time to read a row that is in the engine's cache; some reads only")
+              .in(MICROSECONDS),
+          histogram(
+                  "storage.read.cold",
+                  "time to read a row that is not in the engine's cache, including the wait"
+                      + " for a thread")
+              .in(MICROSECONDS),
+          gauge(
+              "storage.waiting", "requests that wait for a row that is not in the engine's cache"),
+          histogram("storage.commit", "time to commit a batch, as durably as its keyspaces ask")
+              .in(MICROSECONDS),
+          histogram("storage.commit.rows", "rows in a batch"),
+          histogram("storage.sync", "time to sync everything written").in(MICROSECONDS),
+          counter(
+              "storage.stalls",
+              "times that a shard began to refuse writes because its engine took none"),
+          gauge(
+              "storage.stalled",
+              "shards that refuse writes now because their engine takes none; if all do"
+                  + " for long, clients get -BUSY"),
+          gauge(
+              UNREACHABLE,
+              "1 while the engine's database cannot be reached, and rows stay in the log"),
+          counter(
+              "storage.overloads", "peers' requests refused because too many were already waiting"),
+          gauge(FreeSpace.FREE, "space left on the disk; -1 until it is known").in(BYTES),
+          gauge(
+              FreeSpace.LOW,
+              "1 while less space is left than node.min-free-disk or a compaction needs,"
+                  + " else 0"),
+          gauge(Reclaimer.RECLAIMABLE, "about how much a compaction would free, at the last check")
+              .in(BYTES),
+          gauge(Reclaimer.COMPACTING, "1 while a compaction runs or has been asked for, else 0"),
+          counter(Reclaimer.COMPACTIONS, "compactions completed, automatic or by RING COMPACT"),
+          counter(
+              "storage.disk.refused",
+              "peers' rows refused because the disk was low on space; other nodes keep"
+                  + " them for this one"),
+          counter("storage.merges.old", "peers' rows refused because they came too late"),
+          counter(
+              "storage.context.cut",
+              "entries cut from the contexts of rows to keep to version.vector-limit"),
+          counter(
+              "storage.context.cut.young",
+              "entries cut from contexts although they were younger than tombstone.grace"),
+          gauge("hints.pending", "rows kept for nodes that missed them"),
+          gauge("hints.bytes", "about how much the rows take that are kept for other nodes")
+              .in(BYTES),
+          counter("hints.delivered", "hints that are done with: their nodes have the row on disk"),
+          counter(
+              "hints.dropped",
+              "hints given up because of hints.max-bytes, hints.max-age, or RING HINTS DROP"));
+
+  public final Histogram readMicros;
+  public final Histogram coldReadMicros;
+  public final Counter waiting;
+  final Histogram commitMicros;
+  final Histogram commitRows;
+  final Histogram syncMicros;
+  public final Counter stalls;
+  public final Counter stalled;
+  public final Counter overloads;
+  public final Counter noSpace;
+  public final Counter oldMerges;
+  public final Counter cutEntries;
+  public final Counter cutYoungEntries;
+
+  public StorageMetrics(MetricRegistry registry, StorageEngine engine) {
+    registry.register(
+        UNREACHABLE, (Gauge<Long>) () -> engine.gauges().getOrDefault("unavailable", 0L));
+    readMicros = registry.histogram("storage.read");
+    coldReadMicros = registry.histogram("storage.read.cold");
+    waiting = registry.counter("storage.waiting");
+    commitMicros = registry.histogram("storage.commit");
+    commitRows = registry.histogram("storage.commit.rows");
+    syncMicros = registry.histogram("storage.sync");
+    stalls = registry.counter("storage.stalls");
+    stalled = registry.counter("storage.stalled");
+    overloads = registry.counter("storage.overloads");
+    noSpace = registry.counter("storage.disk.refused");
+    oldMerges = registry.counter("storage.merges.old");
+    cutEntries = registry.counter("storage.context.cut");
+    cutYoungEntries = registry.counter("storage.context.cut.young");
+  }
+}

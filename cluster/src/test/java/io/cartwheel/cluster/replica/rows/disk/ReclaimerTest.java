@@ -1,0 +1,222 @@
+package io.cartwheel.cluster.replica.rows.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.cluster.kit.FakeEventLoop;
+import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.storage.Compaction;
+import io.cartwheel.storage.DiskFullException;
+import io.cartwheel.storage.DiskUsage;
+import io.cartwheel.storage.Durability;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
+import io.cartwheel.storage.WriteBatch;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ReclaimerTest {
+  private static final long MB = 1 << 20;
+  private static final long IO_MILLIS = 100;
+
+  private final SimulatedTime time = new SimulatedTime(1);
+  private final FakeEventLoop loop = time.newLoop();
+  private final MetricRegistry metrics = new MetricRegistry();
+  private final Engine engine = new Engine();
+  private long freeBytes = 100_000 * MB;
+  private FreeSpace space;
+  private Reclaimer reclaimer;
+
+  @BeforeEach
+  void start() {
+    Executor io = task -> loop.schedule(IO_MILLIS, task);
+    DiskSpace disk = () -> new DiskSpace.Reading(freeBytes, 10 * MB);
+    space = new FreeSpace(disk.leaving(engine::compactionRoomBytes), () -> 0, io, loop, metrics);
+    reclaimer = new Reclaimer(engine, space, io, loop, time, metrics);
+    space.start();
+    pass(10);
+  }
+
+  @Test
+  void anIdleNodeCompactsSoonAfterDeletes_andThenRests() {
+    delete(200);
+    pass(6);
+    assertEquals(0, engine.garbageBytes);
+    pass(10);
+    int flushes = engine.flushes;
+    pass(600);
+    assertEquals(1, compactions());
+    assertEquals(flushes, engine.flushes);
+  }
+
+  @Test
+  void underWritesItTakesMoreGarbage_andPausesBetweenSteps() {
+    delete(200);
+    writeFor(130);
+    assertEquals(0, compactions());
+    delete(400);
+    writeFor(70);
+    assertEquals(1, compactions());
+    assertTrue(engine.stepMillis.get(1) - engine.stepMillis.get(0) >= 2 * IO_MILLIS);
+  }
+
+  @Test
+  void aLowDiskIsCompactedForLittleGain_alsoIfTheFlushFindsNoRoom() {
+    delete(50);
+    pass(120);
+    assertEquals(0, compactions());
+    freeBytes = 0;
+    engine.isFlushRefused = true;
+    delete(1);
+    pass(5);
+    assertEquals(1, compactions());
+  }
+
+  @Test
+  void fruitlessCompactionsBackOff_butNewDeletesAreNotHeldUp() {
+    engine.stuckBytes = 300 * MB;
+    delete(300);
+    pass(3_600);
+    long fruitless = compactions();
+    assertTrue(fruitless > 2 && fruitless < 12, "" + fruitless);
+    delete(300);
+    pass(6);
+    assertEquals(fruitless + 1, compactions());
+  }
+
+  @Test
+  void aRequestCompactsWhateverTheEstimate_alsoDuringAnotherCompaction() {
+    reclaimer.compact();
+    assertEquals(1, metrics.getGauges().get(Reclaimer.COMPACTING).getValue());
+    assertTrue(time.runUntil(() -> !engine.stepMillis.isEmpty(), 1_000));
+    reclaimer.compact();
+    pass(3);
+    assertEquals(2, compactions());
+    assertEquals(0, metrics.getGauges().get(Reclaimer.COMPACTING).getValue());
+  }
+
+  @Test
+  void theEnginesRoomIsKeptFree_andABurstIsNoticedBeforeTheNextSecond() {
+    engine.budgetBytes = 100 * MB;
+    freeBytes = 180 * MB;
+    pass(2);
+    assertFalse(space.isLow());
+    int flushes = engine.flushes;
+    freeBytes = 90 * MB;
+    space.onWritten(90 * MB);
+    time.advanceMillis(3 * IO_MILLIS);
+    assertTrue(space.isLow());
+    assertEquals(flushes + 1, engine.flushes);
+  }
+
+  private void delete(long megabytes) {
+    engine.bufferedGarbageBytes += megabytes * MB;
+    space.onWritten(1_000);
+  }
+
+  private void writeFor(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      space.onWritten(1_000);
+      pass(1);
+    }
+  }
+
+  private void pass(int seconds) {
+    time.advanceMillis(seconds * 1_000L);
+  }
+
+  private long compactions() {
+    return metrics.counter(Reclaimer.COMPACTIONS).getCount();
+  }
+
+  /** A gigabyte of files without rows; a compaction has three steps. */
+  private final class Engine implements StorageEngine {
+    final List<Long> stepMillis = new ArrayList<>();
+    long bufferedGarbageBytes;
+    long garbageBytes;
+    long stuckBytes;
+    long budgetBytes;
+    int flushes;
+    boolean isFlushRefused;
+
+    @Override
+    public void flush() {
+      if (isFlushRefused) {
+        throw new DiskFullException(Path.of("data"), null);
+      }
+      flushes++;
+      garbageBytes += bufferedGarbageBytes;
+      bufferedGarbageBytes = 0;
+    }
+
+    @Override
+    public DiskUsage diskUsage() {
+      return new DiskUsage(1_000 * MB, garbageBytes);
+    }
+
+    @Override
+    public Compaction compaction() {
+      Compaction step = Compaction.once(() -> stepMillis.add(time.wallMillis()));
+      return Compaction.inOrder(
+          List.of(step, step, Compaction.once(() -> garbageBytes = stuckBytes)));
+    }
+
+    @Override
+    public long compactionRoomBytes() {
+      return budgetBytes;
+    }
+
+    @Override
+    public byte[] get(Table table, byte[] key) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public byte[] getIfWarm(Table table, byte[] key) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StorageIterator iterate(Table table, byte[] from, byte[] to) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void checkpoint(Path target) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long approximateSizeBytes(Table table, byte[] from, byte[] to) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public WriteBatch newBatch() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void sync() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void close() {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.cartwheel.resp.command.session;
+
+import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
+
+/**
+ * What commands may know and change of the connection they came by. On its loop only, except for
+ * {@link #id} and {@link #run}.
+ */
+public interface Client {
+  long id();
+
+  /** 2 or 3. */
+  int protocolVersion();
+
+  void protocolVersion(int version);
+
+  boolean isAuthenticated();
+
+  void authenticated(boolean yes);
+
+  /** What it has sent since MULTI, and the keys that it watches. */
+  Transaction transaction();
+
+  /** What it has written. */
+  WriteLedger ledger();
+
+  /** The command in which it waits. */
+  Blocking blocking();
+
+  Subscriptions subscriptions();
+
+  Tracker tracker();
+
+  /** Whether it has subscribed in RESP2, where replies cannot be told from messages. */
+  boolean isOnlyListening();
+
+  /** Runs a task on the connection's loop, at once if this is that loop. From any thread. */
+  void run(Runnable task);
+
+  /** Empty for none. */
+  String name();
+
+  void name(String name);
+
+  /** One of CLIENT SETINFO's attributes, {@code lib-name} or {@code lib-ver}. */
+  void libraryInfo(String attribute, String value);
+
+  /** CLIENT REPLY. */
+  void replyMode(ReplyMode mode);
+
+  /** CLIENT NO-TOUCH: kept and shown. */
+  void noTouch(boolean on);
+
+  /** CLIENT NO-EVICT: the connection is not closed when memory is short. */
+  void noEvict(boolean on);
+
+  /**
+   * MONITOR: the client gets a line for each command that this node begins from now on, until this
+   * is called with false. Called while MONITOR is carried out.
+   */
+  void monitor(boolean on);
+
+  /** Closes the connection once all replies so far have left; no later command is read. */
+  void closeAfterReplies();
+
+  /** CLIENT INFO's line of this connection. */
+  String infoLine();
+
+  /** Which replies are sent. */
+  enum ReplyMode {
+    /** All. */
+    ON,
+    /** None. */
+    OFF,
+    /** All but that of the next command. */
+    SKIP
+  }
+}

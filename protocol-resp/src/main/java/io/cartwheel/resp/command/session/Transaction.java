@@ -1,0 +1,154 @@
+package io.cartwheel.resp.command.session;
+
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.Plan;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a connection has sent since MULTI, and the keys that it watches. On the connection's loop,
+ * except for {@link #count} and {@link #sizeBytes}.
+ *
+ * <p>EXEC and WATCH are often read long before they are carried out, because earlier commands on
+ * their keys are still under way. So they take along what concerns them, as a {@link Block}.
+ */
+public final class Transaction {
+  /**
+   * What EXEC carries out, or WATCH adds to.
+   *
+   * @param isOpen whether there was a MULTI
+   * @param isRefused whether one of the commands was, or the WATCH is
+   * @param commands in their order
+   * @param watched what has been watched until EXEC
+   * @param sizeBytes of the commands
+   */
+  public record Block(
+      boolean isOpen,
+      boolean isRefused,
+      List<Command> commands,
+      WatchedKeys watched,
+      long sizeBytes) {
+
+    /** All that it reads and writes, each once. */
+    public List<Key> keys() {
+      Set<Key> keys = new LinkedHashSet<>(watched.keys());
+      commands.forEach(command -> keys.addAll(command.keys()));
+      return List.copyOf(keys);
+    }
+  }
+
+  /** A command that waits for EXEC. */
+  public interface Command {
+    /** In lower case. */
+    String name();
+
+    List<Key> keys();
+
+    /** What it wants done. */
+    Plan plan();
+  }
+
+  private final long maxBytes;
+  private List<Command> commands = new ArrayList<>();
+  private WatchedKeys watched = new WatchedKeys();
+  private boolean isRefused;
+
+  /** -1 without MULTI. */
+  private volatile int count = -1;
+
+  private volatile long sizeBytes;
+
+  /**
+   * @param maxBytes of all commands of a transaction
+   */
+  public Transaction(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Whether MULTI was sent, and neither EXEC, DISCARD nor RESET since. */
+  public boolean isOpen() {
+    return count >= 0;
+  }
+
+  /** The commands that wait for EXEC. */
+  public List<Command> commands() {
+    return commands;
+  }
+
+  /** MULTI. */
+  public void begin() {
+    count = 0;
+  }
+
+  /**
+   * A command waits for EXEC from now on.
+   *
+   * @param bytes that it takes
+   * @return false if all of them together would be too long; the transaction is then refused
+   */
+  public boolean add(Command command, long bytes) {
+    long allBytes = sizeBytes + bytes;
+    if (allBytes > maxBytes) {
+      onRefused();
+      return false;
+    }
+    commands.add(command);
+    sizeBytes = allBytes;
+    count = commands.size();
+    return true;
+  }
+
+  /** A command has been refused: if it was one of a transaction, that will not be carried out. */
+  public void onRefused() {
+    isRefused |= isOpen();
+  }
+
+  /** DISCARD, RESET: forgets the commands, and watches no key any more. */
+  public void end() {
+    commands = new ArrayList<>();
+    watched = new WatchedKeys();
+    isRefused = false;
+    count = -1;
+    sizeBytes = 0;
+  }
+
+  /** EXEC: ends the transaction; without one, keys stay watched. */
+  public Block take() {
+    if (!isOpen()) {
+      return new Block(false, false, List.of(), new WatchedKeys(), 0);
+    }
+    Block taken = new Block(true, isRefused, commands, watched, sizeBytes);
+    end();
+    return taken;
+  }
+
+  /** WATCH; adds nothing in a transaction. */
+  public Block watch(List<Key> keys) {
+    if (isOpen()) {
+      return new Block(true, false, List.of(), new WatchedKeys(), 0);
+    }
+    return new Block(false, !watched.expect(keys, maxBytes), List.of(), watched, 0);
+  }
+
+  /** About how many bytes the watched keys take. */
+  public long watchedBytes() {
+    return watched.sizeBytes();
+  }
+
+  /** UNWATCH. */
+  public void unwatch() {
+    watched = new WatchedKeys();
+  }
+
+  /** How many commands wait for EXEC, -1 without MULTI; from any thread. */
+  public int count() {
+    return count;
+  }
+
+  /** How many bytes they take; from any thread. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+}

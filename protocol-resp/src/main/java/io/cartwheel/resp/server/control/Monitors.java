@@ -1,0 +1,88 @@
+package io.cartwheel.resp.server.control;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.resp.command.CommandSpec;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+
+/**
+ * The clients that watch what this node is asked (MONITOR), and the lines that they get. Safe for
+ * use by all threads.
+ */
+public final class Monitors {
+  /** Of a longer word the rest is only counted: watching must not take more than serving does. */
+  private static final int MAX_WORD_BYTES = 64 * 1024;
+
+  private final Clock clock;
+  private final Set<Consumer<String>> watching = new CopyOnWriteArraySet<>();
+
+  public Monitors(Clock clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * @param one gets a line for each command, on any thread
+   */
+  public void add(Consumer<String> one) {
+    watching.add(one);
+  }
+
+  public void remove(Consumer<String> one) {
+    watching.remove(one);
+  }
+
+  /**
+   * A command begins. Those of administrators are not shown, as in Redis.
+   *
+   * @param address of the client
+   */
+  public void onCommand(CommandSpec command, byte[][] argv, String address) {
+    if (!watching.isEmpty()
+        && !command.has("admin")
+        && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT)) {
+      String line = line(RedactedArgs.of(command.name(), argv), address);
+      watching.forEach(one -> one.accept(line));
+    }
+  }
+
+  private String line(byte[][] words, String address) {
+    long millis = clock.wallMillis();
+    StringBuilder line = new StringBuilder();
+    line.append(millis / 1000).append(String.format(Locale.ROOT, ".%03d000", millis % 1000));
+    line.append(" [0 ").append(address).append(']');
+    for (byte[] word : words) {
+      line.append(' ');
+      quote(word, line);
+    }
+    return line.toString();
+  }
+
+  /** As Redis writes a word, so that it is one line of ASCII. */
+  private static void quote(byte[] word, StringBuilder line) {
+    line.append('"');
+    for (int i = 0; i < Math.min(word.length, MAX_WORD_BYTES); i++) {
+      byte b = word[i];
+      switch (b) {
+        case '\\', '"' -> line.append('\\').append((char) b);
+        case '\n' -> line.append("\\n");
+        case '\r' -> line.append("\\r");
+        case '\t' -> line.append("\\t");
+        case 7 -> line.append("\\a");
+        case '\b' -> line.append("\\b");
+        default -> {
+          if (b >= ' ' && b <= '~') {
+            line.append((char) b);
+          } else {
+            line.append(String.format(Locale.ROOT, "\\x%02x", b));
+          }
+        }
+      }
+    }
+    line.append('"');
+    if (word.length > MAX_WORD_BYTES) {
+      line.append("... (").append(word.length - MAX_WORD_BYTES).append(" more bytes)");
+    }
+  }
+}

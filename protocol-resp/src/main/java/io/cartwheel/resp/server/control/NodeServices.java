@@ -1,0 +1,66 @@
+package io.cartwheel.resp.server.control;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.PushRouter;
+
+/**
+ * The parts of a running node, for its commands.
+ *
+ * @param pause of its clients
+ * @param monitors the clients that watch the others
+ * @param clusterFace whether the commands come from clients of Redis Cluster
+ */
+public record NodeServices(
+    Coordinator coordinator,
+    RingView ring,
+    Clients clients,
+    ServerConfig config,
+    MetricRegistry metrics,
+    FrontMetrics frontMetrics,
+    CommandTable commands,
+    ServerFacts facts,
+    NodeProcess process,
+    Clock clock,
+    Pause pause,
+    Monitors monitors,
+    PushRouter switchboard,
+    ScriptCache scripts,
+    boolean clusterFace)
+    implements Services {
+
+  @Override
+  public PartitionSet scope() {
+    return clusterFace ? ring.headed() : PartitionSet.ALL;
+  }
+
+  /** The same node as clients of Redis Cluster see it. */
+  public NodeServices asClusterFace() {
+    return new NodeServices(
+        coordinator,
+        ring,
+        clients,
+        config,
+        metrics,
+        frontMetrics,
+        commands,
+        facts,
+        process,
+        clock,
+        pause,
+        monitors,
+        switchboard,
+        scripts,
+        true);
+  }
+}

@@ -1,0 +1,291 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.command.session.Blocking;
+import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Channels;
+import io.cartwheel.resp.push.Receiver;
+import io.cartwheel.resp.push.Subscriptions;
+import io.cartwheel.resp.push.Tracker;
+import io.cartwheel.resp.push.TrackingMode;
+import io.cartwheel.resp.server.control.NodeServices;
+import io.cartwheel.resp.server.flow.ClientMemory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a connection has said about itself. Changed on its loop; {@link #infoLine} may be called
+ * from any thread, and then shows each field as it was at some moment.
+ */
+public final class ClientState implements Client, Receiver {
+
+  private final Connection connection;
+  private final Transaction transaction;
+  private final WriteLedger ledger;
+  private final Blocking blocking;
+  private final NodeServices services;
+  private final Subscriptions subscriptions;
+  private final Tracker tracker;
+  public final Identity identity;
+  private final long createdNanos;
+
+  /** Like {@link #lastCommand} not volatile: others may see it late, and it is set all the time. */
+  private long lastCommandNanos;
+
+  private volatile int protocolVersion = 2;
+  private volatile boolean authenticated;
+  private volatile String name = "";
+  private volatile String libraryName = "";
+  private volatile String libraryVersion = "";
+  private String lastCommand = "NULL";
+  private volatile boolean noTouch;
+  private volatile boolean noEvict;
+  private volatile boolean blocked;
+  private volatile boolean monitoring;
+
+  /**
+   * Which connection it is.
+   *
+   * @param address {@code ip:port} of the client
+   * @param localAddress {@code ip:port} of this end
+   */
+  public record Identity(long id, String address, String localAddress) {}
+
+  /**
+   * @param transactionBytes how long a transaction may be
+   */
+  public ClientState(Connection connection, Identity identity, long transactionBytes) {
+    this.connection = connection;
+    this.transaction = new Transaction(transactionBytes);
+    this.services = connection.services();
+    this.identity = identity;
+    this.ledger = new WriteLedger(services.coordinator());
+    this.blocking = new Blocking(connection.loop(), connection::await);
+    this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
+    this.tracker = new Tracker(services.switchboard(), this);
+    this.authenticated = !services.config().passwordRequired();
+    this.createdNanos = services.clock().monotonicNanos();
+    this.lastCommandNanos = createdNanos;
+  }
+
+  @Override
+  public long id() {
+    return identity.id;
+  }
+
+  @Override
+  public int protocolVersion() {
+    return protocolVersion;
+  }
+
+  @Override
+  public void protocolVersion(int version) {
+    protocolVersion = version;
+  }
+
+  @Override
+  public boolean isAuthenticated() {
+    return authenticated || !services.config().passwordRequired();
+  }
+
+  @Override
+  public void authenticated(boolean yes) {
+    authenticated = yes;
+  }
+
+  @Override
+  public Transaction transaction() {
+    return transaction;
+  }
+
+  @Override
+  public WriteLedger ledger() {
+    return ledger;
+  }
+
+  @Override
+  public Blocking blocking() {
+    return blocking;
+  }
+
+  @Override
+  public Subscriptions subscriptions() {
+    return subscriptions;
+  }
+
+  @Override
+  public Tracker tracker() {
+    return tracker;
+  }
+
+  @Override
+  public boolean isSubscribed() {
+    return subscriptions.sizeBytes() > 0;
+  }
+
+  @Override
+  public boolean isOnlyListening() {
+    return isSubscribed() && protocolVersion == 2;
+  }
+
+  @Override
+  public boolean isClusterClient() {
+    return services.clusterFace();
+  }
+
+  @Override
+  public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
+    connection.push(sizeBytes, push);
+  }
+
+  @Override
+  public void run(Runnable task) {
+    if (connection.loop().inLoop()) {
+      task.run();
+    } else {
+      connection.loop().execute(task);
+    }
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public void name(String value) {
+    name = value;
+  }
+
+  @Override
+  public void libraryInfo(String attribute, String value) {
+    switch (attribute) {
+      case "lib-name" -> libraryName = value;
+      case "lib-ver" -> libraryVersion = value;
+      default -> throw new IllegalArgumentException(attribute);
+    }
+  }
+
+  @Override
+  public void replyMode(ReplyMode mode) {
+    connection.onReplyMode(mode);
+  }
+
+  @Override
+  public void noTouch(boolean on) {
+    noTouch = on;
+  }
+
+  @Override
+  public void noEvict(boolean on) {
+    noEvict = on;
+  }
+
+  @Override
+  public void monitor(boolean on) {
+    monitoring = on;
+    connection.onMonitor(on);
+  }
+
+  @Override
+  public void closeAfterReplies() {
+    connection.closeAfterReplies();
+  }
+
+  public boolean isNoEvict() {
+    return noEvict;
+  }
+
+  /** Whether a command of it blocks, or waits for the end of CLIENT PAUSE. */
+  public boolean isBlocked() {
+    return blocked || blocking.isOn();
+  }
+
+  void blocked(boolean on) {
+    blocked = on;
+  }
+
+  void onCommand(String fullName, long nowNanos) {
+    lastCommand = fullName;
+    lastCommandNanos = nowNanos;
+  }
+
+  public long ageSeconds() {
+    return secondsSince(createdNanos);
+  }
+
+  private long secondsSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(services.clock().monotonicNanos() - nanos);
+  }
+
+  private String flags() {
+    TrackingMode tracking = tracker.mode();
+    String flags =
+        (monitoring ? "O" : "")
+            + (isSubscribed() ? "P" : "")
+            + (transaction.isOpen() ? "x" : "")
+            + (isBlocked() ? "b" : "")
+            + (tracking != null ? "t" : "")
+            + (tracker.isRedirectBroken() ? "R" : "")
+            + (tracking != null && tracking.choice() == TrackingMode.Choice.BCAST ? "B" : "")
+            + (noEvict ? "e" : "")
+            + (noTouch ? "T" : "");
+    return flags.isEmpty() ? "N" : flags;
+  }
+
+  @Override
+  public String infoLine() {
+    ClientMemory memory = connection.memory();
+    return "id="
+        + identity.id
+        + " addr="
+        + identity.address
+        + " laddr="
+        + identity.localAddress
+        + " fd="
+        + identity.id
+        + " name="
+        + name
+        + " age="
+        + ageSeconds()
+        + " idle="
+        + secondsSince(lastCommandNanos)
+        + " flags="
+        + flags()
+        + " db=0 sub="
+        + subscriptions.count(Channels.Kind.CHANNEL)
+        + " psub="
+        + subscriptions.count(Channels.Kind.PATTERN)
+        + " ssub="
+        + subscriptions.count(Channels.Kind.SHARD)
+        + " multi="
+        + transaction.count()
+        + " qbuf="
+        + memory.query()
+        + " qbuf-free="
+        + memory.queryFree()
+        + " argv-mem="
+        + memory.words()
+        + " multi-mem="
+        + transaction.sizeBytes()
+        + " rbs=0 rbp=0 obl="
+        + memory.output()
+        + " oll=0 omem="
+        + (memory.output() + memory.waitingReplies())
+        + " tot-mem="
+        + memory.total()
+        + " events=r cmd="
+        + lastCommand
+        + " user=default redir="
+        + tracker.redirect()
+        + " resp="
+        + protocolVersion
+        + " lib-name="
+        + libraryName
+        + " lib-ver="
+        + libraryVersion;
+  }
+}

@@ -1,0 +1,50 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.resp.command.session.Client.ReplyMode;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.control.NodeServices;
+import io.cartwheel.resp.server.flow.ClientMemory;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the parts of a {@code Session} ask of the whole. On its loop, unless said otherwise. */
+public interface Connection {
+  /** The node, as the port shows it at which the client has connected. */
+  NodeServices services();
+
+  /** The loop on which it lives. From any thread. */
+  EventLoop loop();
+
+  boolean isClosed();
+
+  /** A command has been answered. */
+  void onAnswered();
+
+  /** There may be something to begin. */
+  void await();
+
+  /** As {@link io.cartwheel.resp.push.Receiver#push}. */
+  void push(long sizeBytes, Supplier<@Nullable Reply> push);
+
+  /** Reports how much memory it takes now. */
+  void count();
+
+  /** CLIENT REPLY. */
+  void onReplyMode(ReplyMode mode);
+
+  /** MONITOR, or its end. */
+  void onMonitor(boolean on);
+
+  /** Closes the connection once the replies so far have left. */
+  void closeAfterReplies();
+
+  /** Closes the connection at once. From any thread. */
+  void disconnect();
+
+  /** Closes the connection at once, and logs why. From any thread. */
+  void breakOff(String reason);
+
+  /** What it takes of the node's memory. From any thread, each number as of some moment. */
+  ClientMemory memory();
+}

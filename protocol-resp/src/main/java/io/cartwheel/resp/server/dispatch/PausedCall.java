@@ -1,0 +1,94 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.script.ScriptCommands;
+import io.cartwheel.resp.server.control.Pause;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command of one client that waits for the end of a {@link Pause}, or for earlier commands that
+ * it must not overtake, and with it everything that the client has sent after it. On the session's
+ * loop.
+ */
+public final class PausedCall {
+  /** They take effect when they are read, and may undo what an earlier CLIENT SETNAME does. */
+  private static final Set<String> RESETTING = Set.of("hello", "reset");
+
+  /** They change no key here, but Redis holds them with the writes. */
+  private static final Set<String> MAY_REPLICATE = Set.of("publish", "spublish", "pfcount");
+
+  private final Pause pause;
+  private final CommandOrder order;
+  private final ClientState client;
+  private @Nullable PendingCall call;
+
+  PausedCall(Pause pause, ClientState client, CommandOrder order) {
+    this.order = order;
+    this.pause = pause;
+    this.client = client;
+  }
+
+  /**
+   * Keeps the command if it has to wait; returns whether it does.
+   *
+   * @param followsReads whether reads were parsed just before it, and have had no chance to begin
+   */
+  boolean keep(PendingCall next, boolean followsReads) {
+    boolean isEarly = followsReads && next.spec().order() == Order.READING;
+    if (!isEarly && !isHeld(next) && !wouldOvertake(next)) {
+      return false;
+    }
+    call = next;
+    client.blocked(isHeld(next));
+    return true;
+  }
+
+  /** A write in a transaction is only queued; it is its EXEC that waits. */
+  private boolean isHeld(PendingCall next) {
+    if (!pause.holdsWrites()) {
+      return false;
+    } else if (pause.holdsAll()) {
+      return true;
+    } else if (next.spec().name().equals("exec")) {
+      return PendingCall.of(client.transaction().commands()).stream()
+          .anyMatch(PausedCall::countsAsWrite);
+    }
+    return !Refusals.isQueued(next.spec(), client) && countsAsWrite(next);
+  }
+
+  private static boolean countsAsWrite(PendingCall call) {
+    CommandSpec spec = call.spec();
+    return spec.isWrite() || MAY_REPLICATE.contains(spec.name()) || ScriptCommands.mayWrite(call);
+  }
+
+  private boolean wouldOvertake(PendingCall next) {
+    return next.spec().order() == Order.READING
+        && RESETTING.contains(next.spec().name())
+        && order.hasUnbegunLocal();
+  }
+
+  public boolean isThere() {
+    return call != null;
+  }
+
+  /** The command, if it need not wait any longer, else null. */
+  @Nullable PendingCall release() {
+    PendingCall next = call;
+    if (next == null || isHeld(next) || wouldOvertake(next)) {
+      return null;
+    }
+    drop();
+    return next;
+  }
+
+  public void drop() {
+    call = null;
+    client.blocked(false);
+  }
+
+  public long bytes() {
+    return call == null ? 0 : call.bytes;
+  }
+}

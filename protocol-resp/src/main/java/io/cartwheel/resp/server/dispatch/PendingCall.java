@@ -1,0 +1,369 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.collection.KeyPipelines;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.Recipient;
+import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.RespLimits;
+import io.cartwheel.resp.push.Tracker;
+import io.cartwheel.resp.server.flow.ClientBudget;
+import io.cartwheel.resp.server.io.ReplyItems;
+import io.cartwheel.resp.server.io.SessionOutput;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One command of a session, from its last byte to its reply. */
+public final class PendingCall extends CommandOrder.Ticket
+    implements Call, Transaction.Command, Recipient, ClientBudget.Taker {
+  private static final int LONG_BYTES = 64 * 1024;
+
+  /** What a command costs besides its words. */
+  private static final int OVERHEAD_BYTES = 512;
+
+  /** What each of its keys costs, besides what a word does, until it is answered. */
+  private static final int KEY_OVERHEAD_BYTES = 160;
+
+  private static final byte[][] NO_WORDS = {};
+
+  /** How far a command has come. */
+  enum State {
+    /** It is among the commands that wait for their turn. */
+    WAITING,
+    /** It is being carried out. */
+    BEGUN,
+    /** Its reply is known, and waits for those before it. */
+    ANSWERED,
+    /** There was no room for its reply: it begins once more when it is the first. */
+    POSTPONED,
+    /** Its reply is an array whose items are made one by one, once it is the first. */
+    BY_ITEMS,
+    /** It has thrown, and an error was put in its place: a reply that still comes is dropped. */
+    FAILED
+  }
+
+  private final SessionCommands commands;
+  private final @Nullable CommandSpec spec;
+  private final byte[][] argv;
+
+  /** What an item of another command's reply does; null for a command of the client's. */
+  private final @Nullable Plan item;
+
+  /** For EXEC and WATCH; else null. */
+  private final Transaction.@Nullable Block block;
+
+  final long bytes;
+
+  /** About how much it moves through the cluster: its words, or the values that it reads. */
+  long movedBytes;
+
+  /** Whether its reply may be as long as values are. */
+  final boolean answersValues;
+
+  State state = State.WAITING;
+  long begunNanos;
+
+  /** The version that its reply is written in. */
+  int protocolVersion;
+
+  /** Its place among the commands of its session, from 1. */
+  long number;
+
+  /** Whether what it reads has to be tracked, and is not yet. */
+  boolean needsTracking;
+
+  /** Whether CLIENT REPLY suppresses its reply. */
+  public boolean silent;
+
+  /** Whether it has been logged that it gets no answer. */
+  boolean slowReported;
+
+  @Nullable Reply reply;
+  long replyBytes;
+
+  /** The items of its reply, if that is made by items; else null. */
+  @Nullable ReplyItems items;
+
+  /** Those that it is one of, or a page of; else null. */
+  @Nullable ReplyItems partOf;
+
+  /** Whether it is to be told once there is room for its reply. */
+  boolean awaitsBudget;
+
+  /** Room that has been taken for its reply since. */
+  long budgetBytes;
+
+  /**
+   * @param spec null for what is no command, and is answered with an error
+   */
+  PendingCall(SessionCommands commands, @Nullable CommandSpec spec, byte[][] argv) {
+    this(commands, spec, argv, null);
+  }
+
+  private PendingCall(
+      SessionCommands commands, @Nullable CommandSpec spec, byte[][] argv, @Nullable Plan item) {
+    super(
+        spec == null ? Order.READING : spec.orderOf(argv),
+        spec != null && spec.isWrite(),
+        keysOf(spec, argv));
+    this.commands = commands;
+    this.spec = spec;
+    this.argv = argv;
+    this.item = item;
+    this.block = null;
+    this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size();
+    this.movedBytes = bytes;
+    this.answersValues = spec != null && spec.answersValues(argv.length);
+  }
+
+  /**
+   * EXEC or WATCH, ordered like a write of all these keys. A read that overtook a WATCH could
+   * return an older value than the one that is watched.
+   */
+  PendingCall(
+      SessionCommands commands,
+      CommandSpec spec,
+      byte[][] argv,
+      List<Key> keys,
+      Transaction.Block block) {
+    super(orderOf(block), true, keys);
+    this.commands = commands;
+    this.spec = spec;
+    this.argv = argv;
+    this.item = null;
+    this.block = block;
+    this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size() + block.sizeBytes();
+    this.movedBytes = bytes;
+    this.answersValues = false;
+  }
+
+  private static List<Key> keysOf(@Nullable CommandSpec spec, byte[][] argv) {
+    return spec != null
+            && (spec.order() == Order.KEYS
+                || spec.order() == Order.WAITING
+                || spec.order() == Order.SCRIPT)
+            && spec.fits(argv.length)
+        ? spec.keysOf(argv)
+        : List.of();
+  }
+
+  private static long sizeOf(byte[][] argv) {
+    long size = OVERHEAD_BYTES;
+    for (byte[] word : argv) {
+      size += word.length + RespLimits.WORD_OVERHEAD_BYTES;
+    }
+    return size;
+  }
+
+  /** The items of its reply; only if that is made by items. */
+  @SuppressWarnings("NullAway")
+  ReplyItems items() {
+    return items;
+  }
+
+  /** The next item of its reply, as a command of its own. */
+  PendingCall nextItem() {
+    PendingCall next = new PendingCall(commands, spec, NO_WORDS, items().next());
+    next.partOf = items;
+    next.silent = silent;
+    next.protocolVersion = protocolVersion;
+    return next;
+  }
+
+  @Override
+  boolean isBatched() {
+    return spec != null
+        && KeyPipelines.takes(spec, followsWrite())
+        && !mayBlock()
+        && order() == Order.KEYS
+        && keys().size() == 1;
+  }
+
+  /** Whether it is an item of another's reply. */
+  boolean isItem() {
+    return item != null;
+  }
+
+  /** Not the client's: a later HELLO takes effect as soon as it is read. */
+  @Override
+  public int protocolVersion() {
+    return protocolVersion;
+  }
+
+  @Override
+  public Plan plan() {
+    Plan plan = item != null ? item : spec().plan(this);
+    Tracker tracker = client().tracker();
+    return tracker.isNoLoop() && item == null ? TrackedCalls.signed(plan, tracker) : plan;
+  }
+
+  /** Whether it reads keys and does nothing else, so that it may be carried out once more. */
+  boolean isRead() {
+    return spec != null && block == null && order() == Order.KEYS && !spec.isWrite();
+  }
+
+  /** Whether it has yet to begin, or to begin once more. */
+  boolean isToBegin() {
+    return state == State.WAITING || state == State.POSTPONED || state == State.BY_ITEMS;
+  }
+
+  /**
+   * Whether it concerns more than this connection and this node, and ends in time even while a node
+   * is silent.
+   */
+  public boolean travels() {
+    return spec != null
+        && spec.order() != Order.READING
+        && spec.order() != Order.LOCAL
+        && spec.order() != Order.MESSAGE
+        && !mayBlock();
+  }
+
+  /** Whether its client decides how long it takes. */
+  boolean mayBlock() {
+    return order() == Order.WAITING;
+  }
+
+  /**
+   * How much it moves, if that is so much that only a few such commands may be under way at once;
+   * else 0.
+   */
+  public long longBytes() {
+    return movedBytes > LONG_BYTES ? movedBytes : 0;
+  }
+
+  /** Whether the time it takes shows how busy the cluster is: it is known how many steps it has. */
+  boolean isMeasure() {
+    return spec().order() == Order.KEYS && keys().size() > 0 && longBytes() == 0;
+  }
+
+  /** How many commands it counts as: one for each key that it works on at once. */
+  int weight() {
+    return Math.max(1, Math.min(keys().size(), Plan.Each.AT_ONCE));
+  }
+
+  /** How many times it works on as many keys as it does at once. */
+  int steps() {
+    return Math.max(1, (keys().size() + Plan.Each.AT_ONCE - 1) / Plan.Each.AT_ONCE);
+  }
+
+  /** What was called; only if there is such a command. */
+  @SuppressWarnings("NullAway")
+  CommandSpec spec() {
+    return spec;
+  }
+
+  @Override
+  public String name() {
+    return spec().name();
+  }
+
+  @Override
+  public byte[][] argv() {
+    return argv;
+  }
+
+  /**
+   * Whether it writes a key that its connection tracks. Word from an owner may then overtake its
+   * reply, which in Redis comes first. One that blocks does not count: invalidations must not wait
+   * that long.
+   */
+  boolean invalidatesOwn() {
+    Tracker tracker = client().tracker();
+    return tracker.mode() != null
+        && !mayBlock()
+        && keysIf("write").stream().anyMatch(tracker::watches);
+  }
+
+  /** Its keys if it has this flag; for EXEC, those of such commands. */
+  List<Key> keysIf(String flag) {
+    return spec().has(flag)
+        ? keys()
+        : queued().stream()
+            .filter(one -> one.spec().has(flag))
+            .flatMap(one -> one.keys().stream())
+            .toList();
+  }
+
+  /** What it carries out if it is an EXEC. */
+  List<PendingCall> queued() {
+    return block == null ? List.of() : of(block.commands());
+  }
+
+  /** The commands of a transaction, as the session has put them there. */
+  static List<PendingCall> of(List<Transaction.Command> queued) {
+    return queued.stream().map(PendingCall.class::cast).toList();
+  }
+
+  /**
+   * By its keys, unless one of its commands may concern the connection's others whatever their
+   * keys.
+   */
+  private static Order orderOf(Transaction.Block block) {
+    return of(block.commands()).stream()
+            .map(one -> one.spec().order())
+            .allMatch(order -> order == Order.KEYS || order == Order.READING)
+        ? Order.KEYS
+        : Order.ALONE;
+  }
+
+  @Override
+  public Transaction.Block block() {
+    return block == null ? Call.super.block() : block;
+  }
+
+  @Override
+  public Client client() {
+    return commands.client();
+  }
+
+  @Override
+  public Services services() {
+    return commands.services();
+  }
+
+  @Override
+  public void onCapacity(long replyBudget) {
+    commands.loop().execute(() -> commands.onReplyBudget(this, replyBudget));
+  }
+
+  @Override
+  public void acceptArray(List<? extends Plan> plans) {
+    commands.loop().execute(() -> commands.onReplyByItems(this, new ReplyItems(plans)));
+  }
+
+  @Override
+  public void acceptPages(Plan.Pages pages) {
+    commands.loop().execute(() -> commands.onReplyByPages(this, pages));
+  }
+
+  @Override
+  public void accept(Reply answer) {
+    if (commands.loop().inLoop()) {
+      commands.onReply(this, answer);
+      return;
+    }
+    // Values must not pile up on their way from loop to loop either.
+    long size = SessionOutput.sizeOf(answer);
+    boolean asks = size > SessionCommands.LONG_REPLY_BYTES && isRead() && budgetBytes == 0;
+    if (!asks) {
+      commands.loop().handOver(() -> commands.onReply(this, answer));
+    } else if (commands.takeAhead(size)) {
+      commands
+          .loop()
+          .execute(
+              () -> {
+                commands.onReplyBudget(this, size);
+                commands.onReply(this, answer);
+              });
+    } else {
+      commands.loop().execute(() -> commands.onReplyOverBudget(this, size));
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.cartwheel.resp.server.dispatch;
+
+import io.cartwheel.resp.command.session.Client.ReplyMode;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.server.io.SessionOutput;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of one session that have been parsed, and whose replies are not on their way yet.
+ * Replies leave in the order of the commands, whenever they become known. On the session's loop,
+ * except for the numbers.
+ */
+public final class SessionReplies {
+  /** A new client's values are assumed to be this large, until some have been read. */
+  private static final int UNKNOWN_BYTES = 64 * 1024;
+
+  /** A client that has left no more than this untaken is keeping up. */
+  private static final int NEARLY_NOTHING_BYTES = 64 * 1024;
+
+  /** One large reply is forgotten after a few dozen small ones. */
+  private static final int FORGET_SHARE = 8;
+
+  private final SessionOutput output;
+  private final ArrayDeque<PendingCall> pending = new ArrayDeque<>();
+
+  /** The items of the oldest command's reply that have begun: they leave before anything else. */
+  private final ArrayDeque<PendingCall> items = new ArrayDeque<>();
+
+  /** What is to be sent once the reply of this number has been. */
+  private record Between(long after, Runnable send) {}
+
+  private final ArrayDeque<Between> between = new ArrayDeque<>(1);
+  private long entered;
+
+  /** Nothing is sent between replies before that of this number. */
+  private long holding;
+
+  private long wordBytes;
+  private long replyBytes;
+  private boolean anyValue;
+  private long recentBytes = UNKNOWN_BYTES;
+  private boolean off;
+  private boolean skipNext;
+
+  public SessionReplies(SessionOutput output) {
+    this.output = output;
+  }
+
+  /** Gives the next command its place. */
+  void enter(PendingCall call) {
+    call.number = ++entered;
+    call.silent = off || skipNext;
+    skipNext = false;
+    pending.add(call);
+    wordBytes += call.bytes;
+  }
+
+  /**
+   * Gives the next item of the oldest command's reply its place; the first comes after the head.
+   */
+  PendingCall enterItem() {
+    PendingCall owner = pending.peek();
+    if (!owner.items().hasBegun() && !owner.silent) {
+      owner.items().begin(output, owner.protocolVersion);
+    }
+    PendingCall item = owner.nextItem();
+    items.add(item);
+    wordBytes += item.bytes;
+    return item;
+  }
+
+  /** CLIENT REPLY, which is itself answered only if replies are sent from then on. */
+  void onMode(ReplyMode mode, @Nullable PendingCall executing) {
+    off = mode == ReplyMode.OFF || (off && mode == ReplyMode.SKIP);
+    skipNext = mode == ReplyMode.SKIP && !off;
+    if (executing != null) {
+      executing.silent = mode != ReplyMode.ON;
+    }
+  }
+
+  /** The reply to a command is known. */
+  void answer(PendingCall call, Reply reply, long bytes) {
+    call.reply = reply;
+    call.replyBytes = bytes;
+    replyBytes += bytes;
+  }
+
+  /** One value has been read, or several, of this length together. */
+  void onValue(long bytes) {
+    recentBytes = anyValue ? Math.max(bytes, recentBytes - recentBytes / FORGET_SHARE) : bytes;
+    anyValue = true;
+  }
+
+  /** Hands over all replies that wait for no earlier one. */
+  public void send() {
+    PendingCall first = first();
+    for (; first != null && first.reply != null; first = first()) {
+      (first.isItem() ? items : pending).poll();
+      wordBytes -= first.bytes;
+      replyBytes -= first.replyBytes;
+      if (first.partOf != null && !first.silent) {
+        first.partOf.write(first.reply, output, first.protocolVersion);
+      } else if (!first.silent || first.reply instanceof Reply.Pushes) {
+        output.write(first.reply, first.protocolVersion);
+      }
+      sendBetween();
+    }
+    output.onMoreToCome(first != null && first.state == PendingCall.State.BEGUN);
+  }
+
+  /** What is pushed from now on leaves after the reply to this command. */
+  public void holdPushes(PendingCall call) {
+    holding = Math.max(holding, call.number);
+  }
+
+  /** Runs {@code send} as soon as it may write to the output; several in their order. */
+  public void whenBetween(Runnable send) {
+    between.add(new Between(holding, send));
+    sendBetween();
+  }
+
+  private void sendBetween() {
+    while (!between.isEmpty()
+        && !isInsideArray()
+        && (pending.isEmpty() || pending.element().number > between.element().after)) {
+      between.remove().send.run();
+    }
+  }
+
+  /** Forgets the commands that have not begun, after a call with each. */
+  void dropUnbegun(Consumer<PendingCall> onDropped) {
+    dropUnbegun(items, onDropped);
+    dropUnbegun(pending, onDropped);
+  }
+
+  private void dropUnbegun(Iterable<PendingCall> all, Consumer<PendingCall> onDropped) {
+    for (Iterator<PendingCall> calls = all.iterator(); calls.hasNext(); ) {
+      PendingCall call = calls.next();
+      if (call.isToBegin()) {
+        calls.remove();
+        wordBytes -= call.bytes;
+        onDropped.accept(call);
+      }
+    }
+  }
+
+  /** Whose reply leaves next: the oldest command, or an item of its reply; null for none. */
+  public @Nullable PendingCall first() {
+    PendingCall item = items.peek();
+    return item != null ? item : pending.peek();
+  }
+
+  /** The oldest command if its reply is made by items, else null. */
+  @Nullable PendingCall byItems() {
+    PendingCall oldest = pending.peek();
+    return oldest != null && oldest.state == PendingCall.State.BY_ITEMS ? oldest : null;
+  }
+
+  /** How many items of the oldest command's reply have begun and not left. */
+  int items() {
+    return items.size();
+  }
+
+  /** Whether this is the oldest command, and the client has taken the replies before it. */
+  boolean isAwaited(PendingCall call) {
+    return first() == call && output.waitingBytes() <= NEARLY_NOTHING_BYTES;
+  }
+
+  /** How many bytes have been handed over and not taken. */
+  long untakenBytes() {
+    return output.waitingBytes();
+  }
+
+  /** Whether part of an array has been handed over, so that nothing else may come now. */
+  private boolean isInsideArray() {
+    PendingCall array = byItems();
+    return array != null && array.items().hasBegun();
+  }
+
+  /** Whether the client has said that it wants no replies. */
+  public boolean isOff() {
+    return off;
+  }
+
+  public int count() {
+    return pending.size();
+  }
+
+  /** How many bytes the words take. */
+  public long wordBytes() {
+    return wordBytes;
+  }
+
+  /** How many bytes the replies take that wait for earlier ones. */
+  public long replyBytes() {
+    return replyBytes;
+  }
+
+  /** About how large the larger of the latest replies with values were. */
+  long recentBytes() {
+    return recentBytes;
+  }
+}

@@ -1,0 +1,294 @@
+package io.cartwheel.resp.server.io;
+
+import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.protocol.PackedBulks;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.protocol.ReplySink;
+import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.server.flow.SessionScheduler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Future;
+
+/**
+ * The replies on their way to one client: gathered during a turn, and flushed once at its end. Of
+ * what the socket does not take at once, a little is kept where the system reads it, and the rest
+ * as it is: a large value is not copied before it leaves. On its loop, except for {@link
+ * #waitingBytes}.
+ */
+public final class SessionOutput {
+  /** A longer bulk string is sent as it is, and not copied in with the other replies. */
+  private static final int OWN_PIECE_BYTES = 16 * 1024;
+
+  /** How much is given to the socket's queue at a time. */
+  private static final int CHUNK_BYTES = 64 * 1024;
+
+  /** Beyond what the socket holds, its queue is filled up to this, and one chunk more. */
+  private static final int QUEUE_BYTES = 128 * 1024;
+
+  /** So much does not wait for more: it is worth a packet of its own. */
+  private static final int ENOUGH_BYTES = 8 * 1024;
+
+  /**
+   * How long replies may wait for others that can leave with them: other loops and nodes usually
+   * answer sooner.
+   */
+  private static final long HOLD_NANOS = 2_000_000;
+
+  /** How much memory an idle connection keeps. */
+  private static final int KEPT_BYTES = 1024;
+
+  private final Channel channel;
+  private final SessionScheduler scheduler;
+  private final FrontMetrics metrics;
+  private final Runnable onSent;
+  private final ReplySink sink = new ReplySink();
+  private final Runnable flush = this::flush;
+  private final Runnable flushHeld = this::flushHeld;
+
+  /** What comes before {@link #sink} and after what is in the socket's queue. */
+  private final ArrayDeque<byte[]> pieces = new ArrayDeque<>();
+
+  /** How much of the first piece has gone. */
+  private int firstFrom;
+
+  private long pieceBytes;
+  private long queueBytes;
+  private long sentBytes;
+  private boolean flushComes;
+  private boolean closeComes;
+
+  /** Whether replies are under way that can soon leave together with what is here. */
+  private boolean moreToCome;
+
+  /** Whether what is here leaves in a moment, though no more may have come by then. */
+  private boolean isHeld;
+
+  private long heldSinceNanos;
+
+  /** Whether {@link #flushHeld} will be called. */
+  private boolean isWatched;
+
+  /**
+   * @param onSent called on the loop whenever bytes have left
+   */
+  public SessionOutput(
+      Channel channel, SessionScheduler scheduler, FrontMetrics metrics, Runnable onSent) {
+    this.channel = channel;
+    this.scheduler = scheduler;
+    this.metrics = metrics;
+    this.onSent = onSent;
+  }
+
+  /** What the client has not taken yet. */
+  public long waitingBytes() {
+    return queueBytes + pieceBytes + sink.size();
+  }
+
+  /** Whether there are bytes that the socket does not take. */
+  public boolean isStuck() {
+    return queueBytes > 0;
+  }
+
+  /** How many bytes have ever left, exactly. */
+  long sentBytes() {
+    ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();
+    return sentBytes + (queue == null ? 0 : queue.currentProgress());
+  }
+
+  /** About how many bytes a reply takes. */
+  public static long sizeOf(Reply reply) {
+    if (reply instanceof Reply.Bulk bulk) {
+      return bulk.bytes().length + 16L;
+    }
+    if (reply instanceof Reply.Array array) {
+      return sizeOf(array.items());
+    }
+    if (reply instanceof Reply.Map map) {
+      return sizeOf(map.keysAndValues());
+    }
+    if (reply instanceof Reply.Set set) {
+      return sizeOf(set.items());
+    }
+    return reply instanceof Reply.Encoded encoded ? encoded.resp2().length : 64;
+  }
+
+  private static long sizeOf(List<Reply> items) {
+    if (items instanceof PackedBulks packed) {
+      return 16L + packed.sizeBytes();
+    }
+    long size = 16;
+    for (Reply item : items) {
+      size += sizeOf(item);
+    }
+    return size;
+  }
+
+  public void write(Reply reply, int version) {
+    encode(reply, version);
+    flushLater();
+  }
+
+  /** Writes the head of an array, set or map like this one, whose items follow. */
+  void beginLike(Reply kind, long count, int version) {
+    RespEncoder.beginLike(kind, count, version, sink);
+    flushLater();
+  }
+
+  /**
+   * Says whether commands have begun whose replies come next. A client that has sent several at
+   * once reads the replies together, and every packet costs both sides more than most commands.
+   */
+  public void onMoreToCome(boolean more) {
+    moreToCome = more;
+  }
+
+  private void flushLater() {
+    if (!flushComes) {
+      flushComes = true;
+      scheduler.loop.atTurnEnd(Phase.FLUSH, flush);
+    }
+  }
+
+  private void encode(Reply reply, int version) {
+    if (reply instanceof Reply.Bulk bulk && bulk.bytes().length > OWN_PIECE_BYTES) {
+      RespEncoder.beginBulk(bulk.bytes().length, sink);
+      cutSink();
+      add(bulk.bytes());
+      RespEncoder.endBulk(sink);
+    } else if (reply instanceof Reply.Array array && !(array.items() instanceof PackedBulks)) {
+      RespEncoder.beginArray(array.items().size(), sink);
+      for (Reply item : array.items()) {
+        encode(item, version);
+      }
+    } else if (reply instanceof Reply.Push push) {
+      RespEncoder.beginPush(push.items().size(), version, sink);
+      push.items().forEach(item -> encode(item, version));
+    } else {
+      RespEncoder.write(reply, version, sink);
+    }
+  }
+
+  /** Closes the connection when all that was written has left. */
+  public void closeWhenSent() {
+    if (!closeComes) {
+      closeComes = true;
+      scheduler.loop.atTurnEnd(Phase.FLUSH, flush);
+    }
+  }
+
+  private void cutSink() {
+    if (sink.size() > 0) {
+      add(sink.toByteArray());
+      sink.clear(KEPT_BYTES);
+    }
+  }
+
+  private void add(byte[] piece) {
+    pieces.add(piece);
+    pieceBytes += piece.length;
+  }
+
+  private void flushHeld() {
+    isWatched = false;
+    if (isHeld) {
+      flush();
+    }
+  }
+
+  /** Whether what is here waits a little longer for more; if so, it is looked at again. */
+  private boolean holds() {
+    if (!moreToCome || closeComes || waitingBytes() >= ENOUGH_BYTES) {
+      return false;
+    }
+    long nowNanos = scheduler.time.nanos();
+    heldSinceNanos = isHeld ? heldSinceNanos : nowNanos;
+    if (nowNanos - heldSinceNanos >= HOLD_NANOS) {
+      return false;
+    }
+    if (!isWatched) {
+      isWatched = true;
+      scheduler.sendSoon(flushHeld);
+    }
+    return true;
+  }
+
+  private void flush() {
+    flushComes = false;
+    isHeld = holds();
+    if (isHeld) {
+      return;
+    }
+    if (pieces.isEmpty() && queueBytes < QUEUE_BYTES && sink.size() <= CHUNK_BYTES) {
+      if (sink.size() > 0) {
+        ByteBuf chunk = channel.alloc().ioBuffer(sink.size());
+        chunk.writeBytes(sink.array(), 0, sink.size());
+        sink.clear(KEPT_BYTES);
+        send(chunk);
+      }
+    } else {
+      cutSink();
+      sendPieces();
+    }
+    channel.flush();
+    closeIfSent();
+  }
+
+  private void sendPieces() {
+    while (queueBytes < QUEUE_BYTES && !pieces.isEmpty()) {
+      int size = (int) Math.min(CHUNK_BYTES, pieceBytes);
+      ByteBuf chunk = channel.alloc().ioBuffer(size);
+      while (chunk.readableBytes() < size) {
+        byte[] first = pieces.peek();
+        int length = Math.min(first.length - firstFrom, size - chunk.readableBytes());
+        chunk.writeBytes(first, firstFrom, length);
+        firstFrom += length;
+        if (firstFrom == first.length) {
+          pieces.poll();
+          firstFrom = 0;
+        }
+      }
+      pieceBytes -= size;
+      send(chunk);
+    }
+  }
+
+  private void send(ByteBuf chunk) {
+    int size = chunk.readableBytes();
+    queueBytes += size;
+    metrics.outputBytes.inc(size);
+    metrics.writes.inc();
+    channel.write(chunk).addListener((ChannelFuture done) -> onSent(done.isSuccess(), size));
+  }
+
+  private void onSent(boolean success, int size) {
+    queueBytes -= size;
+    sentBytes += success ? size : 0;
+    if (!success) {
+      // Otherwise the session would go on answering nobody.
+      pieces.clear();
+      firstFrom = 0;
+      pieceBytes = 0;
+      Future<?> unused = channel.close();
+    } else if (!pieces.isEmpty()) {
+      sendPieces();
+      channel.flush();
+    } else {
+      closeIfSent();
+    }
+    onSent.run();
+  }
+
+  private void closeIfSent() {
+    if (closeComes && waitingBytes() == 0) {
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+}
