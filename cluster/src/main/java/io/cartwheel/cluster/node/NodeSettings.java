@@ -198,6 +198,7 @@ public record NodeSettings(
    * @param versionCacheBytes as much more for rows without their values
    * @param waitingBytes how much waiting data of peers and writes the node may keep on the heap;
    *     see {@link NodeBudgets}
+   * @param transactionBytes how much one transaction may keep on the heap of its client's node
    */
   public record Limits(
       int maxValueSizeBytes,
@@ -207,7 +208,8 @@ public record NodeSettings(
       long clockToleranceMillis,
       long rowCacheBytes,
       long versionCacheBytes,
-      long waitingBytes) {
+      long waitingBytes,
+      long transactionBytes) {
     private static final long DEFAULT_WAITING_BYTES = 256L << 20;
 
     public static final Limits DEFAULTS =
@@ -217,6 +219,28 @@ public record NodeSettings(
       if (maxValueSizeBytes < 1 || vectorEntries < 1 || liveSiblings < 1 || waitingBytes < 1) {
         throw new IllegalArgumentException("limits below 1");
       }
+    }
+
+    /** With a limit for transactions in proportion to the memory for waiting data. */
+    public Limits(
+        int maxValueSizeBytes,
+        int vectorEntries,
+        int liveSiblings,
+        long tombstoneGraceMillis,
+        long clockToleranceMillis,
+        long rowCacheBytes,
+        long versionCacheBytes,
+        long waitingBytes) {
+      this(
+          maxValueSizeBytes,
+          vectorEntries,
+          liveSiblings,
+          tombstoneGraceMillis,
+          clockToleranceMillis,
+          rowCacheBytes,
+          versionCacheBytes,
+          waitingBytes,
+          waitingBytes);
     }
 
     /** With the usual room for versions, and for what waits. */

@@ -29,11 +29,19 @@ public interface Coordinator {
    */
   default void expect(List<Key> keys) {}
 
-  /** Writes one key, or several keys of one slot in one step. The result is the update's. */
+  /**
+   * Writes keys atomically: those of one slot in one step at their coordinator, others as a
+   * transaction. The result is the update's.
+   */
   <R> void write(WriteRequest<R> request, Consumer<Result<R>> done);
 
-  /** Reads keys of one slot with their elements, and stores nothing. */
+  /** Reads keys with their elements, and stores nothing. Several slots take a transaction. */
   <R> void query(QueryRequest<R> request, Consumer<Result<R>> done);
+
+  /** Runs a transaction. It may wait for locks for longer than the request timeout. */
+  default <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    throw new UnsupportedOperationException("transactions");
+  }
 
   /** One page of live keys, in order of position. */
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done);
@@ -71,7 +79,7 @@ public interface Coordinator {
   record GetRequest(EntryId entry, int r) {}
 
   /**
-   * @param entries to write, all of one slot, without duplicates
+   * @param entries to write, without duplicates; of one slot for {@link Write.Kind#CONTEXT}
    * @param update decides what is written; its times are absolute
    * @param past for {@link Write.Kind#CONTEXT}, else empty
    * @param w how many acknowledgements to wait for, 0 for the keyspace's w; the caller has checked
@@ -106,7 +114,7 @@ public interface Coordinator {
   }
 
   /**
-   * @param keys of one slot, without duplicates
+   * @param keys without duplicates
    * @param update gets drafts of the keys; what it changes in them is dropped
    * @param place where it may run: {@link #ANY_OWNER}, {@link #COORDINATOR}, or the index in the
    *     preference list of the node that keeps the snapshots that it reads. No replica is asked

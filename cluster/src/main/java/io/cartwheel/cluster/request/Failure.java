@@ -31,4 +31,10 @@ public sealed interface Failure {
 
   /** The update has thrown at its coordinator, whose log says why; nothing was executed. */
   record Defect() implements Failure {}
+
+  /** A run of a transaction cannot commit. Only a {@link TransactionRun} returns this. */
+  record Aborted() implements Failure {}
+
+  /** A transaction needs more memory than one may take; nothing was written. */
+  record TransactionTooLarge(long limitBytes) implements Failure {}
 }

@@ -22,6 +22,11 @@ public interface Update<R> {
     return false;
   }
 
+  /** Whether it needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
+  default boolean usesUndeclaredKeys() {
+    return false;
+  }
+
   /**
    * Its result if an earlier attempt of the same request turns out to have been executed.
    *

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.request;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.Update.Change;
 import io.cartwheel.cluster.request.Update.Event;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,9 @@ public final class WorkingSet {
   private final long nowMillis;
   private final @Nullable List<Event> events;
 
+  /** Null outside a transaction. */
+  private @Nullable Function<List<Key>, List<Draft>> undeclared;
+
   private WorkingSet(
       Value @Nullable [] values, @Nullable List<Draft> drafts, long nowMillis, boolean hasEvents) {
     this.values = values;
@@ -64,6 +69,17 @@ public final class WorkingSet {
     return new WorkingSet(null, drafts, nowMillis, hasEvents);
   }
 
+  /** The same in a transaction, where {@code undeclared} serves {@link #readUndeclared}. */
+  public static WorkingSet ofTransaction(
+      List<Draft> drafts,
+      long nowMillis,
+      boolean hasEvents,
+      Function<List<Key>, List<Draft>> undeclared) {
+    WorkingSet keys = ofDrafts(drafts, nowMillis, hasEvents);
+    keys.undeclared = undeclared;
+    return keys;
+  }
+
   public int size() {
     return values != null ? values.length : drafts().size();
   }
@@ -81,6 +97,15 @@ public final class WorkingSet {
   /** The keys with their elements; only for an update that {@link Update#usesElements}. */
   public List<Draft> drafts() {
     return Objects.requireNonNull(drafts, "the update has not asked for elements");
+  }
+
+  /**
+   * Drafts of any keys, only to be read; for an update that {@link Update#usesUndeclaredKeys}. It
+   * may throw as a {@link Draft} does.
+   */
+  public List<Draft> readUndeclared(List<Key> keys) {
+    return Objects.requireNonNull(undeclared, "the update has not asked for undeclared keys")
+        .apply(keys);
   }
 
   /** What a key held before the request. */
@@ -172,6 +197,7 @@ public final class WorkingSet {
             drafts == null ? null : Arrays.stream(keys).mapToObj(drafts::get).toList(),
             nowMillis,
             events != null);
+    subset.undeclared = undeclared;
     R result = command.execute(subset);
     if (events != null && subset.events != null) {
       subset.events.forEach(event -> events.add(new Event(keys[event.key()], event.number())));

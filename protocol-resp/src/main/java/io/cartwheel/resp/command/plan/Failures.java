@@ -69,6 +69,11 @@ public final class Failures {
               + " elements to read or "
               + ExecutionContext.MAX_CHANGED
               + " to change; nothing was written");
+    } else if (failure instanceof Failure.TransactionTooLarge large) {
+      return Reply.err(
+          "the transaction needs more than "
+              + large.limitBytes()
+              + " bytes of memory; nothing was written");
     }
     throw new AssertionError(failure);
   }

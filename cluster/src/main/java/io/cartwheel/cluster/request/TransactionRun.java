@@ -1,0 +1,54 @@
+package io.cartwheel.cluster.request;
+
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a transaction's body. Commands execute on the caller's thread, which may be any
+ * thread, but only one at a time. Every run ends with one call of {@link #commit} or {@link
+ * #rollback}, also if it has been aborted.
+ *
+ * @param <R> the transaction's result
+ */
+public interface TransactionRun<R> {
+  /** The id that the transaction's values bear; the same in every run. */
+  RequestId id();
+
+  /** The time by which expiry is judged. It stands still during a run. */
+  long nowMillis();
+
+  /**
+   * Executes one command on fresh drafts, which show the changes of all earlier commands.
+   *
+   * @param keys at least one, without duplicates; they need not have been declared
+   * @return null if a lock, a row or a page is missing, or if the event loop needs a turn: {@link
+   *     #fetch}, and try the same command again. Otherwise the command's result, {@link
+   *     Failure.Defect} if it has thrown, or {@link Failure.Aborted}. Only a command with a result
+   *     leaves a trace
+   */
+  <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update);
+
+  /**
+   * Gets what the last command missed. The run must not be used meanwhile.
+   *
+   * @param ready run later, on an event loop or a worker thread; also if the run is aborted
+   */
+  void fetch(Runnable ready);
+
+  /** These keys will probably be used: the next {@link #fetch} locks them too. */
+  void expect(List<Key> keys);
+
+  /** Whether this run can no longer commit, and should end soon. Cheap, and from any thread. */
+  boolean isAborted();
+
+  /** Ends the run. The request gets this result once its changes are stored. */
+  void commit(R result);
+
+  /**
+   * Ends the run without any change, and gives the request this result. If the run has changed
+   * something, the transactions that were batched with it run again.
+   */
+  void rollback(R result);
+}
