@@ -71,11 +71,6 @@ public final class RingCodec {
     return new Member(name, dataId, peerAddress, respAddress, clusterAddress, rack, weight);
   }
 
-  public static void writeMembers(ByteWriter out, List<Member> members) {
-    out.writeVarint(members.size());
-    members.forEach(member -> writeMember(out, member));
-  }
-
   /**
    * @throws MalformedException if the bytes are not members
    */

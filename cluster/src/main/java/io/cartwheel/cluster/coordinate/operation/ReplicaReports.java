@@ -15,7 +15,6 @@ public final class ReplicaReports {
   private final Shard shard;
   private final InSyncState own;
   private final Map<NodeName, BitSet> current = new HashMap<>();
-  private final Map<NodeName, Integer> shards = new HashMap<>();
 
   ReplicaReports(Shard shard, InSyncState own) {
     this.shard = shard;
@@ -46,19 +45,8 @@ public final class ReplicaReports {
     }
   }
 
-  /** How many shards a node has; until it has said so, as many as this one. */
-  public int shardsOf(NodeName node) {
-    return shards.getOrDefault(node, shard.share().shards());
-  }
-
-  /** The node has said how many shards it has. */
-  public void onShards(NodeName node, int count) {
-    shards.put(node, count);
-  }
-
   /** The node cannot be reached: nothing is known of its replicas any more. */
   void forget(NodeName node) {
     current.remove(node);
-    shards.remove(node);
   }
 }

@@ -129,18 +129,6 @@ public final class PeerUpdates {
     return ours;
   }
 
-  /**
-   * Takes room, until this turn's commit, for rows that are about to be {@linkplain RowStore#stage
-   * staged}; returns false if they are refused.
-   */
-  public boolean tryHold(long bytes) {
-    boolean hasCapacity = reserve(bytes);
-    if (hasCapacity) {
-      commit.holdBudget(bytes);
-    }
-    return hasCapacity;
-  }
-
   /** How durable a peer's row of this key has to be before the peer is answered. */
   public Durability durabilityOf(EntryId id) {
     boolean isSynced = rows.keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
