@@ -29,6 +29,9 @@ final class Mutants {
   /** How many seeds are searched unless a command names others. */
   static final long DEFAULT_SEEDS = 5_000;
 
+  /** So many are over before the optimizing compiler pays, and they catch most mutants. */
+  private static final long FEW_SEEDS = 200;
+
   private static final Pattern FAILED_SEED =
       Pattern.compile("^seed (-?\\d+) nodes .*?" + Report.FAIL + "(.*)$", Pattern.MULTILINE);
 
@@ -122,7 +125,10 @@ final class Mutants {
     Optional<Failure> failure =
         hint == null ? Optional.empty() : simulate(mutatedClassPath, mutant, hint, hint);
     if (failure.isEmpty()) {
-      failure = simulate(mutatedClassPath, mutant, from, to);
+      failure = simulate(mutatedClassPath, mutant, from, Math.min(to, from + FEW_SEEDS - 1));
+    }
+    if (failure.isEmpty() && from + FEW_SEEDS <= to) {
+      failure = simulate(mutatedClassPath, mutant, from + FEW_SEEDS, to);
     }
     if (failure.isPresent()) {
       long seed = failure.get().seed();
@@ -172,8 +178,7 @@ final class Mutants {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    if (first == last) {
-      // One seed is over before the optimizing compiler pays.
+    if (last - first < FEW_SEEDS) {
       command.add("-XX:TieredStopAtLevel=1");
     }
     command.addAll(List.of("-XX:+UseParallelGC", "-Xmx1g", "-cp", classPath));
