@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the tests of faults rely on: that a loss would be seen. */
 @Timeout(60)
+@Tag("engines")
 class AcknowledgedWritesTest {
   @Test
   void lossesAndDifferences_areFound() throws IOException {

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** BGSAVE, LASTSAVE and SHUTDOWN, and what the copies are good for. */
 @Timeout(180)
+@Tag("engines")
 class CheckpointTest {
   private static List<Path> copies(TestNode node) {
     Path directory = node.dataDirectory().resolve("checkpoints");

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Four nodes, cut into two and two: what users see of each type once both sides meet again. */
 @Timeout(180)
+@Tag("engines")
 class CollectionSplitTest {
   /** Takes a lock as Redisson does. */
   private static final String LOCK =

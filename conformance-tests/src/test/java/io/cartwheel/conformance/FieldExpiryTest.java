@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Fields expire at real nodes without a command on the hash. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("engines")
 class FieldExpiryTest {
   @Test
   void hashWhoseLastFieldExpires_isGone_andAnotherStays(TestCluster cluster) throws IOException {

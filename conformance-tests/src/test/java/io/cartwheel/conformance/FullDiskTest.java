@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("long")
 @Tag("faults")
+@Tag("engines")
 class FullDiskTest {
   private static final String SMALL = "32m";
   private static final String LARGE = "512m";

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.uring.IoUring;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes with {@code node.io = io_uring}. */
 @Timeout(90)
+@Tag("long")
+@Tag("compatibility")
 class IoUringTest {
   private static final String SETTING = "cartwheel.node.io=io_uring";
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(240)
 @Tag("faults")
+@Tag("engines")
 class KillTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 

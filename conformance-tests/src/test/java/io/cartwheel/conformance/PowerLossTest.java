@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(600)
 @Tag("faults")
+@Tag("engines")
 class PowerLossTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dcartwheel.commands=N} for that many, with {@code -Dcartwheel.long=true} for a million.
  */
 @Tag("compatibility")
+@Tag("engines")
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
       Long.getLong("cartwheel.commands", Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 0);

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Five nodes, two of them dead, and keys that these two and one other own. */
 @Timeout(120)
+@Tag("long")
+@Tag("faults")
 class SloppyQuorumTest {
   private static final int KEYS = 200;
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +51,8 @@ import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEven
 @CsvSource({"false,2", "false,3", "true,2", "true,3"})
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("long")
+@Tag("compatibility")
 class SpringTest {
   private final SpringDataDriver spring;
   private final RedisTemplate<String, Object> redis = new RedisTemplate<>();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes join, leave and are weighed anew while clients write and read. */
 @Tag("simulation")
+@Tag("long")
 class MovesTest {
   private static final int KEYS = 16;
   private static final int SEEDS =

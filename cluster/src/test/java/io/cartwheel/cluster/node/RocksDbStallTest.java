@@ -19,10 +19,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Write stalls of RocksDB itself, under real sockets and threads: its flushes are held up. */
+@Tag("long")
+@Tag("storage")
 class RocksDbStallTest {
   private static final int NODES = NettyCluster.SIZE;
   private static final int KEYS = 30;

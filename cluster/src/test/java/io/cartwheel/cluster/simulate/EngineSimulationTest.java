@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * machines: whatever a process finds there must be what was written, to the last row.
  */
 @Tag("storage")
+@Tag("long")
 class EngineSimulationTest {
   private static final long SEEDS = Boolean.getBoolean("cartwheel.long") ? 200 : 3;
 

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.version.RowWorld.Violation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Test;
  * is checked; here worlds are searched, small ones wholly and larger ones at random. That the
  * search is sharp enough is shown by minters without one of the rules, in which it finds a loss.
  */
+@Tag("long")
+@Tag("simulation")
 class RowExplorerTest {
   private static final int WALKS = Integer.getInteger("cartwheel.rows.walks", 4_000);
   private static final long SEED = Long.getLong("cartwheel.rows.seed", 20261121);

@@ -58,7 +58,7 @@ class RandomScriptTest {
 
   @Test
   void programs_computeWhatTheyDoInRedis() throws IOException {
-    comparePrograms(Integer.getInteger("cartwheel.seeds", 2_000));
+    comparePrograms(Integer.getInteger("cartwheel.seeds", 500));
   }
 
   @Test

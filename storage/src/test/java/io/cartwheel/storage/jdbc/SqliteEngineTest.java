@@ -13,9 +13,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rows in a file. */
+@Tag("long")
+@Tag("storage")
 class SqliteEngineTest extends JdbcContract {
   @Override
   Map<String, String> connection() {

@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Memory that is kept: small logs make it write checkpoints all the time. */
+@Tag("long")
+@Tag("storage")
 class MemoryLogTest extends StorageEngineContract {
   @Override
   protected String engineName() {

@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** MVStore behind its log; and where a test says so, without. */
+@Tag("long")
+@Tag("storage")
 class MvStoreEngineTest extends StorageEngineContract {
   private static final int ROWS_COUNT = 5_000;
 
