@@ -74,7 +74,7 @@ class ProtocolTest {
   void badCommand_leavesTheConnectionOpen(TestCluster cluster) throws IOException {
     try (RawClient client = new RawClient(cluster.node(0).port())) {
       for (String command :
-          List.of("FROB", "GET", "SET k v FROB", "INCRBY k x", "CLIENT FROB", "SELECT 1")) {
+          List.of("FROB", "GET", "SET k v FROB", "INCRBY k x", "CLIENT FROB", "SELECT 16")) {
         assertTrue(client.ask(command.split(" ")).startsWith("-ERR "), command);
       }
       assertEquals("+PONG", client.ask("PING"));

@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -154,7 +155,10 @@ final class EngineChoice {
 
   private int engineOf(byte[] place, Keyspaces keyspaces) {
     EntryId entry = StorageKey.entryAt(place);
-    String engine = entry == null ? null : byPrefix.get(keyspaces.of(entry.key()).prefix());
+    String engine =
+        entry == null || entry.database() == Database.SYSTEM
+            ? null
+            : byPrefix.get(keyspaces.of(entry).prefix());
     return engine == null ? 0 : names.indexOf(engine);
   }
 

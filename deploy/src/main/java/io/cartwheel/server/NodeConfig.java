@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
@@ -98,8 +99,6 @@ final class NodeConfig implements ServerConfig {
           "yes",
           "cluster-enabled",
           "yes",
-          "databases",
-          "1",
           "latency-tracking",
           "yes",
           "maxmemory",
@@ -297,6 +296,11 @@ final class NodeConfig implements ServerConfig {
   }
 
   @Override
+  public int databases() {
+    return settings.number("databases");
+  }
+
+  @Override
   public int maxClients() {
     return maxClients;
   }
@@ -404,7 +408,7 @@ final class NodeConfig implements ServerConfig {
   }
 
   private String defaultFsync() {
-    Keyspace.Fsync fsync = settings.keyspaces().of(new byte[0]).fsync();
+    Keyspace.Fsync fsync = settings.keyspaces().of(Key.EMPTY).fsync();
     return fsync.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -12,6 +12,7 @@ import static io.cartwheel.server.Setting.Kind.SIZE;
 import static io.cartwheel.server.Setting.Kind.TEXT;
 
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +153,8 @@ final class SettingTable {
               300_000,
               "age at which a coordinator refuses a write attempt; less than half of"
                   + " request-timeout"),
+          clusterWide(
+              number("databases", 16, 1, Database.LIMIT, "how many databases clients can select")),
           clusterWide(size("max-value-size", "16MB", 1024, 512L << 20, "maximum size of a value")),
           clusterWide(
               number(

@@ -127,7 +127,7 @@ class ConfigCommandTest {
             + " restart them",
         "keyspaces.default n=1|: it must be the same on all nodes; change it in their settings and"
             + " restart them",
-        "databases 3|: it is always '1' here",
+        "appendonly no|: it is always 'yes' here",
         "cluster-enabled no|: it is always 'yes' here",
         "maxmemory 1gb timeout x|: it is always '0' here",
       })

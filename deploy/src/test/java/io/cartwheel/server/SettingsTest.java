@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ class SettingsTest {
     assertEquals(16379, settings.peerPort());
     assertEquals("127.0.0.1:6379", settings.nodeName());
     assertEquals("127.0.0.1:16379", settings.peerAnnounce());
-    Keyspace keyspace = settings.keyspaces().of("any".getBytes(StandardCharsets.UTF_8));
+    Keyspace keyspace = settings.keyspaces().of(new Key("any".getBytes(StandardCharsets.UTF_8)));
     assertEquals(
         new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC),
         keyspace);
@@ -111,12 +112,14 @@ class SettingsTest {
             "cartwheel.keyspaces { default { n = 5, r = 3 }, \"session:\" { conflicts = newest, default-ttl = 30m },"
                 + " \"session:x\" { w = 1, fsync = always } }"));
     Settings settings = new Settings(sources.texts());
-    Keyspace session = settings.keyspaces().of("session:1".getBytes(StandardCharsets.UTF_8));
+    Keyspace session =
+        settings.keyspaces().of(new Key("session:1".getBytes(StandardCharsets.UTF_8)));
     assertEquals(
         new Keyspace(
             "session:", 5, 3, 2, Keyspace.Conflicts.NEWEST, 1_800_000, Keyspace.Fsync.EVERYSEC),
         session);
-    assertEquals(1, settings.keyspaces().of("session:xy".getBytes(StandardCharsets.UTF_8)).w());
+    assertEquals(
+        1, settings.keyspaces().of(new Key("session:xy".getBytes(StandardCharsets.UTF_8))).w());
   }
 
   @Test
@@ -136,7 +139,7 @@ class SettingsTest {
   }
 
   private static Keyspace.Fsync fsync(Settings settings, String key) {
-    return settings.keyspaces().of(key.getBytes(StandardCharsets.UTF_8)).fsync();
+    return settings.keyspaces().of(new Key(key.getBytes(StandardCharsets.UTF_8))).fsync();
   }
 
   @ParameterizedTest

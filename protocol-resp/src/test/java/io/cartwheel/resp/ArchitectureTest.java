@@ -12,9 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.ring.RingCommands;
-import io.cartwheel.resp.command.walk.Flush;
 import org.junit.jupiter.api.Test;
 
 /** The floors that this module may not leave. */
@@ -101,16 +100,16 @@ class ArchitectureTest {
   }
 
   /**
-   * Order, slots and coordination go by the same {@code Key}. FLUSHALL and scripts find keys
-   * themselves, and RING WHERE only talks of one.
+   * Order, slots and coordination go by the same {@code Key}. Keys that are not among the arguments
+   * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, or from a peer.
    */
   @Test
   void aKeyIsHashedOnce_whenItsCommandArrives() {
     noClasses()
         .that()
-        .doNotBelongToAnyOf(CommandSpec.class, Flush.class, RingCommands.class)
+        .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
-        .doNotHaveSimpleName("Evaluation")
+        .haveNameNotMatching(".*\\.(MoveCommands|ResultCodec)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

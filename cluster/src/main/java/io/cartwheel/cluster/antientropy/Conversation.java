@@ -168,7 +168,7 @@ final class Conversation {
   void store(List<EntryId> entries, List<Row> rows, Runnable stored) {
     Durability durability = Durability.BUFFERED;
     for (EntryId entry : entries) {
-      if (ports.ring().keyspaces().of(entry.key()).fsync() == Keyspace.Fsync.ALWAYS) {
+      if (ports.ring().keyspaces().of(entry).fsync() == Keyspace.Fsync.ALWAYS) {
         durability = Durability.SYNCED;
       }
     }

@@ -161,7 +161,7 @@ final class PartitionExchange {
   private @Nullable Key largeCollection(RowRanges.Page page) {
     return StorageKey.entryAt(page.until().bytes()) instanceof ElementId next
             && !shared.full()
-            && ports.keptIn(shared.copies()).test(next.key())
+            && ports.keptIn(shared.copies()).test(next)
         ? Key.of(next)
         : null;
   }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.antientropy;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -45,7 +46,7 @@ public record RepairPorts(
   }
 
   /** The keys that are kept in at least this many copies. */
-  Predicate<byte[]> keptIn(int leastCopies) {
+  Predicate<EntryId> keptIn(int leastCopies) {
     return key -> shard.ring().keyspaces().of(key).n() >= leastCopies;
   }
 

@@ -15,6 +15,6 @@ record SharedRows(int partition, long epoch, int partitions, int copies, boolean
   boolean include(KeyedRow row, RepairPorts ports) {
     return row.row().isWhole()
         && row.entry().partition(partitions) == partition
-        && ports.keptIn(copies).test(row.entry().key());
+        && ports.keptIn(copies).test(row.entry());
   }
 }

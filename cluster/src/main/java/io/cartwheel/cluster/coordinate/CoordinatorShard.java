@@ -26,10 +26,10 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.ShardService;
@@ -147,7 +147,7 @@ public final class CoordinatorShard implements ShardService {
   }
 
   /** How many live keys these partitions have, on any shards and nodes. */
-  void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+  void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
     if (admit(done)) {
       new CountOperation(shard, partitions, done).start();
     }
@@ -159,9 +159,12 @@ public final class CoordinatorShard implements ShardService {
    * @param reader reads the keys that nodes name
    */
   void randomKey(
-      Coordinator reader, PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
+      Coordinator reader,
+      int database,
+      PartitionSet partitions,
+      Consumer<Result<byte @Nullable []>> done) {
     if (admit(done)) {
-      new RandomKeyOperation(shard, reader, partitions, done).start();
+      new RandomKeyOperation(shard, reader, database, partitions, done).start();
     }
   }
 

@@ -3,9 +3,9 @@ package io.cartwheel.cluster.coordinate;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Shard;
@@ -111,16 +111,17 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   @Override
-  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
     if (admits(done)) {
       behind.countKeys(partitions, done);
     }
   }
 
   @Override
-  public void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
+  public void randomKey(
+      int database, PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
     if (admits(done)) {
-      behind.randomKey(partitions, done);
+      behind.randomKey(database, partitions, done);
     }
   }
 

@@ -3,10 +3,10 @@ package io.cartwheel.cluster.coordinate;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -114,15 +114,16 @@ public final class ShardedCoordinator implements Coordinator {
   }
 
   @Override
-  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
     CoordinatorShard home = anyShard();
     onLoopOf(home, () -> home.countKeys(partitions, done));
   }
 
   @Override
-  public void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
+  public void randomKey(
+      int database, PartitionSet partitions, Consumer<Result<byte @Nullable []>> done) {
     CoordinatorShard home = anyShard();
-    onLoopOf(home, () -> home.randomKey(this, partitions, done));
+    onLoopOf(home, () -> home.randomKey(this, database, partitions, done));
   }
 
   @Override
@@ -133,7 +134,7 @@ public final class ShardedCoordinator implements Coordinator {
 
   @Override
   public Keyspace keyspaceOf(Key key) {
-    return ring.keyspaces().of(key.bytes());
+    return ring.keyspaces().of(key);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.cartwheel.cluster.message.Message.CheckElements;
 import io.cartwheel.cluster.message.Message.CompareElements;
 import io.cartwheel.cluster.message.Message.ElementsChecked;
 import io.cartwheel.cluster.message.Message.ElementsCompared;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RowCodec;
@@ -20,14 +19,11 @@ final class ElementFormats {
               CheckElements.class,
               (out, m) -> {
                 Fields.request(out, m);
-                out.writeBytes(m.key().bytes());
+                Fields.entry(out, m.key());
               },
               in ->
                   new CheckElements(
-                      in.readLong(),
-                      Fields.partition(in),
-                      in.readVarint(),
-                      new Key(in.readBytes()))),
+                      in.readLong(), Fields.partition(in), in.readVarint(), Fields.key(in))),
           new Format<>(
               121,
               ElementsChecked.class,
@@ -50,7 +46,7 @@ final class ElementFormats {
               CompareElements.class,
               (out, m) -> {
                 Fields.request(out, m);
-                out.writeBytes(m.key().bytes())
+                Fields.entry(out, m.key())
                     .writeBytes(m.from())
                     .writeBytes(m.to())
                     .writeBoolean(m.removed());
@@ -60,7 +56,7 @@ final class ElementFormats {
                       in.readLong(),
                       Fields.partition(in),
                       in.readVarint(),
-                      new Key(in.readBytes()),
+                      Fields.key(in),
                       name(in),
                       name(in),
                       in.readBoolean())),

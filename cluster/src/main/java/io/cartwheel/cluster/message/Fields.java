@@ -2,6 +2,7 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.LargeRow;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -44,15 +45,45 @@ final class Fields {
     return in.readList(ByteReader::readLong);
   }
 
-  /** A key's own entry pays one byte for having no element. */
+  /**
+   * The key; twice the length of the element, plus 1 if the number of a database other than 0
+   * follows; that number; the element. A key of database 0 pays one byte for the last three.
+   */
   static ByteWriter entry(ByteWriter out, EntryId entry) {
-    return out.writeBytes(entry.key()).writeBytes(entry.element());
+    boolean hasDatabase = entry.database() != 0;
+    out.writeBytes(entry.key()).writeVarint(2L * entry.element().length + (hasDatabase ? 1 : 0));
+    if (hasDatabase) {
+      out.writeVarint(entry.database());
+    }
+    return out.writeRaw(entry.element());
   }
 
   static EntryId entry(ByteReader in) {
-    byte[] key = in.readBytes();
-    int elementBytes = in.readCount(1);
-    return elementBytes == 0 ? new Key(key) : new ElementId(key, in.readRaw(elementBytes));
+    byte[] name = in.readBytes();
+    int rest = in.readVarint(Integer.MAX_VALUE);
+    boolean hasDatabase = rest % 2 == 1;
+    int database = hasDatabase ? in.readVarint(Database.SYSTEM) : 0;
+    if (hasDatabase && database == 0) {
+      throw new MalformedException("the number of database 0 spelled out");
+    }
+    Key key = new Key(database, name);
+    return rest / 2 == 0 ? key : ElementId.of(key, in.readRaw(rest / 2));
+  }
+
+  static Key key(ByteReader in) {
+    if (entry(in) instanceof Key key) {
+      return key;
+    }
+    throw new MalformedException("an element in place of a key");
+  }
+
+  /** The number of a database, or {@link Database#ALL}. */
+  static void databaseOrAll(ByteWriter out, int database) {
+    out.writeVarint(database - Database.ALL);
+  }
+
+  static int databaseOrAll(ByteReader in) {
+    return in.readVarint(Database.SYSTEM - Database.ALL) + Database.ALL;
   }
 
   static void entries(ByteWriter out, List<? extends EntryId> entries) {

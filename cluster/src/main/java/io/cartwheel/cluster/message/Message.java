@@ -2,6 +2,7 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -387,9 +388,11 @@ public sealed interface Message
    * Asks for the keys from one place (inclusive) up to another (exclusive), each with the versions
    * of its own entry, not with those of its elements.
    *
+   * @param database of the keys, or {@link io.cartwheel.cluster.ring.Database#ALL}
    * @param limit about how many keys
    */
-  record Scan(long id, int partition, long epoch, StorageKey from, StorageKey to, int limit)
+  record Scan(
+      long id, int partition, long epoch, int database, StorageKey from, StorageKey to, int limit)
       implements Request {}
 
   /**
@@ -455,18 +458,13 @@ public sealed interface Message
   record Count(long id, List<Integer> partitions) implements Message {}
 
   /**
-   * @param live the number; -1 while the receiver has not finished counting
-   * @param expiring how many of them have a time to live
+   * @param isComplete false while the sender has not finished counting
+   * @param counts of the databases of clients that have keys
    */
-  record Counted(long id, long live, long expiring) implements Reply {
-    /** Of which none expires. */
-    public Counted(long id, long live) {
-      this(id, live, 0);
-    }
-  }
+  record Counted(long id, boolean isComplete, List<KeyCount> counts) implements Reply {}
 
-  /** Asks for a live key that the receiver holds in these partitions. */
-  record RandomKey(long id, List<Integer> partitions) implements Message {}
+  /** Asks for a live key of a database that the receiver holds in these partitions. */
+  record RandomKey(long id, int database, List<Integer> partitions) implements Message {}
 
   /**
    * @param key a live key, or null if the search has found none within its limit

@@ -21,6 +21,8 @@ import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -47,16 +49,22 @@ final class NodeFormats {
           new Format<>(
               10,
               Counted.class,
-              (out, m) -> out.writeLong(m.id()).writeLong(m.live()).writeLong(m.expiring()),
-              in -> new Counted(in.readLong(), in.readLong(), in.readLong())),
+              (out, m) ->
+                  out.writeLong(m.id())
+                      .writeBoolean(m.isComplete())
+                      .writeList(m.counts(), NodeFormats::writeCount),
+              in ->
+                  new Counted(
+                      in.readLong(), in.readBoolean(), in.readList(NodeFormats::readCount))),
           new Format<>(
               11,
               RandomKey.class,
               (out, m) -> {
                 out.writeLong(m.id());
+                Fields.databaseOrAll(out, m.database());
                 partitions(out, m.partitions());
               },
-              in -> new RandomKey(in.readLong(), partitions(in))),
+              in -> new RandomKey(in.readLong(), Fields.databaseOrAll(in), partitions(in))),
           new Format<>(
               12,
               RandomKeyFound.class,
@@ -204,6 +212,14 @@ final class NodeFormats {
       byPartition.put(partitions.get(i), entries.get(i));
     }
     return new TellRing(origin, seats, byPartition);
+  }
+
+  private static void writeCount(ByteWriter out, KeyCount count) {
+    out.writeVarint(count.database()).writeLong(count.live()).writeLong(count.expiring());
+  }
+
+  private static KeyCount readCount(ByteReader in) {
+    return new KeyCount(in.readVarint(Database.SYSTEM), in.readLong(), in.readLong());
   }
 
   private static void writeClock(ByteWriter out, ClockReading clock) {

@@ -170,6 +170,7 @@ final class RowFormats {
               Scan.class,
               (out, m) -> {
                 request(out, m);
+                Fields.databaseOrAll(out, m.database());
                 place(out, m.from());
                 place(out, m.to());
                 out.writeVarint(m.limit());
@@ -179,6 +180,7 @@ final class RowFormats {
                       in.readLong(),
                       partition(in),
                       in.readVarint(),
+                      Fields.databaseOrAll(in),
                       place(in),
                       place(in),
                       in.readVarint(Integer.MAX_VALUE))),

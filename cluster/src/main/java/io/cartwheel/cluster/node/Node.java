@@ -136,6 +136,7 @@ public final class Node {
             settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
     this.self = self(store, restore);
     this.membership = membership(store, restore);
+    store.raiseFormat();
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());

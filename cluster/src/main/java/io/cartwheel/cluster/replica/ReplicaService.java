@@ -135,7 +135,8 @@ public final class ReplicaService {
           new ShardRows(
               loop,
               rows,
-              new ReplicaShard(shard, disk, rows, hints, inSync, settings.oldestMergeMillis()),
+              new ReplicaShard(
+                  shard, disk, rows, hints, counts, inSync, settings.oldestMergeMillis()),
               survey,
               ids,
               shortRows,

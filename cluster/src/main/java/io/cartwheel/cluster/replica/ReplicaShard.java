@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.Message.RowChecked;
 import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
 import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
@@ -57,6 +58,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
   private final Disk disk;
   private final RowStore rows;
   private final Hints hints;
+  private final LiveCounts counts;
   private final InSyncState inSync;
 
   private final PeerMerges merges;
@@ -71,6 +73,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
       Disk disk,
       RowStore rows,
       Hints hints,
+      LiveCounts counts,
       InSyncState inSync,
       long oldestMergeMillis) {
     this.shard = shard;
@@ -78,6 +81,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
     this.disk = disk;
     this.rows = rows;
     this.hints = hints;
+    this.counts = counts;
     this.inSync = inSync;
 
     this.merges = new PeerMerges(shard, disk, rows, hints, inSync, oldestMergeMillis);
@@ -298,7 +302,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
     StorageKey begin = asked.from().compareTo(first) > 0 ? asked.from() : first;
     StorageKey end =
         StorageKey.earlier(asked.to(), StorageKey.endOf(asked.partition(), partitions));
-    if (begin.compareTo(end) >= 0) {
+    if (begin.compareTo(end) >= 0 || counts.lacks(asked.database(), asked.partition())) {
       shard.send(from, scanned(asked, new RowPage(List.of(), asked.to())));
       return;
     }
@@ -306,7 +310,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
     Disk.DiskWork<RowPage> work =
         () -> {
           try (KeyIterator keys = new KeyIterator(disk, begin, end)) {
-            return RowPage.read(keys, asked.to(), asked.limit());
+            return RowPage.read(keys, asked.database(), asked.to(), asked.limit());
           }
         };
     Consumer<RowPage> onPage =

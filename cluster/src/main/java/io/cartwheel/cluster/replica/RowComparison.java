@@ -39,7 +39,7 @@ public record RowComparison(
    *     unless the peer asks for all: one side may have dropped it already
    */
   static RowComparison of(
-      StorageIterator own, CompareRows asked, Predicate<byte[]> counts, long nowMillis) {
+      StorageIterator own, CompareRows asked, Predicate<EntryId> counts, long nowMillis) {
     return new Walk(asked, nowMillis).over(own, counts);
   }
 
@@ -60,14 +60,14 @@ public record RowComparison(
       this.nowMillis = nowMillis;
     }
 
-    RowComparison over(StorageIterator own, Predicate<byte[]> counts) {
+    RowComparison over(StorageIterator own, Predicate<EntryId> counts) {
       while (own.next()) {
         EntryId id = Disk.entryAt(own.key());
         if (bytes >= MAX_BYTES || rows.size() + large.size() >= MAX_ROWS) {
           takeTheirsBefore(id);
           return new RowComparison(rows, large, wanted, StorageKey.of(id));
         }
-        if (counts.test(id.key())) {
+        if (counts.test(id)) {
           takeTheirsBefore(id);
           compare(id, Disk.decode(own.value()).row());
         }

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +19,25 @@ record RowPage(List<KeyedRow> rows, StorageKey until) {
   /** A page ends once it has this many bytes, so that it fits a message with room to spare. */
   static final int MAX_BYTES = 1 << 20;
 
+  /** A page ends after it has skipped this many keys of other databases. */
+  static final int MAX_SKIPPED = 8_192;
+
   /**
+   * @param database of the keys, or {@link Database#ALL}
    * @param to where the range ends
    */
-  static RowPage read(KeyIterator keys, StorageKey to, int limit) {
+  static RowPage read(KeyIterator keys, int database, StorageKey to, int limit) {
     int maxRows = Math.max(1, Math.min(limit, MAX_ROWS));
     List<KeyedRow> rows = new ArrayList<>();
     long bytes = 0;
+    int skipped = 0;
     while (keys.next()) {
-      if (rows.size() >= maxRows || bytes >= MAX_BYTES) {
+      if (rows.size() >= maxRows || bytes >= MAX_BYTES || skipped >= MAX_SKIPPED) {
         return new RowPage(rows, StorageKey.of(keys.key()));
+      }
+      if (!Database.contains(database, keys.key())) {
+        skipped++;
+        continue;
       }
       KeyedRow versions = new KeyedRow(keys.key(), keys.row().row().versionsOnly());
       rows.add(versions);

@@ -47,7 +47,7 @@ public final class RowRanges {
    * @param counts which keys to include
    */
   public void versions(
-      StorageKey from, StorageKey to, Predicate<byte[]> counts, Consumer<Page> then) {
+      StorageKey from, StorageKey to, Predicate<EntryId> counts, Consumer<Page> then) {
     rows.atBoundary(
         () -> disk.walk(from, to, range -> page(range, to, counts), loop, onceCommitted(then)));
   }
@@ -58,7 +58,7 @@ public final class RowRanges {
    * @param nowMillis as in {@link RowComparison#of}
    */
   public void compare(
-      CompareRows asked, Predicate<byte[]> counts, long nowMillis, Consumer<RowComparison> then) {
+      CompareRows asked, Predicate<EntryId> counts, long nowMillis, Consumer<RowComparison> then) {
     rows.atBoundary(
         () ->
             disk.walk(
@@ -74,7 +74,7 @@ public final class RowRanges {
     return found -> rows.whenAllCommitted(() -> then.accept(found));
   }
 
-  private static Page page(StorageIterator range, StorageKey to, Predicate<byte[]> counts) {
+  private static Page page(StorageIterator range, StorageKey to, Predicate<EntryId> counts) {
     List<KeyedRow> page = new ArrayList<>();
     long bytes = 0;
     while (range.next()) {
@@ -82,7 +82,7 @@ public final class RowRanges {
         return new Page(page, new StorageKey(range.key()));
       }
       EntryId id = Disk.entryAt(range.key());
-      if (counts.test(id.key())) {
+      if (counts.test(id)) {
         KeyedRow versions = new KeyedRow(id, Disk.decode(range.value()).row().versionsOnly());
         page.add(versions);
         bytes += versions.sizeBytes();

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.request;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -46,20 +47,25 @@ public interface Coordinator {
   /** One page of live keys, in order of position. */
   void scan(ScanRequest request, Consumer<Result<ScanPage>> done);
 
-  /** How many live keys these partitions have, as counted by the first reachable owner of each. */
-  void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done);
+  /**
+   * How many live keys these partitions have, as counted by the first reachable owner of each: one
+   * count for each database of clients that has any, in order of their numbers.
+   */
+  void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done);
 
-  /** The same, where it does not matter how many of them expire. */
-  default void count(PartitionSet partitions, Consumer<Result<Long>> done) {
+  /** The same for one database. */
+  default void count(int database, PartitionSet partitions, Consumer<Result<Long>> done) {
     countKeys(
         partitions,
         keys ->
             done.accept(
-                new Result<>(keys.failure() == null ? keys.value().live() : null, keys.failure())));
+                new Result<>(
+                    keys.failure() == null ? KeyCount.liveIn(database, keys.value()) : null,
+                    keys.failure())));
   }
 
-  /** Some live key of these partitions, or null if there is none. */
-  void randomKey(PartitionSet partitions, Consumer<Result<byte @Nullable []>> done);
+  /** Some live key of a database in these partitions, or null if there is none. */
+  void randomKey(int database, PartitionSet partitions, Consumer<Result<byte @Nullable []>> done);
 
   /** How many owners certainly hold what was acknowledged, before this call, of some keys. */
   void copies(CopiesRequest request, Consumer<Result<Copies>> done);
@@ -130,6 +136,7 @@ public interface Coordinator {
   }
 
   /**
+   * @param database of the keys, or {@link io.cartwheel.cluster.ring.Database#ALL}
    * @param from the first position, unsigned
    * @param to the end, exclusive; 0 for the end of the ring
    * @param limit about how many keys to return; a page holds all keys of its last {@code
@@ -141,6 +148,7 @@ public interface Coordinator {
    * @param types of the keys that are wanted, as their siblings have them
    */
   record ScanRequest(
+      int database,
       long from,
       long to,
       int limit,
@@ -150,18 +158,19 @@ public interface Coordinator {
       IntPredicate types) {
     /** For keys of all types. */
     public ScanRequest(
+        int database,
         long from,
         long to,
         int limit,
         int granularityBits,
         boolean misses,
         PartitionSet partitions) {
-      this(from, to, limit, granularityBits, misses, partitions, type -> true);
+      this(database, from, to, limit, granularityBits, misses, partitions, type -> true);
     }
 
     /** A page of all partitions that asks as many owners as a read does. */
-    public ScanRequest(long from, long to, int limit, int granularityBits) {
-      this(from, to, limit, granularityBits, true, PartitionSet.ALL);
+    public ScanRequest(int database, long from, long to, int limit, int granularityBits) {
+      this(database, from, to, limit, granularityBits, true, PartitionSet.ALL);
     }
   }
 
@@ -169,7 +178,7 @@ public interface Coordinator {
    * @param keys the live keys found
    * @param next where the next page starts, 0 if there is none
    */
-  record ScanPage(List<byte[]> keys, long next) {}
+  record ScanPage(List<Key> keys, long next) {}
 
   /**
    * The keys in a range whose keyspaces keep {@code n} copies.

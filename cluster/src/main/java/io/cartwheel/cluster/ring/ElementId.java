@@ -10,19 +10,21 @@ public final class ElementId extends EntryId {
   private final long hash;
 
   /**
+   * An element of a key of database 0.
+   *
    * @param element its name, not empty
    */
   public ElementId(byte[] key, byte[] element) {
-    this(key, element, Position.of(key));
+    this(0, key, element, Position.of(key));
   }
 
   /** Another element of the key that an entry belongs to. */
   public static ElementId of(EntryId entry, byte[] element) {
-    return new ElementId(entry.key(), element, entry.position());
+    return new ElementId(entry.database(), entry.key(), element, entry.position());
   }
 
-  ElementId(byte[] key, byte[] element, long position) {
-    super(key, position);
+  ElementId(int database, byte[] key, byte[] element, long position) {
+    super(database, key, position);
     if (element.length == 0) {
       throw new IllegalArgumentException("an element without a name");
     }
@@ -45,14 +47,13 @@ public final class ElementId extends EntryId {
     return other instanceof ElementId that
         && hash == that.hash
         && position() == that.position()
+        && database() == that.database()
         && Arrays.equals(key(), that.key())
         && Arrays.equals(element, that.element);
   }
 
   @Override
   public String toString() {
-    return new String(key(), StandardCharsets.ISO_8859_1)
-        + "/"
-        + new String(element, StandardCharsets.ISO_8859_1);
+    return keyText() + "/" + new String(element, StandardCharsets.ISO_8859_1);
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -12,17 +13,19 @@ import java.util.Arrays;
  * be changed.
  */
 public abstract class EntryId implements Comparable<EntryId> {
+  private final int database;
   private final byte[] key;
   private final long position;
 
-  EntryId(byte[] key, long position) {
+  EntryId(int database, byte[] key, long position) {
+    this.database = database;
     this.key = key;
     this.position = position;
   }
 
   /** Comes before all entries of a partition, and names none. */
   public static EntryId before(int partition, int partitions) {
-    return new EntryId(new byte[0], Position.firstOf(partition, partitions)) {
+    return new EntryId(0, new byte[0], Position.firstOf(partition, partitions)) {
       @Override
       public byte[] element() {
         return key();
@@ -35,7 +38,12 @@ public abstract class EntryId implements Comparable<EntryId> {
     };
   }
 
-  /** The client's key. */
+  /** The number of the key's {@link Database}. */
+  public final int database() {
+    return database;
+  }
+
+  /** The client's key. Only together with {@link #database} does it identify a key. */
   public final byte[] key() {
     return key;
   }
@@ -59,6 +67,9 @@ public abstract class EntryId implements Comparable<EntryId> {
   public final int compareTo(EntryId other) {
     int order = Long.compareUnsigned(position, other.position);
     if (order == 0) {
+      order = Integer.compare(database, other.database);
+    }
+    if (order == 0) {
       order = Integer.compare(key.length, other.key.length);
     }
     if (order == 0) {
@@ -70,5 +81,12 @@ public abstract class EntryId implements Comparable<EntryId> {
   @Override
   public final int hashCode() {
     return Long.hashCode(hash());
+  }
+
+  /**
+   * The key for logs and tests; outside database 0 the number precedes it, as in {@code 3#name}.
+   */
+  final String keyText() {
+    return (database == 0 ? "" : database + "#") + new String(key, StandardCharsets.ISO_8859_1);
   }
 }

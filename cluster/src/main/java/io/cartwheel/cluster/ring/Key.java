@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.ring;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A client's key and its place. */
@@ -10,17 +9,24 @@ public final class Key extends EntryId {
   /** The key without bytes, which belongs to the default keyspace. */
   public static final Key EMPTY = new Key(new byte[0]);
 
+  /** A key of database 0. */
   public Key(byte[] bytes) {
-    this(bytes, Position.of(bytes));
+    this(0, bytes);
   }
 
-  Key(byte[] bytes, long position) {
-    super(bytes, position);
+  public Key(int database, byte[] bytes) {
+    this(database, bytes, Position.of(database, bytes));
+  }
+
+  Key(int database, byte[] bytes, long position) {
+    super(database, bytes, position);
   }
 
   /** The key that an entry belongs to. */
   public static Key of(EntryId entry) {
-    return entry instanceof Key key ? key : new Key(entry.key(), entry.position());
+    return entry instanceof Key key
+        ? key
+        : new Key(entry.database(), entry.key(), entry.position());
   }
 
   public byte[] bytes() {
@@ -45,11 +51,12 @@ public final class Key extends EntryId {
   public boolean equals(Object other) {
     return other instanceof Key that
         && position() == that.position()
+        && database() == that.database()
         && Arrays.equals(bytes(), that.bytes());
   }
 
   @Override
   public String toString() {
-    return new String(bytes(), StandardCharsets.ISO_8859_1);
+    return keyText();
   }
 }

@@ -16,6 +16,9 @@ public final class Keyspaces {
   /** What keys belong to that match no longer prefix. */
   private final Keyspace other;
 
+  /** Of the keys of the system database, to which no setting of a keyspace applies. */
+  private final Keyspace system;
+
   /**
    * @param keyspaces including the default one, whose prefix is empty; no prefix twice
    */
@@ -31,9 +34,23 @@ public final class Keyspaces {
       throw new IllegalArgumentException("no default keyspace");
     }
     this.other = longestFirst.get(longestFirst.size() - 1).keyspace;
+    int majority = greatestN() / 2 + 1;
+    this.system =
+        new Keyspace(
+            "",
+            greatestN(),
+            majority,
+            majority,
+            Keyspace.Conflicts.SIBLINGS,
+            0,
+            Keyspace.Fsync.ALWAYS);
   }
 
-  public Keyspace of(byte[] key) {
+  public Keyspace of(EntryId entry) {
+    if (entry.database() == Database.SYSTEM) {
+      return system;
+    }
+    byte[] key = entry.key();
     for (int i = 0; i < longestFirst.size() - 1; i++) {
       if (startsWith(key, longestFirst.get(i).prefix)) {
         return longestFirst.get(i).keyspace;

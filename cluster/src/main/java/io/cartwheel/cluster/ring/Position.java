@@ -14,8 +14,20 @@ public final class Position {
   public static final int SLOT_BITS = 14;
   public static final int SLOTS = 1 << SLOT_BITS;
 
+  /** 2^64 divided by the golden ratio: its multiples are spread evenly. */
+  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
   private Position() {}
 
+  /**
+   * The position of a key in a database. The slot ignores the database. The lower bits differ
+   * between any two databases, so equal names never share a position or a hash.
+   */
+  public static long of(int database, byte[] key) {
+    return of(key) ^ (database * GOLDEN) >>> SLOT_BITS;
+  }
+
+  /** The position of a key in database 0. */
   public static long of(byte[] key) {
     return ((long) slotOf(key) << (64 - SLOT_BITS))
         | (Hashing.xxh3_64().hashBytesToLong(key) >>> SLOT_BITS);

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * from one place up to another, exclusive, so it may begin and end among the entries of one key.
  *
  * <p>An entry's own place is also the key under which it is stored: position (8 bytes, big-endian),
- * length of the client's key (4 bytes, big-endian), that key, name of the element. So a partition
- * is one range, and so are the entries of a key. Immutable.
+ * length of the client's key (4 bytes, big-endian), that key, name of the element. Outside database
+ * 0, the byte 0x80 and the number of the database (3 bytes) precede the length, whose top bit is
+ * never set. So a partition is one range, and so are the entries of a key. Immutable.
  */
 public final class StorageKey implements Comparable<StorageKey> {
-  private static final int KEY_AT = Long.BYTES + Integer.BYTES;
+  private static final int DATABASE_MARK = 0x8000_0000;
 
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -71,7 +72,7 @@ public final class StorageKey implements Comparable<StorageKey> {
 
   /** After all entries of the key that an entry belongs to, and before those of any other. */
   public static StorageKey afterKeyOf(EntryId entry) {
-    byte[] next = bytesOf(entry.key(), new byte[0], entry.position());
+    byte[] next = bytesOf(entry, new byte[0]);
     int last = next.length - 1;
     while (++next[last] == 0) {
       last--;
@@ -81,33 +82,48 @@ public final class StorageKey implements Comparable<StorageKey> {
 
   /** The bytes of an entry's place. */
   public static byte[] bytesOf(EntryId entry) {
-    return bytesOf(entry.key(), entry.element(), entry.position());
+    return bytesOf(entry, entry.element());
   }
 
-  private static byte[] bytesOf(byte[] key, byte[] element, long position) {
-    byte[] bytes = new byte[KEY_AT + key.length + element.length];
-    LONGS.set(bytes, 0, position);
-    INTS.set(bytes, Long.BYTES, key.length);
-    System.arraycopy(key, 0, bytes, KEY_AT, key.length);
-    System.arraycopy(element, 0, bytes, KEY_AT + key.length, element.length);
+  private static byte[] bytesOf(EntryId entry, byte[] element) {
+    byte[] key = entry.key();
+    int keyAt = Long.BYTES + (entry.database() == 0 ? Integer.BYTES : 2 * Integer.BYTES);
+    byte[] bytes = new byte[keyAt + key.length + element.length];
+    LONGS.set(bytes, 0, entry.position());
+    if (entry.database() != 0) {
+      INTS.set(bytes, Long.BYTES, DATABASE_MARK | entry.database());
+    }
+    INTS.set(bytes, keyAt - Integer.BYTES, key.length);
+    System.arraycopy(key, 0, bytes, keyAt, key.length);
+    System.arraycopy(element, 0, bytes, keyAt + key.length, element.length);
     return bytes;
   }
 
   /** The entry whose place has these bytes, or null if there can be none. */
   public static @Nullable EntryId entryAt(byte[] bytes) {
-    if (bytes.length < KEY_AT) {
+    if (bytes.length < Long.BYTES + Integer.BYTES) {
       return null;
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     long position = in.getLong();
+    int database = 0;
     int length = in.getInt();
+    if (length < 0) {
+      database = length ^ DATABASE_MARK;
+      if (database == 0 || database > Database.SYSTEM || in.remaining() < Integer.BYTES) {
+        return null;
+      }
+      length = in.getInt();
+    }
     if (length < 0 || length > in.remaining()) {
       return null;
     }
-    byte[] key = Arrays.copyOfRange(bytes, KEY_AT, KEY_AT + length);
-    return KEY_AT + length == bytes.length
-        ? new Key(key, position)
-        : new ElementId(key, Arrays.copyOfRange(bytes, KEY_AT + length, bytes.length), position);
+    int elementAt = in.position() + length;
+    byte[] key = Arrays.copyOfRange(bytes, in.position(), elementAt);
+    return elementAt == bytes.length
+        ? new Key(database, key, position)
+        : new ElementId(
+            database, key, Arrays.copyOfRange(bytes, elementAt, bytes.length), position);
   }
 
   public byte[] bytes() {

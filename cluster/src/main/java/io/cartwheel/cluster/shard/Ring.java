@@ -120,7 +120,7 @@ public interface Ring {
 
   /** The owners of an entry; needs a table. */
   default Owners ownersOf(EntryId entry) {
-    return owners(requireTable().partitionOf(entry), keyspaces().of(entry.key()).n());
+    return owners(requireTable().partitionOf(entry), keyspaces().of(entry).n());
   }
 
   /**

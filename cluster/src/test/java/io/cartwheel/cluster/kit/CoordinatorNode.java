@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -126,7 +127,13 @@ public final class CoordinatorNode extends FakeRing {
             }
           });
     } else if (message instanceof Message.Count count) {
-      rows.count(count.partitions(), live -> send(0, from, new Message.Counted(count.id(), live)));
+      rows.count(
+          count.partitions(),
+          live ->
+              send(
+                  0,
+                  from,
+                  new Message.Counted(count.id(), live >= 0, List.of(new KeyCount(0, live, 0)))));
     } else if (message instanceof Message.RandomKey ask && searchesRefused > 0) {
       searchesRefused--;
       send(0, from, new Message.Overloaded(ask.id()));

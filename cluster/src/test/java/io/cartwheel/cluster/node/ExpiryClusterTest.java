@@ -11,9 +11,9 @@ import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
@@ -190,15 +190,15 @@ class ExpiryClusterTest {
     writeMany("later", 30, TestUpdates.setUntil(now() + DAY_MILLIS, "v"));
     write("later0", TestUpdates.set("persisted"));
     cluster.time.advanceMillis(100);
-    assertEquals(new KeyCount(60, 49), countKeys());
+    assertEquals(List.of(new KeyCount(0, 60, 49)), countKeys());
 
     cluster.time.advanceMillis(3_000);
-    assertEquals(new KeyCount(40, 29), countKeys());
+    assertEquals(List.of(new KeyCount(0, 40, 29)), countKeys());
   }
 
-  private KeyCount countKeys() {
+  private List<KeyCount> countKeys() {
     return cluster
-        .<Result<KeyCount>>call(
+        .<Result<List<KeyCount>>>call(
             done -> node.node.coordinator().countKeys(PartitionSet.ALL, done), "count")
         .value();
   }

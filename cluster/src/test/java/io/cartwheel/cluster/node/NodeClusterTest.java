@@ -260,20 +260,21 @@ class NodeClusterTest {
     cluster.time.advanceMillis(2_000);
     var coordinator = cluster.machine(3).node.coordinator();
     Result<Long> count =
-        cluster.<Result<Long>>call(d -> coordinator.count(PartitionSet.ALL, d), "count");
+        cluster.<Result<Long>>call(d -> coordinator.count(0, PartitionSet.ALL, d), "count");
     assertEquals(new Result<>(100L, null), count);
     long from = 0;
     do {
-      ScanRequest request = new ScanRequest(from, 0, 10, 53);
+      ScanRequest request = new ScanRequest(0, from, 0, 10, 53);
       Result<ScanPage> page =
           cluster.<Result<ScanPage>>call(d -> coordinator.scan(request, d), "scan");
       assertNull(page.failure());
-      page.value().keys().forEach(key -> keys.merge(TestUpdates.text(key), 1, Integer::sum));
+      page.value().keys().forEach(key -> keys.merge(key.toString(), 1, Integer::sum));
       from = page.value().next();
     } while (from != 0);
     assertTrue(keys.values().stream().allMatch(times -> times == 1), keys.toString());
     Result<byte[]> any =
-        cluster.<Result<byte[]>>call(d -> coordinator.randomKey(PartitionSet.ALL, d), "random key");
+        cluster.<Result<byte[]>>call(
+            d -> coordinator.randomKey(0, PartitionSet.ALL, d), "random key");
     assertTrue(keys.containsKey(TestUpdates.text(any.value())));
   }
 

@@ -226,7 +226,8 @@ class ReapClusterTest {
   /** As DBSIZE counts. */
   private long count() {
     Coordinator coordinator = cluster.machine(1).node.coordinator();
-    Result<Long> result = cluster.call(done -> coordinator.count(PartitionSet.ALL, done), "count");
+    Result<Long> result =
+        cluster.call(done -> coordinator.count(0, PartitionSet.ALL, done), "count");
     assertNull(result.failure());
     return result.value();
   }

@@ -120,6 +120,6 @@ class ReturnedOwnersTest {
   private static Result<ScanPage> scan(SimulatedCluster cluster, int at) {
     Coordinator coordinator = cluster.machine(at).node.coordinator();
     return cluster.call(
-        done -> coordinator.scan(new ScanRequest(0, 0, 1_000, 50), done), "scan at " + at);
+        done -> coordinator.scan(new ScanRequest(0, 0, 0, 1_000, 50), done), "scan at " + at);
   }
 }

@@ -27,6 +27,7 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.PartitionTable.Entry;
@@ -179,11 +180,12 @@ final class ReplicaNode {
   }
 
   long count(List<Integer> partitions) {
-    return ((Counted) answer(new Count(1, partitions))).live();
+    Counted counted = (Counted) answer(new Count(1, partitions));
+    return counted.isComplete() ? KeyCount.liveIn(0, counted.counts()) : -1;
   }
 
   byte[] randomKey() {
-    return ((RandomKeyFound) answer(new RandomKey(1, ALL))).key();
+    return ((RandomKeyFound) answer(new RandomKey(1, 0, ALL))).key();
   }
 
   Row read(String name) {
@@ -193,7 +195,7 @@ final class ReplicaNode {
 
   Scanned scan(int partition, int limit) {
     return (Scanned)
-        answer(new Scan(1, partition, 1, StorageKey.startOf(0), StorageKey.END, limit));
+        answer(new Scan(1, partition, 1, 0, StorageKey.startOf(0), StorageKey.END, limit));
   }
 
   private Message answer(Message question) {

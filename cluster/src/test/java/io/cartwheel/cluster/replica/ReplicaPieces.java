@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.shard.InSyncState;
@@ -29,7 +30,9 @@ public final class ReplicaPieces {
   public static ReplicaShard replica(
       OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
-    return new ReplicaShard(shard, on.disk, on.rows, hints, inSync, oldestMergeMillis);
+    LiveCounts unsurveyed =
+        new LiveCounts(shard.share(), shard.ring().table().partitions(), on.loop);
+    return new ReplicaShard(shard, on.disk, on.rows, hints, unsurveyed, inSync, oldestMergeMillis);
   }
 
   /** The shard's rows, by ranges of the ring. */

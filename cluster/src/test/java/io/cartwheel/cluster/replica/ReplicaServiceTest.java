@@ -143,7 +143,7 @@ class ReplicaServiceTest {
   void randomKeys_pastTheBoundAreRefused() {
     ReplicaNode node = new ReplicaNode(1, new FakeEngine());
     for (int i = 0; i <= LiveKeys.MAX_SEARCHES; i++) {
-      node.send(new RandomKey(i, ALL));
+      node.send(new RandomKey(i, 0, ALL));
     }
     node.time.settle();
     assertEquals(List.of(new Overloaded(LiveKeys.MAX_SEARCHES)), node.replies);

@@ -279,7 +279,7 @@ class ReplicaShardTest {
                   true,
                   null,
                   false));
-          ask(new Scan(3, 0, EPOCH - 1, StorageKey.startOf(0), StorageKey.END, 10));
+          ask(new Scan(3, 0, EPOCH - 1, 0, StorageKey.startOf(0), StorageKey.END, 10));
         });
 
     Entry entry = entry(EPOCH, SELF);
@@ -307,7 +307,7 @@ class ReplicaShardTest {
         () -> {
           read(false);
           merge(shard.foreign("v"));
-          ask(new Scan(3, 0, EPOCH, StorageKey.startOf(0), StorageKey.END, 10));
+          ask(new Scan(3, 0, EPOCH, 0, StorageKey.startOf(0), StorageKey.END, 10));
         });
 
     assertEquals(
@@ -316,8 +316,8 @@ class ReplicaShardTest {
 
   @Test
   void partitionThatDoesNotExist_isNotServed() {
-    run(() -> ask(new Scan(3, 77, EPOCH, StorageKey.startOf(0), StorageKey.END, 10)));
-    run(() -> ask(new Scan(4, -1, EPOCH, StorageKey.startOf(0), StorageKey.END, 10)));
+    run(() -> ask(new Scan(3, 77, EPOCH, 0, StorageKey.startOf(0), StorageKey.END, 10)));
+    run(() -> ask(new Scan(4, -1, EPOCH, 0, StorageKey.startOf(0), StorageKey.END, 10)));
 
     assertEquals(List.of(new NotServing(3, 77), new NotServing(4, -1)), replies);
   }

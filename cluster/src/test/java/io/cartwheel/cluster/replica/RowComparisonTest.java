@@ -130,7 +130,10 @@ class RowComparisonTest {
 
     RowComparison found =
         RowComparison.of(
-            iterator(ours), asked(side(), START, true), key -> !name(key).startsWith("one:"), NOW);
+            iterator(ours),
+            asked(side(), START, true),
+            entry -> !name(entry.key()).startsWith("one:"),
+            NOW);
 
     assertEquals(List.of("b"), names(found.rows()));
   }

@@ -87,7 +87,7 @@ class ScanTest {
     OneShard fast = new OneShard(new SimulatedTime(1), new FakeEngine(), row -> row, Runnable::run);
     ReplicaShard reader = replica(fast);
     Key staged = key("k");
-    Scan all = new Scan(1, staged.partition(PARTITIONS), 1, START, StorageKey.END, 10);
+    Scan all = new Scan(1, staged.partition(PARTITIONS), 1, 0, START, StorageKey.END, 10);
     fast.loop.execute(
         () -> {
           fast.tryUpdate(staged, row -> fast.overwritten(row, "v"), () -> {});
@@ -101,7 +101,7 @@ class ScanTest {
   @Test
   void page_isNotShownBeforeItsRowsAreOnTheDisk() {
     Key synced = key("always:k");
-    Scan all = new Scan(1, synced.partition(PARTITIONS), 1, START, StorageKey.END, 10);
+    Scan all = new Scan(1, synced.partition(PARTITIONS), 1, 0, START, StorageKey.END, 10);
     List<Integer> shownBefore = new ArrayList<>();
     shard.loop.execute(
         () -> {
@@ -179,7 +179,7 @@ class ScanTest {
     shard.loop.execute(
         () -> {
           for (int i = 0; i <= ReplicaShard.MAX_SCANS; i++) {
-            ask(new Scan(i, 0, 1, START, StorageKey.END, 10));
+            ask(new Scan(i, 0, 1, 0, START, StorageKey.END, 10));
           }
         });
     shard.time.settle();
@@ -194,7 +194,7 @@ class ScanTest {
   @Test
   void failedWalk_breaksTheDisk() {
     shard.engine.failsReads = true;
-    shard.loop.execute(() -> ask(new Scan(1, 0, 1, START, StorageKey.END, 10)));
+    shard.loop.execute(() -> ask(new Scan(1, 0, 1, 0, START, StorageKey.END, 10)));
     shard.time.advanceMillis(10);
 
     assertEquals(1, shard.broken.size());
@@ -237,7 +237,7 @@ class ScanTest {
 
   private Scanned scan(int partition, StorageKey from, StorageKey to, int limit) {
     replies.clear();
-    shard.loop.execute(() -> ask(new Scan(1, partition, 1, from, to, limit)));
+    shard.loop.execute(() -> ask(new Scan(1, partition, 1, 0, from, to, limit)));
     shard.time.advanceMillis(10);
     return (Scanned) replies.get(0);
   }

@@ -15,11 +15,11 @@ class KeyspacesTest {
   void aKey_belongsToTheLongestPrefix() {
     Keyspaces keyspaces =
         new Keyspaces(List.of(keyspace("a", 1), keyspace("", 3), keyspace("ab", 5)));
-    assertEquals("ab", keyspaces.of("abc".getBytes(UTF_8)).prefix());
-    assertEquals("ab", keyspaces.of("ab".getBytes(UTF_8)).prefix());
-    assertEquals("a", keyspaces.of("ac".getBytes(UTF_8)).prefix());
-    assertEquals("", keyspaces.of("b".getBytes(UTF_8)).prefix());
-    assertEquals("", keyspaces.of(new byte[0]).prefix());
+    assertEquals("ab", keyspaces.of(new Key("abc".getBytes(UTF_8))).prefix());
+    assertEquals("ab", keyspaces.of(new Key("ab".getBytes(UTF_8))).prefix());
+    assertEquals("a", keyspaces.of(new Key("ac".getBytes(UTF_8))).prefix());
+    assertEquals("", keyspaces.of(new Key("b".getBytes(UTF_8))).prefix());
+    assertEquals("", keyspaces.of(new Key(new byte[0])).prefix());
     assertEquals(5, keyspaces.greatestN());
   }
 

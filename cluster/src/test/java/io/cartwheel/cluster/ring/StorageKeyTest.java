@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StorageKeyTest {
@@ -17,10 +18,31 @@ class StorageKeyTest {
   void placeOfAnEntry_isPositionLengthKeyElement() {
     assertEquals(
         "8102030405060708000000020aff",
-        hex(new Key(new byte[] {0x0a, (byte) 0xff}, 0x8102030405060708L)));
+        hex(new Key(0, new byte[] {0x0a, (byte) 0xff}, 0x8102030405060708L)));
     assertEquals(
         "8102030405060708000000010a0b0c",
-        hex(new ElementId(new byte[] {0x0a}, new byte[] {0x0b, 0x0c}, 0x8102030405060708L)));
+        hex(new ElementId(0, new byte[] {0x0a}, new byte[] {0x0b, 0x0c}, 0x8102030405060708L)));
+  }
+
+  @Test
+  void outsideDatabase0_theNumberPrecedesTheLength() {
+    Key key = new Key(0x0102, new byte[] {0x0a}, 5);
+    assertEquals("0000000000000005" + "80000102" + "000000010a", hex(key));
+    assertTrue(new Key(0, new byte[] {1, 2}, 5).compareTo(key) < 0);
+    assertTrue(StorageKey.of(key).isAfter(new Key(0, new byte[] {1, 2}, 5)));
+  }
+
+  /** The row cache tells databases apart by the hash alone. */
+  @Test
+  void oneName_hasOneSlotAndAnotherHashInEachDatabase() {
+    byte[] name = {'k'};
+    List<Key> keys =
+        IntStream.concat(IntStream.range(0, Database.LIMIT), IntStream.of(Database.SYSTEM))
+            .mapToObj(database -> new Key(database, name))
+            .toList();
+    assertEquals(Position.of(name), keys.get(0).position());
+    assertEquals(1, keys.stream().mapToInt(Key::slot).distinct().count());
+    assertEquals(keys.size(), keys.stream().mapToLong(Key::hash).distinct().count());
   }
 
   private static String hex(EntryId entry) {
@@ -65,7 +87,7 @@ class StorageKeyTest {
 
   @Test
   void end_isAfterEveryEntry() {
-    Key last = new Key(new byte[] {-1, -1}, -1);
+    Key last = new Key(Database.SYSTEM, new byte[] {-1, -1}, -1);
     assertTrue(StorageKey.END.isAfter(last));
     assertTrue(StorageKey.END.compareTo(StorageKey.afterKeyOf(last)) > 0);
     assertEquals(StorageKey.END, StorageKey.endOf(255, 256));
@@ -77,13 +99,13 @@ class StorageKeyTest {
   void placeAfterAKey_isAfterAllItsElementsAndNothingElse() {
     List<byte[]> keys = List.of(new byte[0], new byte[] {3}, new byte[] {3, -1}, new byte[] {-1});
     for (byte[] key : keys) {
-      EntryId greatest = new ElementId(key, new byte[] {-1, -1, -1, -1}, 5);
+      EntryId greatest = new ElementId(0, key, new byte[] {-1, -1, -1, -1}, 5);
       StorageKey after = StorageKey.afterKeyOf(greatest);
 
       assertTrue(after.isAfter(greatest));
-      assertEquals(after, StorageKey.afterKeyOf(new Key(key, 5)));
+      assertEquals(after, StorageKey.afterKeyOf(new Key(0, key, 5)));
       for (byte[] other : keys) {
-        Key next = new Key(other, 5);
+        Key next = new Key(0, other, 5);
         assertEquals(next.compareTo(greatest) < 0, after.isAfter(next));
       }
     }
@@ -111,6 +133,8 @@ class StorageKeyTest {
     byte[] element = new byte[random.nextInt(3)];
     random.nextBytes(key);
     random.nextBytes(element);
-    return element.length == 0 ? new Key(key) : new ElementId(key, element);
+    int[] databases = {0, 0, 1, 256, Database.SYSTEM};
+    Key own = new Key(databases[random.nextInt(databases.length)], key);
+    return element.length == 0 ? own : ElementId.of(own, element);
   }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.Dot;
@@ -81,7 +82,7 @@ final class History {
   }
 
   Keyspace keyspaceOf(String key) {
-    return keyspaces.of(bytes(key));
+    return keyspaces.of(new Key(bytes(key)));
   }
 
   boolean isNewest(String key) {

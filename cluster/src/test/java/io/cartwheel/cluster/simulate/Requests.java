@@ -314,7 +314,7 @@ final class Requests {
     at.node
         .coordinator()
         .scan(
-            new ScanRequest(from, 0, 1 + random.nextInt(10), SCAN_BITS),
+            new ScanRequest(0, from, 0, 1 + random.nextInt(10), SCAN_BITS),
             result -> onScanned(at, request, result, found, then));
     whenOrphaned(at, request, () -> then.accept(found, false));
   }
@@ -327,7 +327,7 @@ final class Requests {
       then.accept(found, false);
       return;
     }
-    result.value().keys().forEach(key -> found.add(History.text(key)));
+    result.value().keys().forEach(key -> found.add(History.text(key.bytes())));
     long next = result.value().next();
     if (next == 0) {
       then.accept(found, true);
@@ -362,6 +362,7 @@ final class Requests {
     at.node
         .coordinator()
         .count(
+            0,
             PartitionSet.ALL,
             result -> onWhole(at, request, String.valueOf(result.failure()), next));
     whenOrphaned(at, request, next);
@@ -373,6 +374,7 @@ final class Requests {
     at.node
         .coordinator()
         .randomKey(
+            0,
             PartitionSet.ALL,
             result -> onWhole(at, request, String.valueOf(result.failure()), next));
     whenOrphaned(at, request, next);

@@ -9,8 +9,8 @@ import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.CheckpointTold;
 import io.cartwheel.cluster.message.Message.Count;
-import io.cartwheel.cluster.message.Message.Counted;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.ring.Key;
@@ -68,7 +68,7 @@ class NettyTransportTest {
     assertTrue(a.send(0, b.name, new Count(9, List.of(1))));
     assertTrue(a.send(1, b.name, new ReadRow(9, 4, 1, new Key(new byte[] {7}), true)));
     assertTrue(b.send(0, a.name, new ReadRow(1, 3, 1, new Key(new byte[] {7}), true)));
-    assertTrue(b.send(1, a.name, new Counted((5 << Message.SHARD_BITS) + 1, 17)));
+    assertTrue(b.send(1, a.name, new CheckpointTold((5 << Message.SHARD_BITS) + 1, 17)));
     SocketNode.await("all arrive", () -> a.arrived.size() == 2 && b.arrived.size() == 2);
     for (SocketNode.Arrived arrived : a.arrived) {
       assertEquals(b.name, arrived.from());
@@ -148,7 +148,7 @@ class NettyTransportTest {
         () -> {
           long before = sent.getCount();
           for (int i = 0; i < 10; i++) {
-            a.links.send(0, b.name, new Counted(i << Message.SHARD_BITS, 1));
+            a.links.send(0, b.name, new CheckpointTold(i << Message.SHARD_BITS, 1));
           }
           loop.execute(() -> beforeTheEnd.complete(sent.getCount() - before));
           loop.atTurnEnd(Phase.COMMIT, () -> atCommit.complete(sent.getCount() - before));
@@ -156,12 +156,12 @@ class NettyTransportTest {
               Phase.RELEASE,
               () -> {
                 long soFar = sent.getCount();
-                a.links.send(0, b.name, new Counted(10 << Message.SHARD_BITS, 1));
+                a.links.send(0, b.name, new CheckpointTold(10 << Message.SHARD_BITS, 1));
                 loop.atTurnEnd(Phase.FLUSH, () -> afterRelease.complete(sent.getCount() - soFar));
               });
         });
     int frame = Frames.LENGTH_BYTES + Frames.HEADER_BYTES;
-    int message = Frames.LENGTH_BYTES + 25;
+    int message = Frames.LENGTH_BYTES + 17;
     assertEquals(0, beforeTheEnd.get(5, TimeUnit.SECONDS));
     assertEquals(frame + 10L * message, atCommit.get(5, TimeUnit.SECONDS));
     assertEquals(frame + message, afterRelease.get(5, TimeUnit.SECONDS));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Counted;
+import io.cartwheel.cluster.message.Message.CheckpointTold;
 import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Overloaded;
@@ -92,7 +92,8 @@ class TransportBudgetTest {
     assertEquals(2, sent, "so many fit");
     for (SocketNode peer : peers) {
       assertTrue(
-          a.send(0, peer.name, new Counted(1L << Message.SHARD_BITS, 1)), "a short one fits");
+          a.send(0, peer.name, new CheckpointTold(1L << Message.SHARD_BITS, 1)),
+          "a short one fits");
     }
     held.forEach(CountDownLatch::countDown);
     SocketNode.await("nothing is kept", () -> a.links.bytesKept() == 0);
@@ -211,9 +212,9 @@ class TransportBudgetTest {
       }
     }
     for (SocketNode peer : peers) {
-      assertTrue(peer.send(0, a.name, new Counted(1L << Message.SHARD_BITS, 1)));
+      assertTrue(peer.send(0, a.name, new CheckpointTold(1L << Message.SHARD_BITS, 1)));
     }
-    SocketNode.await("short ones pass", () -> count(a, Counted.class) == 2);
+    SocketNode.await("short ones pass", () -> count(a, CheckpointTold.class) == 2);
     assertEquals(0, count(a, Forwarded.class));
     assertTrue(a.links.bytesKept() <= ROOM, "kept " + a.links.bytesKept());
     goOn.countDown();
@@ -278,7 +279,7 @@ class TransportBudgetTest {
     Row large = row(10 * MEGABYTE);
     assertTrue(a.send(0, b.name, merge(1, 0, large)));
     assertTrue(a.send(0, b.name, merge(3, 0, row(2 * MEGABYTE))));
-    assertTrue(a.send(0, b.name, new Counted(1L << Message.SHARD_BITS, 1)));
+    assertTrue(a.send(0, b.name, new CheckpointTold(1L << Message.SHARD_BITS, 1)));
     SocketNode.await("all arrive", () -> b.arrived.size() == 3);
     assertTrue(has(b, 1) && has(b, 3));
     SocketNode.await("nothing is kept", () -> a.links.bytesKept() + b.links.bytesKept() == 0);

@@ -35,6 +35,16 @@ public interface Call {
     return keys().get(0);
   }
 
+  /**
+   * The database that was selected when the command was read; of a SELECT, the one that it selects.
+   */
+  int database();
+
+  /** A key of that database which is not among {@link #keys}, such as one made from a pattern. */
+  default Key keyNamed(byte[] name) {
+    return new Key(database(), name);
+  }
+
   /** What EXEC and WATCH have taken along when they were read; for no other command. */
   default Transaction.Block block() {
     throw new IllegalStateException(name() + " is no part of a transaction");
@@ -56,6 +66,11 @@ public interface Call {
    * client: until its plan is carried out it uses neither this nor the client, only what follows.
    */
   Services services();
+
+  /** As {@link Services#databases}. */
+  default Databases databases() {
+    return services().databases();
+  }
 
   /** As {@link ServerConfig#maxValueSizeBytes}. */
   default long maxValueSizeBytes() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param keyStep from key to key
  * @param movableKeys finds the indexes of further keys, none if the words are wrong; null if there
  *     never are any
+ * @param acrossDatabases for a command that reaches into a second database: makes all its keys from
+ *     those among its words; else null
  * @param keySpecs what clients are told of the keys
  * @param order how the command keeps its place among those of its connection
  * @param aclCategories Redis's words without the at sign; those that follow from the flags are
@@ -46,6 +49,7 @@ public record CommandSpec(
     int lastKey,
     int keyStep,
     @Nullable Function<byte[][], IntStream> movableKeys,
+    @Nullable BiFunction<List<Key>, byte[][], List<Key>> acrossDatabases,
     List<KeySpec> keySpecs,
     Order order,
     Set<String> aclCategories,
@@ -142,22 +146,33 @@ public record CommandSpec(
     }
   }
 
-  /** The keys in the words of a command that {@link #fits}, possibly with repeats. */
-  public List<Key> keysOf(byte[][] argv) {
+  /**
+   * The keys that a command uses, possibly with repeats.
+   *
+   * @param argv its words, which it {@link #fits}
+   * @param database that its client has selected
+   */
+  public List<Key> keysOf(byte[][] argv, int database) {
+    List<Key> named = namedKeys(argv, database);
+    return acrossDatabases == null ? named : acrossDatabases.apply(named, argv);
+  }
+
+  /** The same, but only one for each word that is a key, and all in this database. */
+  public List<Key> namedKeys(byte[][] argv, int database) {
     if (!hasKeys()) {
       return List.of();
     }
     int last = Math.min(lastKey >= 0 ? lastKey : argv.length + lastKey, argv.length - 1);
 
     if (last == firstKey && movableKeys == null) {
-      return List.of(new Key(argv[last]));
+      return List.of(new Key(database, argv[last]));
     }
     List<Key> keys = new ArrayList<>();
     for (int i = firstKey; i > 0 && i <= last; i += keyStep) {
-      keys.add(new Key(argv[i]));
+      keys.add(new Key(database, argv[i]));
     }
     if (movableKeys != null) {
-      movableKeys.apply(argv).forEach(i -> keys.add(new Key(argv[i])));
+      movableKeys.apply(argv).forEach(i -> keys.add(new Key(database, argv[i])));
     }
     return keys;
   }
@@ -211,6 +226,7 @@ public record CommandSpec(
     private int lastKey;
     private int keyStep;
     private @Nullable Function<byte[][], IntStream> movableKeys;
+    private @Nullable BiFunction<List<Key>, byte[][], List<Key>> acrossDatabases;
     private final List<KeySpec> keySpecs = new ArrayList<>();
     private @Nullable Order order;
     private final Set<String> aclCategories = new TreeSet<>();
@@ -270,6 +286,11 @@ public record CommandSpec(
     public Builder movableKeys(Function<byte[][], IntStream> indexesInWords, KeySpec... told) {
       keySpecs.addAll(List.of(told));
       movableKeys = indexesInWords;
+      return this;
+    }
+
+    public Builder acrossDatabases(BiFunction<List<Key>, byte[][], List<Key>> allKeys) {
+      acrossDatabases = allKeys;
       return this;
     }
 
@@ -333,6 +354,7 @@ public record CommandSpec(
           lastKey,
           keyStep,
           movableKeys,
+          acrossDatabases,
           List.copyOf(keySpecs),
           chosen,
           allCategories(),

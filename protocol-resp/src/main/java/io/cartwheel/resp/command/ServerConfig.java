@@ -59,6 +59,9 @@ public interface ServerConfig {
 
   int maxClients();
 
+  /** How many databases clients can select. */
+  int databases();
+
   /** How much of this node's memory all clients together may take. */
   long clientsMaxMemoryBytes();
 

@@ -40,6 +40,9 @@ public interface Services {
    */
   PartitionSet scope();
 
+  /** The databases that clients of this port can name. */
+  Databases databases();
+
   /** What clients are told without having asked. */
   PushRouter switchboard();
 

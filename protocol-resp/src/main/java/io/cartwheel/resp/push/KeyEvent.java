@@ -67,7 +67,9 @@ public enum KeyEvent {
   XGROUP_SETID(58, 't'),
   XGROUP_DESTROY(59, 't'),
   XGROUP_CREATECONSUMER(60, 't'),
-  XGROUP_DELCONSUMER(61, 't');
+  XGROUP_DELCONSUMER(61, 't'),
+  MOVE_FROM(62, 'g'),
+  MOVE_TO(63, 'g');
 
   private final int number;
   private final char letter;

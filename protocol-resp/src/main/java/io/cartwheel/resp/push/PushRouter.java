@@ -3,6 +3,7 @@ package io.cartwheel.resp.push;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
@@ -125,25 +126,30 @@ public final class PushRouter implements ClusterBus.Listener {
   public void onEvent(EntryId key, int number, boolean isOwn) {
     EventFilter wanted = filter.get();
     KeyEvent event = wanted.published(number);
-    if (event == null) {
+    if (event == null || key.database() == Database.SYSTEM) {
       return;
     }
     // Clients of Redis Cluster subscribe at every node, and expect each event from one.
     Predicate<Receiver> meant = receiver -> isOwn || !receiver.isClusterClient();
     if (wanted.isByKey()) {
-      String channel = "__keyspace@0__:" + new String(key.key(), ISO_8859_1);
+      String channel = "__keyspace@" + key.database() + "__:" + new String(key.key(), ISO_8859_1);
       channels.deliver(
           channel.getBytes(ISO_8859_1), event.text().getBytes(ISO_8859_1), false, meant);
     }
     if (wanted.isByEvent()) {
       channels.deliver(
-          ("__keyevent@0__:" + event.text()).getBytes(ISO_8859_1), key.key(), false, meant);
+          ("__keyevent@" + key.database() + "__:" + event.text()).getBytes(ISO_8859_1),
+          key.key(),
+          false,
+          meant);
     }
   }
 
   @Override
   public void onChanged(EntryId key, @Nullable RequestId writer) {
-    trackers.onChanged(key, writer);
+    if (key.database() != Database.SYSTEM) {
+      trackers.onChanged(key, writer);
+    }
   }
 
   @Override

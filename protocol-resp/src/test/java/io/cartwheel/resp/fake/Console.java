@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
@@ -45,6 +46,9 @@ public final class Console implements Services {
   public static final long START_MILLIS = 1_700_000_000_000L;
   private static final long REPLY_SECONDS = 10;
   public static final int MAX_VALUE_BYTES = 10_000;
+
+  /** Of the commands from now on. */
+  public int database;
 
   public int maxValueBytes = MAX_VALUE_BYTES;
   public EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
@@ -157,7 +161,12 @@ public final class Console implements Services {
     ConsoleCall(byte[][] argv, CommandSpec spec) {
       this.argv = argv;
       this.spec = spec;
-      this.keys = spec.keysOf(argv);
+      this.keys = spec.keysOf(argv, database);
+    }
+
+    @Override
+    public int database() {
+      return database;
     }
 
     @Override
@@ -253,6 +262,11 @@ public final class Console implements Services {
   @Override
   public PartitionSet scope() {
     return clusterFace ? ring.headed() : PartitionSet.ALL;
+  }
+
+  @Override
+  public Databases databases() {
+    return new Databases(config().databases(), clusterFace);
   }
 
   @Override

@@ -70,6 +70,11 @@ public class FakeConfig implements ServerConfig {
   }
 
   @Override
+  public int databases() {
+    return 16;
+  }
+
+  @Override
   public int maxClients() {
     return maxClients;
   }

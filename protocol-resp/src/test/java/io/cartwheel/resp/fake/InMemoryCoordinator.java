@@ -9,12 +9,13 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -27,7 +28,6 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +59,7 @@ public final class InMemoryCoordinator implements Coordinator {
   /** Says whose turn it is. */
   public volatile BlockingQueues lines = BlockingQueues.NONE;
 
-  private final TreeMap<Key, StoredRow> rows =
-      new TreeMap<>(
-          (a, b) -> {
-            int byPosition = Long.compareUnsigned(a.position(), b.position());
-            return byPosition != 0 ? byPosition : Arrays.compareUnsigned(a.bytes(), b.bytes());
-          });
+  private final TreeMap<Key, StoredRow> rows = new TreeMap<>();
   private final Map<Key, InMemoryKey> collections = new HashMap<>();
   private final Keyspaces keyspaces;
   private final Update.Decoder decoder;
@@ -324,7 +319,7 @@ public final class InMemoryCoordinator implements Coordinator {
     if (failure != null) {
       return new Result<>(null, failure);
     }
-    List<byte[]> keys = new ArrayList<>();
+    List<Key> keys = new ArrayList<>();
     long lastRun = 0;
     for (Key key : rows.keySet()) {
       long position = key.position();
@@ -338,9 +333,10 @@ public final class InMemoryCoordinator implements Coordinator {
       if (keys.size() >= request.limit() && run != lastRun) {
         return new Result<>(new ScanPage(keys, run), null);
       }
-      if (request.partitions().contains(key.partition(PARTITIONS))
+      if (Database.contains(request.database(), key)
+          && request.partitions().contains(key.partition(PARTITIONS))
           && reading(key).live().stream().anyMatch(value -> request.types().test(value.type()))) {
-        keys.add(key.bytes());
+        keys.add(key);
       }
       lastRun = run;
     }
@@ -353,33 +349,36 @@ public final class InMemoryCoordinator implements Coordinator {
   }
 
   @Override
-  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
     done.accept(countNow(partitions));
   }
 
-  private synchronized Result<KeyCount> countNow(PartitionSet partitions) {
-    long expiring =
-        live(partitions)
-            .filter(
-                key ->
-                    reading(key).live().stream()
-                        .allMatch(s -> s.expiryMillis() != Sibling.NO_EXPIRY))
-            .count();
-    return new Result<>(new KeyCount(live(partitions).count(), expiring), failure);
+  private synchronized Result<List<KeyCount>> countNow(PartitionSet partitions) {
+    List<KeyCount> each =
+        live(Database.ALL, partitions)
+            .map(key -> new KeyCount(key.database(), 1, expires(key) ? 1 : 0))
+            .toList();
+    return new Result<>(KeyCount.byDatabase(each), failure);
   }
 
-  private Stream<Key> live(PartitionSet of) {
+  private boolean expires(Key key) {
+    return reading(key).live().stream().allMatch(s -> s.expiryMillis() != Sibling.NO_EXPIRY);
+  }
+
+  private Stream<Key> live(int database, PartitionSet of) {
     return rows.keySet().stream()
+        .filter(key -> Database.contains(database, key))
         .filter(key -> of.contains(key.partition(PARTITIONS)) && reading(key).exists());
   }
 
   @Override
-  public void randomKey(PartitionSet partitions, Consumer<Result<byte[]>> done) {
-    done.accept(randomKeyNow(partitions));
+  public void randomKey(int database, PartitionSet partitions, Consumer<Result<byte[]>> done) {
+    done.accept(randomKeyNow(database, partitions));
   }
 
-  private synchronized Result<byte[]> randomKeyNow(PartitionSet partitions) {
-    return new Result<>(live(partitions).findFirst().map(Key::bytes).orElse(null), failure);
+  private synchronized Result<byte[]> randomKeyNow(int database, PartitionSet partitions) {
+    return new Result<>(
+        live(database, partitions).findFirst().map(Key::bytes).orElse(null), failure);
   }
 
   @Override
@@ -389,7 +388,7 @@ public final class InMemoryCoordinator implements Coordinator {
 
   @Override
   public Keyspace keyspaceOf(Key key) {
-    return keyspaces.of(key.bytes());
+    return keyspaces.of(key);
   }
 
   @Override

@@ -3,10 +3,10 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.version.Reading;
@@ -89,13 +89,13 @@ public final class PartlyFailing implements Coordinator {
   }
 
   @Override
-  public void countKeys(PartitionSet partitions, Consumer<Result<KeyCount>> done) {
+  public void countKeys(PartitionSet partitions, Consumer<Result<List<KeyCount>>> done) {
     healthy.countKeys(partitions, done);
   }
 
   @Override
-  public void randomKey(PartitionSet partitions, Consumer<Result<byte[]>> done) {
-    healthy.randomKey(partitions, done);
+  public void randomKey(int database, PartitionSet partitions, Consumer<Result<byte[]>> done) {
+    healthy.randomKey(database, partitions, done);
   }
 
   @Override

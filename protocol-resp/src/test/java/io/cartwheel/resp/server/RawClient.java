@@ -55,7 +55,7 @@ final class RawClient implements AutoCloseable {
     return call(words).reply();
   }
 
-  private String reply() throws IOException {
+  String reply() throws IOException {
     String head = line();
     StringBuilder all = new StringBuilder(head);
     if (head.matches("[$=]\\d+")) {

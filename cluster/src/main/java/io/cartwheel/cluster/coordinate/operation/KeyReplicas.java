@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, QuorumPolicy policy) {
   /** Looks a key up in the present table. */
   public static KeyReplicas of(Ring ring, EntryId entry) {
-    Keyspace keyspace = ring.keyspaces().of(entry.key());
+    Keyspace keyspace = ring.keyspaces().of(entry);
     Owners owners = ring.owners(ring.requireTable().partitionOf(entry), keyspace.n());
     return new KeyReplicas(entry, keyspace, owners, keyspace.quorums(owners.copies()));
   }

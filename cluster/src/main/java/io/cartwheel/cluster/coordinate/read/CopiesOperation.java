@@ -8,6 +8,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -111,7 +112,13 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
     return key != null
         ? new Message.ReadRow(id, owners.partition(), owners.epoch(), key, true)
         : new Message.Scan(
-            id, owners.partition(), owners.epoch(), span.from(), latest.until(), PAGE_KEYS);
+            id,
+            owners.partition(),
+            owners.epoch(),
+            Database.ALL,
+            span.from(),
+            latest.until(),
+            PAGE_KEYS);
   }
 
   @Override
@@ -134,7 +141,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   }
 
   private boolean isMeant(KeyedRow row) {
-    return shard.ring().keyspaces().of(row.entry().key()).n() == span.n();
+    return shard.ring().keyspaces().of(row.entry()).n() == span.n();
   }
 
   private void onPage(NodeName from, List<KeyedRow> page) {

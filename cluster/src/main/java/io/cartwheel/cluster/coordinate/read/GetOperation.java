@@ -40,7 +40,7 @@ public final class GetOperation {
     this.shard = shard;
     this.entry = request.entry();
     this.r = request.r();
-    this.keyspace = shard.ring().keyspaces().of(entry.key());
+    this.keyspace = shard.ring().keyspaces().of(entry);
     this.done = done;
     this.begunMachineNanos = shard.time().machineNanos();
     this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
@@ -57,7 +57,7 @@ public final class GetOperation {
       return null;
     }
     EntryId entry = request.entry();
-    Keyspace keyspace = shard.ring().keyspaces().of(entry.key());
+    Keyspace keyspace = shard.ring().keyspaces().of(entry);
     Owners owners = shard.ring().owners(table.partitionOf(entry), keyspace.n());
     boolean isEnough =
         keyspace.quorums(owners.copies()).read(request.r()).isOne() && owners.ownPlace() >= 0;

@@ -4,8 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.Calls;
@@ -27,7 +27,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   private record Question(NodeName node, List<Integer> partitions) {}
 
   private final PartitionSet wanted;
-  private final Consumer<Result<KeyCount>> done;
+  private final Consumer<Result<List<KeyCount>>> done;
   private final long begunMachineNanos;
   private long deadlineNanos;
   private final Map<Long, Question> asked = new LinkedHashMap<>();
@@ -40,11 +40,11 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   private final Set<NodeName> silent = new HashSet<>();
 
   private final List<Integer> left = new ArrayList<>();
-  private long live;
-  private long expiring;
+  private final List<KeyCount> counts = new ArrayList<>();
   private boolean stillCounting;
 
-  public CountOperation(RequestShard shard, PartitionSet wanted, Consumer<Result<KeyCount>> done) {
+  public CountOperation(
+      RequestShard shard, PartitionSet wanted, Consumer<Result<List<KeyCount>>> done) {
     super(shard);
     this.wanted = wanted;
     this.done = done;
@@ -72,7 +72,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     left.addAll(nobody);
     byNode.forEach(this::ask);
     if (left.isEmpty() && asked.isEmpty()) {
-      finish(new Result<>(new KeyCount(live, expiring), null));
+      finish(new Result<>(KeyCount.byDatabase(counts), null));
     } else {
       setTimer(
           Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
@@ -128,13 +128,12 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     if (!(reply instanceof Message.Counted counted)) {
       failed.add(from);
       left.addAll(question.partitions);
-    } else if (counted.live() < 0) {
+    } else if (!counted.isComplete()) {
       stillCounting = true;
       counting.add(from);
       left.addAll(question.partitions);
     } else {
-      live += counted.live();
-      expiring += counted.expiring();
+      counts.addAll(counted.counts());
     }
     step();
   }
@@ -175,7 +174,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     step();
   }
 
-  private void finish(Result<KeyCount> result) {
+  private void finish(Result<List<KeyCount>> result) {
     end();
     done.accept(result);
   }

@@ -23,7 +23,7 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
    * @param to exclusive; within the partition
    * @param limit how many keys to ask for
    */
-  record Range(StorageKey from, StorageKey to, int limit) {}
+  record Range(int database, StorageKey from, StorageKey to, int limit) {}
 
   private final Owners owners;
   private final Range range;
@@ -115,7 +115,14 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
             node,
             this,
             id ->
-                new Message.Scan(id, partition, owners.epoch(), range.from, range.to, range.limit))
+                new Message.Scan(
+                    id,
+                    partition,
+                    owners.epoch(),
+                    range.database,
+                    range.from,
+                    range.to,
+                    range.limit))
         == 0) {
       tracker.onFailed(node);
     }

@@ -44,6 +44,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   private static final int PAGE_KEYS = 16;
 
   private final Coordinator coordinator;
+  private final int database;
   private final List<Integer> partitions;
   private final Consumer<Result<byte @Nullable []>> done;
   private final long begunMachineNanos;
@@ -57,11 +58,13 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   public RandomKeyOperation(
       RequestShard shard,
       Coordinator coordinator,
+      int database,
       PartitionSet wanted,
       Consumer<Result<byte @Nullable []>> done) {
     super(shard);
     this.partitions = wanted.list(shard.ring().requireTable().partitions());
     this.coordinator = coordinator;
+    this.database = database;
     this.done = done;
     this.begunMachineNanos = shard.time().machineNanos();
     this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
@@ -90,7 +93,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     } else if (isOver()) {
       giveUp();
     } else if (!shard.ring().isReachable(node)
-        || call(node, this, id -> new Message.RandomKey(id, partitions)) == 0) {
+        || call(node, this, id -> new Message.RandomKey(id, database, partitions)) == 0) {
       skip(node);
     } else {
       awaitAnswer();
@@ -109,7 +112,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
 
   private void scanFrom(long position, PartitionSet wanted) {
     coordinator.scan(
-        new ScanRequest(position, 0, PAGE_KEYS, Long.SIZE, true, wanted),
+        new ScanRequest(database, position, 0, PAGE_KEYS, Long.SIZE, true, wanted),
         page -> shard.loop().execute(() -> onPage(page, wanted)));
   }
 
@@ -118,9 +121,9 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       done.accept(new Result<>(null, page.failure()));
       return;
     }
-    List<byte[]> keys = page.value().keys();
+    List<Key> keys = page.value().keys();
     if (!keys.isEmpty()) {
-      done.accept(new Result<>(keys.get(shard.random().nextInt(keys.size())), null));
+      done.accept(new Result<>(keys.get(shard.random().nextInt(keys.size())).bytes(), null));
     } else if (page.value().next() == 0) {
       done.accept(new Result<>(null, null));
     } else {
@@ -144,7 +147,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
       return;
     }
     coordinator.get(
-        new GetRequest(new Key(key), 0), result -> shard.loop().execute(() -> onRead(key, result)));
+        new GetRequest(new Key(database, key), 0),
+        result -> shard.loop().execute(() -> onRead(key, result)));
   }
 
   private void onRead(byte[] key, Result<Reading> result) {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Reading;
@@ -34,7 +35,7 @@ final class ScanMerge {
   static Page merge(
       List<Scanned> pages,
       StorageKey to,
-      Predicate<byte[]> newest,
+      Predicate<EntryId> newest,
       IntPredicate types,
       long nowMillis) {
     StorageKey until = to;
@@ -52,7 +53,7 @@ final class ScanMerge {
     List<Key> live = new ArrayList<>();
     rows.forEach(
         (key, row) -> {
-          Reading shown = Reading.of(row, newest.test(key.bytes()), nowMillis);
+          Reading shown = Reading.of(row, newest.test(key), nowMillis);
           if (shown.exists() && types.test(shown.live().get(0).type())) {
             live.add(key);
           }

@@ -109,7 +109,8 @@ public final class ScanOperation {
       } else {
         int partition = Position.partition(from.position(), partitions);
         StorageKey end = StorageKey.earlier(StorageKey.endOf(partition, partitions), to);
-        begun.add(scanOf(partition, new PartitionScan.Range(from, end, rowLimit)));
+        begun.add(
+            scanOf(partition, new PartitionScan.Range(request.database(), from, end, rowLimit)));
         window.add(begun.get(begun.size() - 1));
       }
       from = after(window.getLast().range().to());
@@ -236,7 +237,7 @@ public final class ScanOperation {
       count++;
     }
     long next = count < keys.size() ? runOfKey(count) : atEnd ? 0 : runOf(at.position());
-    List<byte[]> found = keys.subList(0, count).stream().map(Key::bytes).toList();
+    List<Key> found = List.copyOf(keys.subList(0, count));
     done.accept(new Result<>(new ScanPage(found, next), null));
   }
 

@@ -36,12 +36,20 @@ final class LiveCount {
   /** Rows by the end (inclusive) of the bucket in which they expire. */
   private final TreeMap<Long, Long> byEnd = new TreeMap<>();
 
+  private final int maxBuckets;
   private long widthMillis = FINEST_WIDTH_MILLIS;
   private long forever;
   private long expiring;
 
   /** Rows that expire up to this moment are no longer in any bucket. */
   private long droppedUpTo = Long.MIN_VALUE;
+
+  /**
+   * @param maxBuckets up to {@link #MAX_BUCKETS}; with fewer they are wider
+   */
+  LiveCount(int maxBuckets) {
+    this.maxBuckets = maxBuckets;
+  }
 
   /** Until when a row shows a value: a time, {@link #FOREVER} or {@link #DEAD}. */
   static long liveUntil(Row stored) {
@@ -63,7 +71,7 @@ final class LiveCount {
       forever += rows;
     } else if (liveUntil != DEAD && liveUntil > droppedUpTo) {
       addToBucket(endOf(liveUntil), rows);
-      while (byEnd.size() > MAX_BUCKETS) {
+      while (byEnd.size() > maxBuckets) {
         widen();
       }
     }

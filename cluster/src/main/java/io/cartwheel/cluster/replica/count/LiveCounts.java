@@ -3,17 +3,21 @@ package io.cartwheel.cluster.replica.count;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live keys of one shard, counted by partition. Counted in a {@link RowSurvey}, and updated
- * with every staged change from then on.
+ * The live keys of one shard, counted by partition and database. Counted in a {@link RowSurvey},
+ * and updated with every staged change from then on.
  *
  * <p>A key counts as live while its own entry has a sibling with a value that has not expired,
  * however its keyspace reads it; the entries of its elements do not count. On the shard's loop
@@ -25,7 +29,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   private final EventLoop loop;
 
   /** By place in the share; null until the partition's snapshot has been taken. */
-  private final @Nullable LiveCount[] counts;
+  private final @Nullable PartitionCounts[] counts;
 
   /** Partitions of this shard below this index have been counted to the end. */
   private int counted;
@@ -34,7 +38,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     this.share = share;
     this.partitions = partitions;
     this.loop = loop;
-    this.counts = new LiveCount[share.size(partitions)];
+    this.counts = new PartitionCounts[share.size(partitions)];
   }
 
   @Override
@@ -42,57 +46,74 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     if (!(id instanceof Key)) {
       return;
     }
-    LiveCount count = counts[share.placeOf(id.partition(partitions))];
+    PartitionCounts count = counts[share.placeOf(id.partition(partitions))];
     long wasUntil = LiveCount.liveUntil(before.row());
     long isUntil = LiveCount.liveUntil(after.row());
-    if (count != null && wasUntil != isUntil) {
-      count.add(wasUntil, -1);
-      count.add(isUntil, 1);
+    int moreRows = Boolean.compare(before.isAbsent(), after.isAbsent());
+    if (count != null && (wasUntil != isUntil || moreRows != 0)) {
+      count.change(id.database(), wasUntil, isUntil, moreRows);
     }
   }
 
   /**
-   * The keys of one shard in some partitions.
-   *
-   * @param live -1 until they have been counted
-   * @param expiring how many of them have a time to live
+   * Counts the keys in those of these partitions that are this shard's; empty until they have been
+   * counted.
    */
-  record Sum(long live, long expiring) {}
-
-  /** Counts the keys in those of these partitions that are this shard's. */
-  Sum sum(List<Integer> wanted, long nowMillis) {
-    long live = 0;
-    long expiring = 0;
+  Optional<List<KeyCount>> sum(List<Integer> wanted, long nowMillis) {
+    List<KeyCount> all = new ArrayList<>();
     for (int partition : wanted) {
-      if (partition >= 0 && partition < partitions && share.has(partition)) {
-        int place = share.placeOf(partition);
-        if (place >= counted) {
-          return new Sum(-1, 0);
+      if (isOwn(partition)) {
+        PartitionCounts count = complete(share.placeOf(partition));
+        if (count == null) {
+          return Optional.empty();
         }
-        live += counts[place].live(nowMillis);
-        expiring += counts[place].expiring();
+        all.addAll(count.live(nowMillis));
       }
     }
-    return new Sum(live, expiring);
+    return Optional.of(KeyCount.byDatabase(all));
   }
 
   /** How many live keys all partitions have; -1 until they have been counted. */
   public long live(long nowMillis) {
     long sum = 0;
     for (int place = 0; place < counts.length; place++) {
-      if (place >= counted) {
+      PartitionCounts count = complete(place);
+      if (count == null) {
         return -1;
       }
-      sum += counts[place].live(nowMillis);
+      sum += count.live(nowMillis).stream().mapToLong(KeyCount::live).sum();
     }
     return sum;
   }
 
-  /** Those of these partitions that are this shard's, and have live keys or are not counted yet. */
-  List<Integer> occupied(List<Integer> wanted, long nowMillis) {
+  /**
+   * Those of these partitions that are this shard's, and have live keys of a database or are not
+   * counted yet.
+   */
+  List<Integer> occupied(int database, List<Integer> wanted, long nowMillis) {
     return wanted.stream()
-        .filter(partition -> sum(List.of(partition), nowMillis).live != 0)
+        .filter(
+            partition ->
+                sum(List.of(partition), nowMillis)
+                    .map(all -> KeyCount.liveIn(database, all) != 0)
+                    .orElse(true))
         .toList();
+  }
+
+  /**
+   * Whether a partition of this shard is known to store no key of a database, not even a tombstone.
+   */
+  public boolean lacks(int database, int partition) {
+    PartitionCounts count = isOwn(partition) ? complete(share.placeOf(partition)) : null;
+    return database != Database.ALL && count != null && !count.hasRows(database);
+  }
+
+  private boolean isOwn(int partition) {
+    return partition >= 0 && partition < partitions && share.has(partition);
+  }
+
+  private @Nullable PartitionCounts complete(int place) {
+    return place < counted ? counts[place] : null;
   }
 
   EventLoop loop() {
@@ -101,14 +122,14 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
 
   @Override
   public RowSurvey.Summary begin(int partition) {
-    LiveCount count = new LiveCount();
+    PartitionCounts count = new PartitionCounts();
     counts[share.placeOf(partition)] = count;
-    LiveCount sum = new LiveCount();
+    PartitionCounts sum = new PartitionCounts();
     return new RowSurvey.Summary() {
       @Override
       public void add(EntryId id, Row row) {
         if (id instanceof Key) {
-          sum.add(LiveCount.liveUntil(row), 1);
+          sum.change(id.database(), LiveCount.DEAD, LiveCount.liveUntil(row), 1);
         }
       }
 

@@ -7,11 +7,13 @@ import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RandomKey;
 import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -74,10 +76,10 @@ public final class LiveKeys {
       askShards(
           ofShard -> ofShard.sum(asked.partitions(), nowMillis()),
           all -> {
-            boolean isKnown = all.stream().allMatch(sum -> sum.live() >= 0);
-            long live = all.stream().mapToLong(LiveCounts.Sum::live).sum();
-            long expiring = all.stream().mapToLong(LiveCounts.Sum::expiring).sum();
-            shard.send(from, new Counted(asked.id(), isKnown ? live : -1, expiring));
+            boolean isComplete = all.stream().allMatch(Optional::isPresent);
+            List<KeyCount> sums =
+                all.stream().flatMap(Optional::stream).flatMap(List::stream).toList();
+            shard.send(from, new Counted(asked.id(), isComplete, KeyCount.byDatabase(sums)));
           });
     }
 
@@ -110,16 +112,16 @@ public final class LiveKeys {
       }
       searches.incrementAndGet();
       askShards(
-          ofShard -> ofShard.occupied(asked.partitions(), nowMillis()),
-          all -> search(from, asked.id(), all.stream().flatMap(List::stream).sorted().toList()));
+          ofShard -> ofShard.occupied(asked.database(), asked.partitions(), nowMillis()),
+          all -> search(from, asked, all.stream().flatMap(List::stream).sorted().toList()));
     }
 
     /** Partitions without live keys are left out: they may hold any number of tombstones. */
-    private void search(NodeName from, long id, List<Integer> occupied) {
+    private void search(NodeName from, RandomKey asked, List<Integer> occupied) {
       SplittableRandom draws = random.split();
-      LiveSearch search = new LiveSearch(disk, partitions, nowMillis());
+      LiveSearch search = new LiveSearch(disk, partitions, asked.database(), nowMillis());
       disk.onIo(
-          () -> new RandomKeyFound(id, search.in(occupied, draws), occupied),
+          () -> new RandomKeyFound(asked.id(), search.in(occupied, draws), occupied),
           shard.loop(),
           found -> {
             searches.decrementAndGet();

@@ -10,8 +10,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for some live key. Starts at a random place in a random one of the partitions, goes on
- * through the others, and comes round again. For one search, which waits for the disk.
+ * Looks for some live key of one database. Starts at a random place in a random one of the
+ * partitions, goes on through the others, and comes round again. For one search, which waits for
+ * the disk.
  */
 final class LiveSearch {
   /** The most rows that it looks at before it gives up. */
@@ -19,13 +20,15 @@ final class LiveSearch {
 
   private final Disk disk;
   private final int partitions;
+  private final int database;
   private final long nowMillis;
   private int rowsLeft = MAX_ROWS;
 
   /**
    * @param partitions how many the ring has
    */
-  LiveSearch(Disk disk, int partitions, long nowMillis) {
+  LiveSearch(Disk disk, int partitions, int database, long nowMillis) {
+    this.database = database;
     this.disk = disk;
     this.partitions = partitions;
     this.nowMillis = nowMillis;
@@ -56,7 +59,8 @@ final class LiveSearch {
     try (KeyIterator keys = new KeyIterator(disk, from, to)) {
       while (rowsLeft > 0 && keys.next()) {
         rowsLeft--;
-        if (Deadlines.imposedOn(keys.row().row(), nowMillis).liveCount(nowMillis) > 0) {
+        if (keys.key().database() == database
+            && Deadlines.imposedOn(keys.row().row(), nowMillis).liveCount(nowMillis) > 0) {
           return keys.key().bytes();
         }
       }

@@ -52,7 +52,7 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
     }
     long change = HashTree.hash(id.hash(), before.row()) ^ HashTree.hash(id.hash(), after.row());
     if (change != 0) {
-      int ofClass = roots.classOf(keyspaces.of(id.key()).n());
+      int ofClass = roots.classOf(keyspaces.of(id).n());
       ofPartition[ofClass].toggle(HashTree.leafOf(id.position(), partitions), change);
       if (roots.isReady(partition)) {
         roots.set(partition, ofClass, ofPartition[ofClass].root());
@@ -67,7 +67,7 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
       EntryId id = ids.get(i);
       HashTree[] ofPartition = trees[share.placeOf(id.partition(partitions))];
       if (ofPartition != null) {
-        expectedTrees[count] = ofPartition[roots.classOf(keyspaces.of(id.key()).n())];
+        expectedTrees[count] = ofPartition[roots.classOf(keyspaces.of(id).n())];
         expectedLeaves[count++] = HashTree.leafOf(id.position(), partitions);
       }
     }
@@ -115,7 +115,7 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
       public void add(EntryId id, Row row) {
         long hash = HashTree.hash(id.hash(), row);
         if (hash != 0) {
-          int ofClass = roots.classOf(keyspaces.of(id.key()).n());
+          int ofClass = roots.classOf(keyspaces.of(id).n());
           sum[ofClass].toggle(HashTree.leafOf(id.position(), partitions), hash);
         }
       }

@@ -131,7 +131,7 @@ public final class PeerUpdates {
 
   /** How durable a peer's row of this key has to be before the peer is answered. */
   public Durability durabilityOf(EntryId id) {
-    boolean isSynced = rows.keyspaces.of(id.key()).fsync() == Keyspace.Fsync.ALWAYS;
+    boolean isSynced = rows.keyspaces.of(id).fsync() == Keyspace.Fsync.ALWAYS;
     return isSynced ? Durability.SYNCED : Durability.BUFFERED;
   }
 

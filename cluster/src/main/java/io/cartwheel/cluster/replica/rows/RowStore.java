@@ -385,7 +385,7 @@ public final class RowStore {
       return;
     }
     table.stage(id, limited);
-    commit.onStaged(id, keyspaces.of(id.key()).fsync() != Keyspace.Fsync.NO);
+    commit.onStaged(id, keyspaces.of(id).fsync() != Keyspace.Fsync.NO);
     cold.onStaged(id, limited);
     for (int i = 0; i < listeners.size(); i++) {
       listeners.get(i).onStaged(id, earlier, limited);

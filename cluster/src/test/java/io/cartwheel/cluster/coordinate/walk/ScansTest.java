@@ -68,7 +68,7 @@ class ScansTest {
   private Result<ScanPage> page(int entry, long from, int limit) {
     Later<Result<ScanPage>> later = new Later<>();
     CoordinatorNode node = cluster.node(entry);
-    ScanRequest request = new ScanRequest(from, 0, limit, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, from, 0, limit, CURSOR_BITS);
     node.loop.execute(() -> node.coordinator.scan(request, later::set));
     return cluster.await(later);
   }
@@ -84,7 +84,7 @@ class ScansTest {
       }
       Result<ScanPage> page = page(entry, cursor, limit);
       assertNull(page.failure());
-      for (byte[] key : page.value().keys()) {
+      for (byte[] key : page.value().keys().stream().map(Key::bytes).toList()) {
         assertTrue(seen.add(new String(key, UTF_8)), "twice");
       }
       assertTrue(page.value().keys().size() <= limit + 2, page.value().keys().size() + " keys");
@@ -122,7 +122,7 @@ class ScansTest {
 
     assertEquals(
         keys.stream().map(Key::toString).toList(),
-        page.keys().stream().map(key -> new Key(key).toString()).toList());
+        page.keys().stream().map(Key::toString).toList());
     assertEquals(20 + keys.size(), walkOfAnyLength().size());
   }
 
@@ -131,7 +131,7 @@ class ScansTest {
     long cursor = 0;
     do {
       ScanPage page = page(1, cursor, 2).value();
-      page.keys().forEach(key -> assertTrue(seen.add(new Key(key).toString()), "twice"));
+      page.keys().forEach(key -> assertTrue(seen.add(key.toString()), "twice"));
       cursor = page.next();
     } while (cursor != 0);
     return seen;
@@ -189,7 +189,7 @@ class ScansTest {
     CoordinatorCluster one = cluster(1);
     plantDeadRows(one, 2 * ScanOperation.MAX_PASSED_ROWS);
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, 0, 10, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS);
     one.node(1).loop.execute(() -> one.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = one.await(later);
     assertEquals(List.of(), page.value().keys());
@@ -218,7 +218,7 @@ class ScansTest {
   void emptyRing_isCrossedInShortPages() {
     CoordinatorCluster wide = cluster(256);
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, 0, 10, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS);
     wide.node(1).loop.execute(() -> wide.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = wide.await(later);
     assertEquals(List.of(), page.value().keys());
@@ -231,7 +231,7 @@ class ScansTest {
     long from = 3L << 60;
     long to = 0xAL << 60;
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(from, to, 1_000, CURSOR_BITS);
+    ScanRequest request = new ScanRequest(0, from, to, 1_000, CURSOR_BITS);
     cluster.node(1).loop.execute(() -> cluster.node(1).coordinator.scan(request, later::set));
     Result<ScanPage> page = cluster.await(later);
     assertEquals(0, page.value().next());
@@ -243,7 +243,7 @@ class ScansTest {
       }
     }
     TreeSet<String> found = new TreeSet<>();
-    page.value().keys().forEach(key -> found.add(new String(key, UTF_8)));
+    page.value().keys().forEach(key -> found.add(key.toString()));
     assertEquals(expected, found);
   }
 
@@ -258,9 +258,9 @@ class ScansTest {
         int which = part;
         PartitionSet own = PartitionSet.of(partitions, p -> p % parts == which);
         List<String> found = walk(own, 7);
-        Result<Long> count = ask(1, done -> cluster.node(1).coordinator.count(own, done));
+        Result<Long> count = ask(1, done -> cluster.node(1).coordinator.count(0, own, done));
         assertEquals(found.size(), count.value());
-        Result<byte[]> any = ask(1, done -> cluster.node(1).coordinator.randomKey(own, done));
+        Result<byte[]> any = ask(1, done -> cluster.node(1).coordinator.randomKey(0, own, done));
         assertTrue(found.isEmpty() ? any.value() == null : found.contains(text(any.value())));
         scanned.addAll(found);
         counted += count.value();
@@ -275,9 +275,9 @@ class ScansTest {
     List<String> found = new ArrayList<>();
     long from = 0;
     do {
-      ScanRequest request = new ScanRequest(from, 0, limit, CURSOR_BITS, true, of);
+      ScanRequest request = new ScanRequest(0, from, 0, limit, CURSOR_BITS, true, of);
       Result<ScanPage> page = ask(1, done -> cluster.node(1).coordinator.scan(request, done));
-      page.value().keys().forEach(key -> found.add(text(key)));
+      page.value().keys().forEach(key -> found.add(key.toString()));
       from = page.value().next();
     } while (from != 0);
     return found;
@@ -304,7 +304,7 @@ class ScansTest {
 
   private static Result<ScanPage> page(CoordinatorCluster of, boolean misses) {
     Later<Result<ScanPage>> later = new Later<>();
-    ScanRequest request = new ScanRequest(0, 0, 10, CURSOR_BITS, misses, PartitionSet.ALL);
+    ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS, misses, PartitionSet.ALL);
     of.node(1).loop.execute(() -> of.node(1).coordinator.scan(request, later::set));
     return of.await(later);
   }
@@ -343,7 +343,7 @@ class ScansTest {
     cluster
         .node(entry)
         .loop
-        .execute(() -> cluster.node(entry).coordinator.count(PartitionSet.ALL, later::set));
+        .execute(() -> cluster.node(entry).coordinator.count(0, PartitionSet.ALL, later::set));
     return cluster.await(later);
   }
 
@@ -379,7 +379,7 @@ class ScansTest {
     cluster
         .node(1)
         .loop
-        .execute(() -> cluster.node(1).coordinator.count(PartitionSet.ALL, later::set));
+        .execute(() -> cluster.node(1).coordinator.count(0, PartitionSet.ALL, later::set));
     cluster.time.advanceMillis(300);
     cluster.nodes.values().forEach(node -> node.rows.hasCounted = true);
     assertEquals(new Result<>(5L, null), cluster.await(later));
@@ -422,7 +422,7 @@ class ScansTest {
     cluster
         .node(entry)
         .loop
-        .execute(() -> cluster.node(entry).coordinator.randomKey(PartitionSet.ALL, later::set));
+        .execute(() -> cluster.node(entry).coordinator.randomKey(0, PartitionSet.ALL, later::set));
     return cluster.await(later);
   }
 

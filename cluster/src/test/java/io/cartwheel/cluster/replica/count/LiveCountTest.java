@@ -14,7 +14,7 @@ class LiveCountTest {
 
   @Test
   void rows_countUntilTheyExpire() {
-    LiveCount count = new LiveCount();
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
     count.add(LiveCount.FOREVER, 2);
     count.add(LiveCount.DEAD, 5);
     count.add(10_000, 1);
@@ -27,7 +27,7 @@ class LiveCountTest {
 
   @Test
   void rowThatHasExpired_isNotTakenAwayTwice() {
-    LiveCount count = new LiveCount();
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
     count.add(10_000, 1);
     count.add(LiveCount.FOREVER, 1);
     assertEquals(1, count.live(10_000));
@@ -38,7 +38,7 @@ class LiveCountTest {
 
   @Test
   void rowThatHasExpired_isNotTakenAwayFromAWidenedBucket() {
-    LiveCount count = new LiveCount();
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
     count.add(900, 1);
     assertEquals(0, count.live(1_000));
     for (int i = 0; i <= LiveCount.MAX_BUCKETS; i++) {
@@ -51,11 +51,11 @@ class LiveCountTest {
 
   @Test
   void add_ofCountsOfDifferentWidthsLosesNone() {
-    LiveCount wide = new LiveCount();
+    LiveCount wide = new LiveCount(LiveCount.MAX_BUCKETS);
     for (int i = 0; i <= LiveCount.MAX_BUCKETS; i++) {
       wide.add(i * LiveCount.FINEST_WIDTH_MILLIS, 1);
     }
-    LiveCount narrow = new LiveCount();
+    LiveCount narrow = new LiveCount(LiveCount.MAX_BUCKETS);
     narrow.add(3_000, -1);
     narrow.add(wide);
     narrow.add(wide.buckets() * 2_000L, -1);
@@ -67,11 +67,11 @@ class LiveCountTest {
 
   @Test
   void rowCountedInWiderBuckets_isTakenAwayFromItsBucket() {
-    LiveCount wide = new LiveCount();
+    LiveCount wide = new LiveCount(LiveCount.MAX_BUCKETS);
     for (int i = 1; i <= LiveCount.MAX_BUCKETS + 1; i++) {
       wide.add(i * LiveCount.FINEST_WIDTH_MILLIS, 1);
     }
-    LiveCount narrow = new LiveCount();
+    LiveCount narrow = new LiveCount(LiveCount.MAX_BUCKETS);
     narrow.add(wide);
     narrow.add(LiveCount.FINEST_WIDTH_MILLIS, -1);
 
@@ -80,7 +80,7 @@ class LiveCountTest {
 
   @Test
   void farExpiry_isForEver() {
-    LiveCount count = new LiveCount();
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
     OneShard shard = new OneShard(1);
     var far = shard.overwritten(StoredRow.ABSENT, "v", 1L << 60);
     assertEquals(LiveCount.FOREVER, LiveCount.liveUntil(far.row()));
@@ -90,7 +90,7 @@ class LiveCountTest {
 
   @Test
   void buckets_areBoundedAndWiden() {
-    LiveCount count = new LiveCount();
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
     long dayMillis = 86_400_000;
     for (int i = 0; i < 100_000; i++) {
       count.add(dayMillis * i / 100_000, 1);
@@ -107,8 +107,8 @@ class LiveCountTest {
     for (long seed = 0; seed < 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       long spanMillis = 1L << random.nextInt(10, 32);
-      LiveCount before = new LiveCount();
-      LiveCount since = new LiveCount();
+      LiveCount before = new LiveCount(LiveCount.MAX_BUCKETS);
+      LiveCount since = new LiveCount(LiveCount.MAX_BUCKETS);
       List<Long> rows = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
         rows.add(until(random, 0, spanMillis));

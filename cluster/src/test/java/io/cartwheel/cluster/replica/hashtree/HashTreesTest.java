@@ -110,7 +110,7 @@ class HashTreesTest {
   private static long[] counted(OneShard shard, List<Key> keys, int partition, int copies) {
     long[] leaves = new long[HashTree.LEAVES];
     for (Key key : keys) {
-      if (key.partition(PARTITIONS) == partition && KEYSPACES.of(key.bytes()).n() >= copies) {
+      if (key.partition(PARTITIONS) == partition && KEYSPACES.of(key).n() >= copies) {
         int leaf = HashTree.leafOf(key.position(), PARTITIONS);
         leaves[leaf] ^= HashTree.hash(key.position(), shard.onDisk(key).row());
       }

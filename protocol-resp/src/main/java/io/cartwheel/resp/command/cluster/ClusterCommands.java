@@ -269,7 +269,7 @@ public final class ClusterCommands {
           AtomicLong count = new AtomicLong();
           KeyspaceScan.gather(
               coordinator,
-              part(slot),
+              part(call, slot),
               Long.MAX_VALUE,
               key -> {
                 count.incrementAndGet();
@@ -290,7 +290,7 @@ public final class ClusterCommands {
         done ->
             KeyspaceScan.gather(
                 coordinator,
-                part(slot),
+                part(call, slot),
                 atMost,
                 key -> true,
                 found -> done.accept(Failures.orReply(found, ClusterCommands::bulks))));
@@ -301,9 +301,10 @@ public final class ClusterCommands {
   }
 
   /** Ends at 0, the end of the ring, for the last slot. */
-  private static KeyspaceScan.Part part(long slot) {
+  private static KeyspaceScan.Part part(Call call, long slot) {
     int first = (int) slot;
     return new KeyspaceScan.Part(
+        call.database(),
         Position.firstOf(first, Position.SLOTS),
         Position.firstOf(first + 1, Position.SLOTS),
         PartitionSet.ALL);

@@ -224,7 +224,7 @@ final class CommandCommands {
       return Reply.err("Invalid number of arguments specified for command");
     }
     List<Reply> items = new ArrayList<>();
-    for (Key key : spec.keysOf(words)) {
+    for (Key key : spec.namedKeys(words, call.database())) {
       // Every command treats all keys after its first alike.
       Set<String> flags =
           items.isEmpty()

@@ -7,7 +7,6 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.Database;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
@@ -90,7 +89,9 @@ public final class ConnectionCommands {
             .since("1.0.0")
             .group(GROUP)
             .arguments("index")
-            .build("Chooses the database; there is only 0.", local(ConnectionCommands::select)),
+            .build(
+                "Chooses the database of the commands that follow.",
+                local(ConnectionCommands::select)),
         CommandSpec.command("auth", -2)
             .flags(EARLY)
             .order(Order.READING)
@@ -123,6 +124,7 @@ public final class ConnectionCommands {
     client.subscriptions().end();
     client.tracker().end();
     client.transaction().end();
+    client.select(0);
     client.protocolVersion(2);
     client.name("");
     client.noTouch(false);
@@ -133,7 +135,8 @@ public final class ConnectionCommands {
   }
 
   private static Reply select(Call call) throws ReplyException {
-    Database.check(call.arg(1));
+    int database = call.databases().select(call.arg(1));
+    call.client().select(database);
     return Reply.OK;
   }
 

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.Token;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.argument.Tokens;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.collection.ElementScan;
@@ -117,7 +118,7 @@ final class HashReads {
     if (argv.length > 4 || !Args.is(argv[3], "CONTEXT")) {
       throw new ReplyException(Arguments.wrongArity("hget"));
     }
-    return step -> tokenAndValues(Hashes.fields(step), argv[1], argv[2]);
+    return step -> tokenAndValues(Hashes.fields(step), Tokens.subject(step.key(0).key()), argv[2]);
   }
 
   private static Reply tokenAndValues(Elements fields, byte[] key, byte[] name) {

@@ -26,7 +26,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A step of COPY, RENAME or RENAMENX of a collection, from the first key to the second.
+ * A step of COPY, RENAME or RENAMENX of a collection, from the first key to the second. MOVE is a
+ * RENAMENX into another database.
  *
  * <p>What fits is done in one step. Of a larger one a snapshot is copied slice by slice, and RENAME
  * deletes the source only with the last: so wherever it fails, the source is whole and the command
@@ -81,13 +82,17 @@ record CopyElementsUpdate(
   static Plan plan(List<Key> keys, boolean renames, boolean replaces) {
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);
     return new Plan.Steps(
-        new Plan.Write(keys, first.ofString(), null, 0),
+        new Plan.Write(keys, first.ofString(keys.get(0), keys.get(1)), null, 0),
         result -> result.reply().equals(KeyUpdate.WRONG_TYPE) ? first.steps(keys) : null,
         first.write(keys));
   }
 
-  private CommandUpdate ofString() {
-    return renames ? new RenameUpdate(replaces) : new CopyUpdate(replaces);
+  private CommandUpdate ofString(Key source, Key target) {
+    return renames ? renaming(source, target) : new CopyUpdate(replaces);
+  }
+
+  private RenameUpdate renaming(Key source, Key target) {
+    return new RenameUpdate(replaces, source.database() != target.database());
   }
 
   private Plan.Write write(List<Key> keys) {
@@ -122,7 +127,7 @@ record CopyElementsUpdate(
     Draft source = keys.drafts().get(0);
     Draft target = keys.drafts().get(1);
     if (cursor == null && !Sibling.isCollection(source.type())) {
-      return ofString().execute(keys);
+      return ofString(source.key(), target.key()).execute(keys);
     }
     List<Event> events = Objects.requireNonNullElseGet(keys.events(), ArrayList::new);
     return cursor == null ? begin(source, target, events) : goOn(cursor, source, target, events);
@@ -144,7 +149,7 @@ record CopyElementsUpdate(
     if (renames) {
       Contents.remove(source);
     }
-    return done(events);
+    return done(source, target, events);
   }
 
   private boolean isInTheWay(Draft target) {
@@ -197,7 +202,7 @@ record CopyElementsUpdate(
     if (renames) {
       source.deleteAsOf(snapshot);
     }
-    return done(events);
+    return done(source, target, events);
   }
 
   /** Returns how many elements it has. */
@@ -234,11 +239,10 @@ record CopyElementsUpdate(
     elements.forEach(target::put);
   }
 
-  private UpdateResult done(List<Event> events) {
+  private UpdateResult done(Draft source, Draft target, List<Event> events) {
+    RenameUpdate rename = renaming(source.key(), target.key());
     events.addAll(
-        renames
-            ? List.of(KeyEvent.RENAME_FROM.of(0), KeyEvent.RENAME_TO.of(1))
-            : List.of(KeyEvent.COPY_TO.of(1)));
+        renames ? List.of(rename.departure(), rename.arrival()) : List.of(KeyEvent.COPY_TO.of(1)));
     return new UpdateResult.Done(renames && replaces ? Reply.OK : Reply.ONE);
   }
 

@@ -3,11 +3,12 @@ package io.cartwheel.resp.command.keys;
 import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.Handler.local;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.Database;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -15,11 +16,13 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 
-/**
- * COPY, RENAME, RENAMENX; and MOVE and SWAPDB, which have no other database to move anything to.
- */
+/** COPY, MOVE, RENAME, RENAMENX, and the refusal of SWAPDB. */
 final class MoveCommands {
   private static final Reply SAME = Reply.err("source and destination objects are the same");
+
+  private static final Reply NO_SWAP =
+      Reply.err(
+          "SWAPDB is not supported: the number of its database is part of each key; use MOVE");
 
   private MoveCommands() {}
 
@@ -29,6 +32,7 @@ final class MoveCommands {
             .flags("write", "denyoom")
             .key("RO", "access")
             .thenKeys(2, "OW", "update")
+            .acrossDatabases(MoveCommands::keysOfCopy)
             .complexity("O(N), N the length of the value")
             .arguments("key destkey [DB destination-db] [REPLACE]")
             .build("Copies a value and its expiry to another key of its slot.", MoveCommands::copy),
@@ -43,13 +47,16 @@ final class MoveCommands {
         command("move", 3, "generic", "1.0.0")
             .flags("write", "fast")
             .key("RW", "access", "update")
+            .acrossDatabases((named, argv) -> List.of(named.get(0), in(argv[2], named.get(0))))
+            .complexity("O(N), N the length of the value")
             .arguments("key db")
-            .build("Refused: there is one database.", local(MoveCommands::move)),
+            .build(
+                "Moves a key to another database, if its name is free there.", MoveCommands::move),
         command("swapdb", 3, "server", "4.0.0")
             .flags("write", "fast")
             .acl("keyspace", "dangerous")
             .arguments("index1 index2")
-            .build("Changes nothing: there is one database.", local(MoveCommands::swap)));
+            .build("Refused, unless both numbers are the same.", local(MoveCommands::swap)));
   }
 
   private static CommandSpec.Builder renaming(String name, String keyFlag) {
@@ -58,6 +65,22 @@ final class MoveCommands {
         .thenKeys(2, "OW", keyFlag)
         .complexity("O(N), N the length of the value")
         .arguments("key newkey");
+  }
+
+  /** The destination is in the database that the last DB option names. */
+  private static List<Key> keysOfCopy(List<Key> named, byte[][] argv) {
+    Key destination = named.get(1);
+    for (int at = 3; at + 1 < argv.length; at++) {
+      if (Args.is(argv[at], "DB")) {
+        destination = in(argv[at + 1], destination);
+      }
+    }
+    return List.of(named.get(0), destination);
+  }
+
+  /** The same name in another database. A wrong number is refused when the command is planned. */
+  private static Key in(byte[] database, Key key) {
+    return new Key(Databases.numberOr(database, key.database()), key.bytes());
   }
 
   private static Plan copy(Call call) throws ReplyException {
@@ -69,7 +92,7 @@ final class MoveCommands {
       if (Args.is(word, "REPLACE")) {
         replaces = true;
       } else if (Args.is(word, "DB") && at < call.argc()) {
-        Database.check(call.arg(at++));
+        checkDestination(call, call.arg(at++), "Copying to another database");
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -98,15 +121,31 @@ final class MoveCommands {
     return call.key().equals(call.keys().get(1));
   }
 
-  private static Reply move(Call call) throws ReplyException {
-    Database.check(call.arg(2));
-    return SAME;
+  private static Plan move(Call call) throws ReplyException {
+    checkDestination(call, call.arg(2), "MOVE");
+    if (isToItself(call)) {
+      throw new ReplyException(SAME);
+    }
+    return CopyElementsUpdate.plan(call.keys(), true, false);
+  }
+
+  private static void checkDestination(Call call, byte[] word, String what) throws ReplyException {
+    if (call.databases().isClusterPort() && Databases.numberOr(word, 0) != 0) {
+      throw Databases.notInClusterMode(what);
+    }
+    int unused = call.databases().parse(word);
   }
 
   private static Reply swap(Call call) throws ReplyException {
     int first = index(call.arg(1), "first");
     int second = index(call.arg(2), "second");
-    return first == 0 && second == 0 ? Reply.OK : Database.OUT_OF_RANGE;
+    Databases databases = call.databases();
+    if (databases.isClusterPort() && first != second) {
+      throw Databases.notInClusterMode("SWAPDB");
+    } else if (!databases.has(first) || !databases.has(second)) {
+      return Databases.OUT_OF_RANGE;
+    }
+    return first == second ? Reply.OK : NO_SWAP;
   }
 
   private static int index(byte[] word, String which) throws ReplyException {

@@ -51,7 +51,7 @@ record RenameAcrossSlots(Key source, Key target, int attempt, boolean hasWritten
     return new Plan.Steps(
         new Plan.Write(target, new Look()),
         this::onLooked,
-        new Plan.Write(List.of(source, target), new RenameUpdate(true), null, 0));
+        new Plan.Write(List.of(source, target), new RenameUpdate(true, false), null, 0));
   }
 
   private Plan onLooked(UpdateResult result) {

@@ -8,19 +8,21 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
- * RENAME and RENAMENX: a {@link CopyUpdate} that deletes the first key in the same step.
+ * RENAME, RENAMENX and MOVE: a {@link CopyUpdate} that deletes the first key in the same step.
  *
- * @param replaces true for RENAME, which answers OK; RENAMENX answers 1 or 0
+ * @param replaces true for RENAME, which answers OK; the others answer 1 or 0
+ * @param moves true for MOVE, which answers 0 for a missing key too
  */
-public record RenameUpdate(boolean replaces) implements ValueUpdate {
-  public static final Opcode OPCODE = new Opcode(13, in -> new RenameUpdate(in.readBoolean()));
+public record RenameUpdate(boolean replaces, boolean moves) implements ValueUpdate {
+  public static final Opcode OPCODE =
+      new Opcode(13, in -> new RenameUpdate(in.readBoolean(), in.readBoolean()));
 
   static final Reply NO_SUCH_KEY = Reply.err("no such key");
 
   @Override
   public Decision decide(List<Reading> current, long nowMillis) {
     if (!current.get(0).exists()) {
-      return ValueUpdate.unchanged(current, NO_SUCH_KEY);
+      return ValueUpdate.unchanged(current, moves ? Reply.ZERO : NO_SUCH_KEY);
     }
     Decision copied = new CopyUpdate(replaces).decide(current, nowMillis);
     return copied.changes().get(1) instanceof Change.Put copy
@@ -31,12 +33,20 @@ public record RenameUpdate(boolean replaces) implements ValueUpdate {
   @Override
   public List<Event> events(List<Reading> current, Decision decision, long nowMillis) {
     return decision.changes().get(1) instanceof Change.Put
-        ? List.of(KeyEvent.NEW.of(1), KeyEvent.RENAME_FROM.of(0), KeyEvent.RENAME_TO.of(1))
+        ? List.of(KeyEvent.NEW.of(1), departure(), arrival())
         : List.of();
+  }
+
+  Event departure() {
+    return (moves ? KeyEvent.MOVE_FROM : KeyEvent.RENAME_FROM).of(0);
+  }
+
+  Event arrival() {
+    return (moves ? KeyEvent.MOVE_TO : KeyEvent.RENAME_TO).of(1);
   }
 
   @Override
   public byte[] encode() {
-    return OPCODE.begin(1).writeBoolean(replaces).finish();
+    return OPCODE.begin(2).writeBoolean(replaces).writeBoolean(moves).finish();
   }
 }

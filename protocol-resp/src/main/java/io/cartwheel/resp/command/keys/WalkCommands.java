@@ -5,6 +5,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -41,7 +42,7 @@ final class WalkCommands {
             .tips("request_policy:all_shards", "nondeterministic_output_order")
             .complexity("O(N), N the number of keys in the cluster")
             .arguments("pattern")
-            .build("Returns all keys that match a pattern.", WalkCommands::keys),
+            .build("Returns all keys of the database that match a pattern.", WalkCommands::keys),
         command("scan", -2, "generic", "2.8.0")
             .flags("readonly")
             .acl("keyspace")
@@ -63,7 +64,7 @@ final class WalkCommands {
   private static Plan keys(Call call) {
     GlobPattern pattern = new GlobPattern(call.arg(1));
     Coordinator coordinator = call.services().coordinator();
-    KeyspaceScan.Part part = new KeyspaceScan.Part(0, 0, call.services().scope());
+    KeyspaceScan.Part part = new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope());
     return new Plan.Task(
         done ->
             KeyspaceScan.gather(
@@ -106,7 +107,14 @@ final class WalkCommands {
     long from = cursor << (64 - KeyspaceScan.CURSOR_BITS);
     ScanRequest request =
         new ScanRequest(
-            from, 0, count, KeyspaceScan.CURSOR_BITS, true, call.services().scope(), types);
+            call.database(),
+            from,
+            0,
+            count,
+            KeyspaceScan.CURSOR_BITS,
+            true,
+            call.services().scope(),
+            types);
     return new Plan.Task(
         done ->
             coordinator.scan(
@@ -116,7 +124,7 @@ final class WalkCommands {
 
   private static Reply reply(ScanPage page, Predicate<byte[]> wanted) {
     String next = Long.toString(page.next() >>> (64 - KeyspaceScan.CURSOR_BITS));
-    List<byte[]> keys = page.keys().stream().filter(wanted).toList();
+    List<byte[]> keys = page.keys().stream().map(Key::bytes).filter(wanted).toList();
     return new Reply.Array(List.of(Reply.bulk(next), bulks(keys)));
   }
 
@@ -139,7 +147,8 @@ final class WalkCommands {
     PartitionSet scope = call.services().scope();
     return new Plan.Task(
         done ->
-            coordinator.randomKey(scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
+            coordinator.randomKey(
+                call.database(), scope, key -> done.accept(Failures.orReply(key, Reply::bulk))));
   }
 
   private static Reply bulks(List<byte[]> keys) {

@@ -269,7 +269,7 @@ public final class RingCommands {
   private static Reply where(Call call) throws ReplyException {
     RingView ring = call.services().ring();
     Ownership ownership = call.services().ownership();
-    Key key = new Key(call.arg(2));
+    Key key = call.keyNamed(call.arg(2));
     Keyspace keyspace = call.services().coordinator().keyspaceOf(key);
     Owners owners = ownership.of(ownership.partitionOf(key), keyspace.n());
     QuorumPolicy quorums = keyspace.quorums(owners.copies());

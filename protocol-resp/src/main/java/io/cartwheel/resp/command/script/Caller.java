@@ -2,11 +2,13 @@ package io.cartwheel.resp.command.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.push.Channels;
 import java.util.LinkedHashMap;
@@ -18,11 +20,14 @@ import java.util.concurrent.ThreadLocalRandom;
  * What a script needs to know of its client, and of that client's node.
  *
  * @param protocolVersion of the reply
+ * @param database in which the script begins, and to which its declared keys belong
  * @param seed of {@code math.random}: the same however often it is run
  * @param subscribers at that node, of those of the script's keys that name a channel with any
  */
 record Caller(
     int protocolVersion,
+    int database,
+    Databases databases,
     long seed,
     long maxValueSizeBytes,
     long maxStringBytes,
@@ -44,6 +49,8 @@ record Caller(
     }
     return new Caller(
         call.protocolVersion(),
+        call.database(),
+        call.databases(),
         ThreadLocalRandom.current().nextLong(),
         call.maxValueSizeBytes(),
         call.maxStringBytes(),
@@ -52,7 +59,7 @@ record Caller(
   }
 
   long sizeBytes() {
-    return 100
+    return 108
         + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name.length()).sum();
   }
 
@@ -64,6 +71,9 @@ record Caller(
                 .writeBoolean(channel.isSharded)
                 .writeInt(count));
     out.writeByte(protocolVersion)
+        .writeVarint(database)
+        .writeVarint(databases.count())
+        .writeBoolean(databases.isClusterPort())
         .writeLong(seed)
         .writeLong(maxValueSizeBytes)
         .writeLong(maxStringBytes);
@@ -77,6 +87,8 @@ record Caller(
     }
     return new Caller(
         in.readByte(),
+        in.readVarint(Database.LIMIT - 1),
+        new Databases(in.readVarint(Database.LIMIT), in.readBoolean()),
         in.readLong(),
         in.readLong(),
         in.readLong(),

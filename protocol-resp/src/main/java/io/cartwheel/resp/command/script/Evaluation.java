@@ -79,7 +79,7 @@ final class Evaluation {
 
   private void onOutcome(UpdateResult outcome) {
     if (outcome instanceof UpdateResult.Undeclared undeclared) {
-      undeclared.keys().forEach(name -> keys.add(new Key(name)));
+      keys.addAll(undeclared.keys());
       send();
     } else {
       ending(call, outcome).begin().accept(done);

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.session.Client;
@@ -12,6 +13,7 @@ import java.util.List;
 record InnerCall(
     String name,
     byte[][] argv,
+    int database,
     List<Key> keys,
     int protocolVersion,
     Caller caller,
@@ -25,6 +27,11 @@ record InnerCall(
   @Override
   public Services services() {
     throw new IllegalStateException(name + " asks for the node of a script");
+  }
+
+  @Override
+  public Databases databases() {
+    return caller.databases();
   }
 
   @Override

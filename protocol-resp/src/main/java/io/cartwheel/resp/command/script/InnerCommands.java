@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -26,6 +27,9 @@ final class InnerCommands {
   private final Effects effects;
   private int commands;
 
+  /** A script's SELECT holds until it ends, and not for its client. */
+  private int database;
+
   /** Of all its keys; -1 while it has none. */
   private int slot;
 
@@ -36,6 +40,7 @@ final class InnerCommands {
     this.keys = keys;
     this.scout = scout;
     this.effects = effects;
+    this.database = script.caller().database();
     this.slot = keys.all().isEmpty() ? -1 : keys.all().iterator().next().slot();
   }
 
@@ -68,7 +73,14 @@ final class InnerCommands {
       return READ_ONLY;
     }
     Call call =
-        new InnerCall(spec.name(), argv, spec.keysOf(argv), protocolVersion, script.caller(), keys);
+        new InnerCall(
+            spec.name(),
+            argv,
+            database,
+            spec.keysOf(argv, database),
+            protocolVersion,
+            script.caller(),
+            keys);
     if (spec.hasKeys() && !isMessage) {
       return onKeys(spec, call);
     }
@@ -78,7 +90,8 @@ final class InnerCommands {
           argv.length > 2
               ? Arguments.wrongArity("ping")
               : argv.length == 2 ? Reply.bulk(argv[1]) : Reply.PONG;
-      case "echo", "select" -> keys.run(spec.plan(call));
+      case "echo" -> keys.run(spec.plan(call));
+      case "select" -> select(call);
       case "time" ->
           new Reply.Array(
               List.of(
@@ -111,6 +124,15 @@ final class InnerCommands {
     } catch (CacheMiss missing) {
       scout.onCacheMiss(call.keys(), commands);
       return Scout.madeUp(spec);
+    }
+  }
+
+  private Reply select(Call call) {
+    try {
+      database = call.databases().select(call.arg(1));
+      return Reply.OK;
+    } catch (ReplyException refused) {
+      return refused.reply();
     }
   }
 

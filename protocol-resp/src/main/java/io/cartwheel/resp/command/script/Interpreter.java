@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Chunk;
@@ -72,9 +71,7 @@ final class Interpreter {
     if (scout.hasMissedRows()) {
       throw new CacheMiss();
     }
-    return scout.isOut()
-        ? new UpdateResult.Undeclared(scout.undeclared().stream().map(Key::bytes).toList())
-        : outcome;
+    return scout.isOut() ? new UpdateResult.Undeclared(List.copyOf(scout.undeclared())) : outcome;
   }
 
   private static Reply replyTo(Halt halt) {

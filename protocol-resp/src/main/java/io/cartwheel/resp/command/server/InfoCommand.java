@@ -3,7 +3,7 @@ package io.cartwheel.resp.command.server;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.KeyCount;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -101,7 +101,7 @@ final class InfoCommand {
     return inOrder;
   }
 
-  private static Reply render(Call call, Set<String> wanted, Optional<KeyCount> keys) {
+  private static Reply render(Call call, Set<String> wanted, Optional<List<KeyCount>> keys) {
     InfoSections sections = new InfoSections(call.services(), keys);
     return new Reply.Verbatim(
         wanted.stream().map(sections::render).collect(Collectors.joining("\r\n")));

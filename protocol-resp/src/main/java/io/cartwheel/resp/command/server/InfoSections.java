@@ -1,12 +1,13 @@
 package io.cartwheel.resp.command.server;
 
 import io.cartwheel.cluster.node.RingView;
-import io.cartwheel.cluster.request.KeyCount;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.Services;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +21,12 @@ final class InfoSections {
   private static final String NO_REPLICATION_ID = "0".repeat(40);
 
   private final Services services;
-  private final Optional<KeyCount> keys;
+  private final Optional<List<KeyCount>> keys;
 
   /**
    * @param keys how many there are, as counted by DBSIZE; empty if they cannot be counted now
    */
-  InfoSections(Services services, Optional<KeyCount> keys) {
+  InfoSections(Services services, Optional<List<KeyCount>> keys) {
     this.services = services;
     this.keys = keys;
   }
@@ -68,10 +69,16 @@ final class InfoSections {
     if (keys.isEmpty()) {
       return Map.of("keys", "unknown");
     }
-    KeyCount count = keys.get();
-    return count.live() == 0
-        ? Map.of()
-        : Map.of("db0", "keys=" + count.live() + ",expires=" + count.expiring() + ",avg_ttl=0");
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (KeyCount count : keys.get()) {
+      // Keys beyond a lowered `databases` are shown too: they still take space.
+      if (count.database() == 0 || !services.databases().isClusterPort()) {
+        fields.put(
+            "db" + count.database(),
+            "keys=" + count.live() + ",expires=" + count.expiring() + ",avg_ttl=0");
+      }
+    }
+    return fields;
   }
 
   private Map<String, Object> server() {

@@ -4,11 +4,13 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import static io.cartwheel.resp.command.Handler.local;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
@@ -50,7 +52,8 @@ public final class ServerCommands {
             .order(Order.ALL)
             .tips("request_policy:all_shards", "response_policy:agg_sum")
             .complexity("O(N), N the number of partitions")
-            .build("Counts the keys of the whole cluster.", ServerCommands::dbsize),
+            .build(
+                "Counts the keys of the database, in the whole cluster.", ServerCommands::dbsize),
         command("monitor", 1, "server", "1.0.0")
             .flags("admin", "noscript", "loading", "stale")
             .order(Order.READING)
@@ -61,8 +64,14 @@ public final class ServerCommands {
             .flags("admin", "noscript", "loading", "stale")
             .arguments("subcommand [arg [arg ...]]")
             .build("Refused, as Redis does unless told otherwise.", local(call -> NO_DEBUG)),
-        flush("flushall", "Deletes all keys of the whole cluster."),
-        flush("flushdb", "The same as FLUSHALL: there is one database."));
+        flush(
+            "flushall",
+            "Deletes the keys of all databases, in the whole cluster.",
+            call -> flush(call, Database.ALL)),
+        flush(
+            "flushdb",
+            "Deletes the keys of the database, in the whole cluster.",
+            call -> flush(call, call.database())));
   }
 
   private static Reply monitor(Call call) {
@@ -70,7 +79,7 @@ public final class ServerCommands {
     return Reply.OK;
   }
 
-  private static CommandSpec flush(String name, String summary) {
+  private static CommandSpec flush(String name, String summary, Handler handler) {
     return command(name, -1, "server", "1.0.0")
         .flags("write")
         .acl("keyspace", "dangerous")
@@ -78,7 +87,7 @@ public final class ServerCommands {
         .tips("request_policy:all_shards", "response_policy:all_succeeded")
         .complexity("O(N), N the number of keys")
         .arguments("[ASYNC | SYNC]")
-        .build(summary, ServerCommands::flush);
+        .build(summary, handler);
   }
 
   private static Plan dbsize(Call call) {
@@ -87,10 +96,12 @@ public final class ServerCommands {
     return new Plan.Task(
         done ->
             coordinator.count(
-                scope, count -> done.accept(Failures.orReply(count, Reply::integer))));
+                call.database(),
+                scope,
+                count -> done.accept(Failures.orReply(count, Reply::integer))));
   }
 
-  private static Plan flush(Call call) throws ReplyException {
+  private static Plan flush(Call call, int database) throws ReplyException {
     boolean valid =
         call.argc() == 1
             || (call.argc() == 2
@@ -101,6 +112,7 @@ public final class ServerCommands {
     Coordinator coordinator = call.services().coordinator();
     int partitions = call.services().ownership().partitions();
     PartitionSet scope = call.services().scope();
-    return new Plan.Task(done -> Flush.run(coordinator, call.ledger(), partitions, scope, done));
+    return new Plan.Task(
+        done -> Flush.run(coordinator, call.ledger(), database, partitions, scope, done));
   }
 }

@@ -16,6 +16,9 @@ public interface Client {
 
   void protocolVersion(int version);
 
+  /** SELECT: the commands that are read from now on use this database. */
+  void select(int database);
+
   boolean isAuthenticated();
 
   void authenticated(boolean yes);

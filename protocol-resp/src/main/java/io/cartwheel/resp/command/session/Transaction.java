@@ -44,6 +44,9 @@ public final class Transaction {
     /** In lower case. */
     String name();
 
+    /** Of its keys; of a SELECT, the one that it selects. */
+    int database();
+
     List<Key> keys();
 
     /** What it wants done. */

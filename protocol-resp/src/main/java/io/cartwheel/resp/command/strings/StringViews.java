@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.Token;
+import io.cartwheel.resp.command.argument.Tokens;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.Reply;
@@ -32,7 +33,7 @@ public final class StringViews {
   /** {@code [token, value, ...]}. */
   static Reply tokenAndValues(Key key, Reading reading) {
     List<Reply> items = new ArrayList<>(1 + reading.live().size());
-    items.add(Reply.bulk(Token.encode(key.bytes(), reading.context())));
+    items.add(Reply.bulk(Token.encode(Tokens.subject(key), reading.context())));
     for (Sibling sibling : reading.live()) {
       if (sibling.isCollection()) {
         return KeyUpdate.WRONG_TYPE;

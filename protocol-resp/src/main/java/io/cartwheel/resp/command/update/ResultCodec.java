@@ -1,6 +1,8 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -90,7 +92,9 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     } else if (result instanceof Changed) {
       return out.writeByte('x');
     } else if (result instanceof Undeclared it) {
-      return out.writeByte('u').writeList(it.keys(), ByteWriter::writeBytes);
+      return out.writeByte('u')
+          .writeList(
+              it.keys(), (to, key) -> to.writeVarint(key.database()).writeBytes(key.bytes()));
     } else if (result instanceof Evaluated it) {
       return ReplyCodec.write(out.writeByte('e'), it.reply())
           .writeList(
@@ -120,7 +124,9 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'b' -> new Blocked(in.readBoolean(), readArgv(in));
       case 'c' -> new Continued(in.readBytes());
       case 'x' -> new Changed();
-      case 'u' -> new Undeclared(in.readList(ByteReader::readBytes));
+      case 'u' ->
+          new Undeclared(
+              in.readList(key -> new Key(key.readVarint(Database.LIMIT - 1), key.readBytes())));
       case 'e' ->
           new Evaluated(
               ReplyCodec.read(in),

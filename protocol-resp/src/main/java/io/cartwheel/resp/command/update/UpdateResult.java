@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.BitSet;
@@ -46,7 +47,7 @@ public sealed interface UpdateResult {
   record Changed() implements UpdateResult {}
 
   /** A script has met keys that it had not declared. Nothing was stored; it needs these too. */
-  record Undeclared(List<byte[]> keys) implements UpdateResult {}
+  record Undeclared(List<Key> keys) implements UpdateResult {}
 
   /**
    * A script has ended. The client's node publishes and logs for it, once its writes are stored.

@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Deletes every key of some partitions: partition by partition, page by page, with a tombstone for
- * each live key. Deleting whole ranges would be simpler, and wrong: a replica that was away would
- * bring the keys back. Each page and each deletion has the time of one request; all of them
- * together take as long as they take. A page is read from enough owners to see every acknowledged
- * write.
+ * Deletes the keys of one database, or of all, in some partitions: partition by partition, page by
+ * page, with a tombstone for each live key. Deleting whole ranges would be simpler, and wrong: a
+ * replica that was away would bring the keys back. Each page and each deletion has the time of one
+ * request; all of them together take as long as they take. A page is read from enough owners to see
+ * every acknowledged write.
  */
 public final class Flush {
   private static final int PARTITIONS_AT_ONCE = 4;
@@ -41,15 +41,21 @@ public final class Flush {
 
   private final Coordinator coordinator;
   private final WriteLedger ledger;
+  private final int database;
   private final int ringPartitions;
   private final List<Integer> partitions;
   private final AtomicInteger flushed = new AtomicInteger();
   private final AtomicInteger failed = new AtomicInteger();
 
   private Flush(
-      Coordinator coordinator, WriteLedger ledger, int ringPartitions, List<Integer> partitions) {
+      Coordinator coordinator,
+      WriteLedger ledger,
+      int database,
+      int ringPartitions,
+      List<Integer> partitions) {
     this.coordinator = coordinator;
     this.ledger = ledger;
+    this.database = database;
     this.ringPartitions = ringPartitions;
     this.partitions = partitions;
   }
@@ -57,17 +63,19 @@ public final class Flush {
   /**
    * Ends with OK, or with an error that says how many partitions are left.
    *
+   * @param database its number, or {@link io.cartwheel.cluster.ring.Database#ALL}
    * @param ringPartitions how many partitions the ring has
    * @param scope the partitions to flush
    */
   public static void run(
       Coordinator coordinator,
       WriteLedger ledger,
+      int database,
       int ringPartitions,
       PartitionSet scope,
       Consumer<Reply> done) {
     List<Integer> partitions = scope.list(ringPartitions);
-    Flush flush = new Flush(coordinator, ledger, ringPartitions, partitions);
+    Flush flush = new Flush(coordinator, ledger, database, ringPartitions, partitions);
     Fanout.run(
         partitions.size(),
         PARTITIONS_AT_ONCE,
@@ -101,7 +109,13 @@ public final class Flush {
         again ->
             coordinator.scan(
                 new ScanRequest(
-                    from[0], to, PAGE_KEYS, KeyspaceScan.CURSOR_BITS, false, PartitionSet.ALL),
+                    database,
+                    from[0],
+                    to,
+                    PAGE_KEYS,
+                    KeyspaceScan.CURSOR_BITS,
+                    false,
+                    PartitionSet.ALL),
                 page -> {
                   if (page.failure() != null) {
                     retries.after(page.failure(), again, () -> onFailed(end));
@@ -128,7 +142,7 @@ public final class Flush {
     end.run();
   }
 
-  private void delete(List<byte[]> keys, Consumer<Boolean> done) {
+  private void delete(List<Key> keys, Consumer<Boolean> done) {
     AtomicBoolean all = new AtomicBoolean(true);
     Fanout.run(
         keys.size(),
@@ -137,8 +151,8 @@ public final class Flush {
         () -> done.accept(all.get()));
   }
 
-  private void delete(byte[] key, AtomicBoolean all, Runnable end) {
-    List<Key> keys = List.of(new Key(key));
+  private void delete(Key key, AtomicBoolean all, Runnable end) {
+    List<Key> keys = List.of(key);
     WriteRequest<UpdateResult> request = WriteRequest.plain(keys, DeleteUpdate.ALL, 0);
     Retries retries = new Retries();
     AsyncLoop.run(

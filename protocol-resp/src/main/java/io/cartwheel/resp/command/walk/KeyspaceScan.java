@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.walk;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +25,12 @@ public final class KeyspaceScan {
   /**
    * A part of the ring.
    *
+   * @param database whose keys are wanted
    * @param from first position, unsigned
    * @param to end, exclusive; 0 for the end of the ring
    * @param partitions the others are skipped
    */
-  public record Part(long from, long to, PartitionSet partitions) {}
+  public record Part(int database, long from, long to, PartitionSet partitions) {}
 
   /**
    * Collects the live keys of a part of the ring that {@code wanted} accepts.
@@ -47,15 +49,21 @@ public final class KeyspaceScan {
         again ->
             coordinator.scan(
                 new ScanRequest(
-                    next[0], part.to(), PAGE_KEYS, CURSOR_BITS, true, part.partitions()),
+                    part.database(),
+                    next[0],
+                    part.to(),
+                    PAGE_KEYS,
+                    CURSOR_BITS,
+                    true,
+                    part.partitions()),
                 page -> {
                   if (page.failure() != null) {
                     done.accept(new Result<>(null, page.failure()));
                     return;
                   }
-                  for (byte[] key : page.value().keys()) {
-                    if (keys.size() < atMost && wanted.test(key)) {
-                      keys.add(key);
+                  for (Key key : page.value().keys()) {
+                    if (keys.size() < atMost && wanted.test(key.bytes())) {
+                      keys.add(key.bytes());
                     }
                   }
                   next[0] = page.value().next();

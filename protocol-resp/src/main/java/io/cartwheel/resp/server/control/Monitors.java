@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server.control;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import java.util.Locale;
 import java.util.Set;
@@ -38,20 +39,20 @@ public final class Monitors {
    *
    * @param address of the client
    */
-  public void onCommand(CommandSpec command, byte[][] argv, String address) {
+  public void onCommand(CommandSpec command, Call call, String address) {
     if (!watching.isEmpty()
         && !command.has("admin")
         && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT)) {
-      String line = line(RedactedArgs.of(command.name(), argv), address);
+      String line = line(RedactedArgs.of(command.name(), call.argv()), call.database(), address);
       watching.forEach(one -> one.accept(line));
     }
   }
 
-  private String line(byte[][] words, String address) {
+  private String line(byte[][] words, int database, String address) {
     long millis = clock.wallMillis();
     StringBuilder line = new StringBuilder();
     line.append(millis / 1000).append(String.format(Locale.ROOT, ".%03d000", millis % 1000));
-    line.append(" [0 ").append(address).append(']');
+    line.append(" [").append(database).append(' ').append(address).append(']');
     for (byte[] word : words) {
       line.append(' ');
       quote(word, line);

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
@@ -42,6 +43,11 @@ public record NodeServices(
   @Override
   public PartitionSet scope() {
     return clusterFace ? ring.headed() : PartitionSet.ALL;
+  }
+
+  @Override
+  public Databases databases() {
+    return new Databases(config.databases(), clusterFace);
   }
 
   /** The same node as clients of Redis Cluster see it. */

@@ -12,6 +12,7 @@ import io.cartwheel.resp.push.Tracker;
 import io.cartwheel.resp.push.TrackingMode;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.flow.ClientMemory;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class ClientState implements Client, Receiver {
   private long lastCommandNanos;
 
   private volatile int protocolVersion = 2;
+  private volatile int database;
   private volatile boolean authenticated;
   private volatile String name = "";
   private volatile String libraryName = "";
@@ -84,6 +86,20 @@ public final class ClientState implements Client, Receiver {
   @Override
   public void protocolVersion(int version) {
     protocolVersion = version;
+  }
+
+  @Override
+  public void select(int selected) {
+    database = selected;
+  }
+
+  /**
+   * The database of the command that is read next. A SELECT that waits for EXEC holds for the
+   * commands queued after it.
+   */
+  int nextDatabase() {
+    List<Transaction.Command> queued = transaction.commands();
+    return queued.isEmpty() ? database : queued.get(queued.size() - 1).database();
   }
 
   @Override
@@ -255,7 +271,9 @@ public final class ClientState implements Client, Receiver {
         + secondsSince(lastCommandNanos)
         + " flags="
         + flags()
-        + " db=0 sub="
+        + " db="
+        + database
+        + " sub="
         + subscriptions.count(Channels.Kind.CHANNEL)
         + " psub="
         + subscriptions.count(Channels.Kind.PATTERN)

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class PausedCall {
-  /** They take effect when they are read, and may undo what an earlier CLIENT SETNAME does. */
-  private static final Set<String> RESETTING = Set.of("hello", "reset");
+  /**
+   * They take effect when they are read, and may undo what an earlier CLIENT SETNAME does, or
+   * change what an earlier CLIENT INFO shows.
+   */
+  private static final Set<String> RESETTING = Set.of("hello", "reset", "select");
 
   /** They change no key here, but Redis holds them with the writes. */
   private static final Set<String> MAY_REPLICATE = Set.of("publish", "spublish", "pfcount");

@@ -51,6 +51,7 @@ public final class PendingCall extends CommandOrder.Ticket
   private final SessionCommands commands;
   private final @Nullable CommandSpec spec;
   private final byte[][] argv;
+  private final int database;
 
   /** What an item of another command's reply does; null for a command of the client's. */
   private final @Nullable Plan item;
@@ -103,18 +104,23 @@ public final class PendingCall extends CommandOrder.Ticket
    * @param spec null for what is no command, and is answered with an error
    */
   PendingCall(SessionCommands commands, @Nullable CommandSpec spec, byte[][] argv) {
-    this(commands, spec, argv, null);
+    this(commands, spec, argv, databaseOf(commands, spec, argv), null);
   }
 
   private PendingCall(
-      SessionCommands commands, @Nullable CommandSpec spec, byte[][] argv, @Nullable Plan item) {
+      SessionCommands commands,
+      @Nullable CommandSpec spec,
+      byte[][] argv,
+      int database,
+      @Nullable Plan item) {
     super(
         spec == null ? Order.READING : spec.orderOf(argv),
         spec != null && spec.isWrite(),
-        keysOf(spec, argv));
+        keysOf(spec, argv, database));
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
+    this.database = database;
     this.item = item;
     this.block = null;
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size();
@@ -136,6 +142,7 @@ public final class PendingCall extends CommandOrder.Ticket
     this.commands = commands;
     this.spec = spec;
     this.argv = argv;
+    this.database = commands.client().nextDatabase();
     this.item = null;
     this.block = block;
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size() + block.sizeBytes();
@@ -143,13 +150,25 @@ public final class PendingCall extends CommandOrder.Ticket
     this.answersValues = false;
   }
 
-  private static List<Key> keysOf(@Nullable CommandSpec spec, byte[][] argv) {
+  private static int databaseOf(
+      SessionCommands commands, @Nullable CommandSpec spec, byte[][] argv) {
+    int database = commands.client().nextDatabase();
+    return spec != null && isSelect(spec) && spec.fits(argv.length)
+        ? commands.services().databases().afterSelect(argv[1], database)
+        : database;
+  }
+
+  private static boolean isSelect(CommandSpec spec) {
+    return spec.order() == Order.READING && spec.name().equals("select");
+  }
+
+  private static List<Key> keysOf(@Nullable CommandSpec spec, byte[][] argv, int database) {
     return spec != null
             && (spec.order() == Order.KEYS
                 || spec.order() == Order.WAITING
                 || spec.order() == Order.SCRIPT)
             && spec.fits(argv.length)
-        ? spec.keysOf(argv)
+        ? spec.keysOf(argv, database)
         : List.of();
   }
 
@@ -169,7 +188,7 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** The next item of its reply, as a command of its own. */
   PendingCall nextItem() {
-    PendingCall next = new PendingCall(commands, spec, NO_WORDS, items().next());
+    PendingCall next = new PendingCall(commands, spec, NO_WORDS, database, items().next());
     next.partOf = items;
     next.silent = silent;
     next.protocolVersion = protocolVersion;
@@ -265,6 +284,11 @@ public final class PendingCall extends CommandOrder.Ticket
   }
 
   @Override
+  public int database() {
+    return database;
+  }
+
+  @Override
   public byte[][] argv() {
     return argv;
   }
@@ -303,12 +327,14 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /**
    * By its keys, unless one of its commands may concern the connection's others whatever their
-   * keys.
+   * keys. A SELECT does: the database of later commands depends on whether EXEC runs it.
    */
   private static Order orderOf(Transaction.Block block) {
     return of(block.commands()).stream()
-            .map(one -> one.spec().order())
-            .allMatch(order -> order == Order.KEYS || order == Order.READING)
+            .map(PendingCall::spec)
+            .allMatch(
+                one ->
+                    one.order() == Order.KEYS || (one.order() == Order.READING && !isSelect(one)))
         ? Order.KEYS
         : Order.ALONE;
   }

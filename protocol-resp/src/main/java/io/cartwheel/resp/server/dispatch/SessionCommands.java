@@ -241,7 +241,7 @@ public final class SessionCommands {
   }
 
   private void tellMonitors(CommandSpec spec, Call call) {
-    services.monitors().onCommand(spec, call.argv(), client.identity.address());
+    services.monitors().onCommand(spec, call, client.identity.address());
   }
 
   public void onReplyMode(ReplyMode mode) {

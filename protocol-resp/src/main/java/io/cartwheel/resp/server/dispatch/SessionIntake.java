@@ -128,7 +128,7 @@ public final class SessionIntake {
   /** EXEC or WATCH, with what it takes along. */
   private PendingCall withBlock(PendingCall call) {
     Transaction transaction = client.transaction();
-    List<Key> keys = call.spec().keysOf(call.argv());
+    List<Key> keys = call.spec().keysOf(call.argv(), call.database());
     if (!keys.isEmpty()) {
       return new PendingCall(commands, call.spec(), call.argv(), keys, transaction.watch(keys));
     }

@@ -79,7 +79,8 @@ class UpdatesTest {
         new SetAllUpdate(List.of(new SetAllUpdate.Item(VALUE, 5000)), true),
         new SetAllUpdate(List.of(new SetAllUpdate.Item(VALUE, 5000)), false),
         new CopyUpdate(true),
-        new RenameUpdate(false),
+        new RenameUpdate(false, false),
+        new RenameUpdate(false, true),
         new RestoreUpdate(true, 5000, VALUE, 100),
         new FieldsUpdate(
             List.of(

@@ -78,7 +78,7 @@ final class VersionTable {
     if (!takes(id)) {
       return null;
     }
-    long hash = hashOf(id);
+    long hash = hashOf(idHash, id);
     StoredRow row = get(indexOf(idHash), hash);
     return row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
   }
@@ -97,7 +97,7 @@ final class VersionTable {
    */
   void put(long idHash, EntryId id, byte[] bytes, int at, int length) {
     if (takes(id)) {
-      put(idHash, hashOf(id), id instanceof ElementId, bytes, at, length);
+      put(idHash, hashOf(idHash, id), id instanceof ElementId, bytes, at, length);
     }
   }
 
@@ -111,7 +111,9 @@ final class VersionTable {
     int elementAt = keyAt + keyBytes;
     if (takes(bytes, elementAt, elementBytes)) {
       long hash =
-          HASHER.hashBytesToLong(bytes, keyAt, keyBytes) + hashOf(bytes, elementAt, elementBytes);
+          idHash
+              + HASHER.hashBytesToLong(bytes, keyAt, keyBytes)
+              + hashOf(bytes, elementAt, elementBytes);
       put(idHash, hash, elementBytes > 0, bytes, at, length);
     }
   }
@@ -119,8 +121,8 @@ final class VersionTable {
   /** Nothing is known of a row any more. */
   void remove(long idHash, EntryId id) {
     if (takes(id)) {
-      bucketAt(indexOf(idHash)).remove(hashOf(id));
-      bucketAt(indexOf(idHash >>> Integer.SIZE)).remove(hashOf(id));
+      bucketAt(indexOf(idHash)).remove(hashOf(idHash, id));
+      bucketAt(indexOf(idHash >>> Integer.SIZE)).remove(hashOf(idHash, id));
     }
   }
 
@@ -133,8 +135,9 @@ final class VersionTable {
     return buckets > 0 && (elementBytes == 0 || ElementKind.isOverwrittenByName(bytes[elementAt]));
   }
 
-  private static long hashOf(EntryId id) {
-    return HASHER.hashBytesToLong(id.key()) + hashOf(id.element(), 0, id.element().length);
+  /** Only {@code idHash} tells equal names in different databases apart. */
+  private static long hashOf(long idHash, EntryId id) {
+    return idHash + HASHER.hashBytesToLong(id.key()) + hashOf(id.element(), 0, id.element().length);
   }
 
   private static long hashOf(byte[] bytes, int elementAt, int elementBytes) {

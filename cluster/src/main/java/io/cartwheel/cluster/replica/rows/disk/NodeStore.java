@@ -2,7 +2,6 @@ package io.cartwheel.cluster.replica.rows.disk;
 
 import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
@@ -34,8 +33,19 @@ public final class NodeStore implements Memory {
   /** The keys that expire, by time. Derived from the rows, and rebuilt at each start. */
   public static final Table EXPIRIES = new Table("expiries");
 
+  /** The entries of the system database that every node holds. */
+  public static final Table SYSTEM = new Table("system");
+
   /** The engine is opened with these. */
-  public static final List<Table> TABLES = List.of(META, ROWS, HINTS, PAGES, EXPIRIES);
+  public static final List<Table> TABLES = List.of(META, ROWS, HINTS, PAGES, EXPIRIES, SYSTEM);
+
+  /**
+   * What the tables may hold; a release refuses a later format. Format 2 adds keys outside database
+   * 0, the system database and the records of transactions, and reads format 1 as it is.
+   */
+  private static final int FORMAT = 2;
+
+  private static final String FORMAT_NAME = "directory/stored-format";
 
   private static final String IDENTITY_PREFIX = "directory/";
   private static final String DATA_ID = IDENTITY_PREFIX + "id";
@@ -61,19 +71,21 @@ public final class NodeStore implements Memory {
    *
    * @param engine with the tables {@link #TABLES}
    * @param randomId supplies the id of a fresh directory
-   * @throws StorageException if the directory has another format, number of partitions or position
-   *     hash; the message gives both values
+   * @throws StorageException if the directory has a later format, or another number of partitions
+   *     or position hash; the message gives both values
    */
   public static NodeStore open(StorageEngine engine, int partitions, LongSupplier randomId) {
     NodeStore unchecked = new NodeStore(engine, 0);
-    unchecked.check("stored-format", RowCodec.STORED_FORMAT, "this version writes format");
+    if (unchecked.format() > FORMAT) {
+      unchecked.check("stored-format", FORMAT, "this version writes format");
+    }
     unchecked.check("position-hash", Position.HASH_VERSION, "this version places keys by hash");
     unchecked.check("partitions", partitions, "cluster.partitions is");
     byte[] known = unchecked.get(DATA_ID);
     long dataId = known == null ? randomId.getAsLong() : number(DATA_ID, known);
     if (known == null) {
       try (WriteBatch batch = engine.newBatch()) {
-        put(batch, IDENTITY_PREFIX + "stored-format", bytes(RowCodec.STORED_FORMAT));
+        put(batch, FORMAT_NAME, bytes(FORMAT));
         put(batch, IDENTITY_PREFIX + "position-hash", bytes(Position.HASH_VERSION));
         put(batch, IDENTITY_PREFIX + "partitions", bytes(partitions));
         put(batch, DATA_ID, bytes(dataId));
@@ -83,6 +95,24 @@ public final class NodeStore implements Memory {
       engine.sync();
     }
     return new NodeStore(engine, dataId);
+  }
+
+  /**
+   * Makes earlier releases refuse the directory. To be called once the start can no longer be
+   * refused, and before any row is written.
+   */
+  public void raiseFormat() {
+    if (format() < FORMAT) {
+      try (WriteBatch batch = engine.newBatch()) {
+        put(batch, FORMAT_NAME, bytes(FORMAT));
+        engine.write(batch, Durability.SYNCED);
+      }
+    }
+  }
+
+  private long format() {
+    byte[] stored = get(FORMAT_NAME);
+    return stored == null ? FORMAT : number(FORMAT_NAME, stored);
   }
 
   /** What a directory remembers, without any check or change; for reading before {@link #open}. */

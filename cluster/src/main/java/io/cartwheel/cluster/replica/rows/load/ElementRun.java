@@ -37,6 +37,7 @@ final class ElementRun implements AutoCloseable {
   static boolean follows(EntryId id, EntryId before) {
     return Arrays.compareUnsigned(before.element(), id.element()) < 0
         && before instanceof ElementId
+        && before.database() == id.database()
         && Arrays.equals(before.key(), id.key());
   }
 

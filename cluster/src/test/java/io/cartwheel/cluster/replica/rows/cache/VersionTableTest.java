@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
@@ -38,6 +39,14 @@ class VersionTableTest {
         versions(row), table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("k")));
     assertNull(table.get(RecordCache.mix(OneShard.key("k").hash()), OneShard.key("other")));
     assertNull(table.get(RecordCache.mix(OneShard.key("other").hash()), OneShard.key("other")));
+  }
+
+  @Test
+  void oneNameInTwoDatabases_isTwoRowsEvenInOneBucket() {
+    VersionTable oneBucket = new VersionTable(512);
+    put(oneBucket, OneShard.key("k"), shard.overwritten(StoredRow.ABSENT, "value"));
+    Key other = new Key(1, new byte[] {'k'});
+    assertNull(oneBucket.get(RecordCache.mix(other.hash()), other));
   }
 
   @Test

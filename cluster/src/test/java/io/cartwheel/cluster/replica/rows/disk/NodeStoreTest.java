@@ -60,6 +60,18 @@ class NodeStoreTest {
   }
 
   @Test
+  void earlierFormat_opens_andIsRaisedOnlyWhenTheNodeSaysSo() {
+    NodeStore.open(engine, 256, () -> 1);
+    forge("directory/stored-format", 1);
+
+    NodeStore store = NodeStore.open(engine, 256, () -> 2);
+    assertEquals(1, ByteBuffer.wrap(store.get("directory/stored-format")).getLong());
+    store.raiseFormat();
+    assertEquals(2, ByteBuffer.wrap(store.get("directory/stored-format")).getLong());
+    assertEquals(1, store.dataId());
+  }
+
+  @Test
   void laterFormat_isRefused() {
     NodeStore.open(engine, 256, () -> 1);
     forge("directory/stored-format", 9);
