@@ -39,6 +39,7 @@ install_tools_for() { # the quick tier or a group
       fi
       fetch_redis_source
       ;;
+    migration) install_migration_servers ;;
     storage) install_databases ;;
   esac
 }
@@ -83,6 +84,23 @@ install_databases() {
     micromamba create -y -q -p "$mysql" -c conda-forge mysql-server=9.6.0 ||
       echo "cartwheel: MySQL could not be installed; its tests are skipped" >&2
   fi
+}
+
+# Debian has one version of Redis, conda-forge has the others. The tests skip those that are missing.
+install_migration_servers() {
+  local package prefix
+  for package in redis-server={6.2.6,7.2.11,7.4.7,8.8.0} valkey-server=9.1.0; do
+    prefix="$home/.cartwheel/servers/${package/-server=/-}"
+    if [ -x "$prefix/bin/${package%=*}" ]; then
+      continue
+    elif ! has micromamba; then
+      echo "cartwheel: micromamba is not installed; the tests with $package are skipped" >&2
+      continue
+    fi
+    echo "cartwheel: installing $package from conda-forge" >&2
+    micromamba create -y -q -p "$prefix" -c conda-forge "$package" ||
+      echo "cartwheel: $package could not be installed; its tests are skipped" >&2
+  done
 }
 
 # Redis's own tests, for RedisUnitsTest, which counts on exactly this release.

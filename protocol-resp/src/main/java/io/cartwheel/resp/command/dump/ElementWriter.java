@@ -6,29 +6,30 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.hash.Hashes;
-import io.cartwheel.resp.command.rdb.RdbOutput;
 import io.cartwheel.resp.command.sortedset.SortedSets;
 import io.cartwheel.resp.command.stream.StreamWriter;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.RdbOutput;
+import io.cartwheel.resp.rdb.RdbVersion;
+import io.cartwheel.resp.rdb.ValueKind;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.function.Function;
 
-/**
- * Writes a collection in the plainest {@link RdbType}: every Redis reads that, and packs it itself.
- */
+/** Writes a collection, or a slice of one, as a payload that {@link ElementReader} reads. */
 final class ElementWriter {
-  /** Of Redis 7.4, the first whose fields can expire. */
-  private static final int EXPIRING_VERSION = 12;
-
-  /** Of Redis 7.0, the first whose streams count their entries. */
-  private static final int STREAM_VERSION = 10;
+  /**
+   * Our own type, for slices of a stream between nodes: names and values in turn. They are stored
+   * unchecked, so no client may send it.
+   */
+  static final int STREAM_PIECES = 255;
 
   private ElementWriter() {}
 
   /** That of a collection. */
   static byte[] payload(Draft key) {
     if (key.type() == Sibling.STREAM) {
-      return Payload.sealed(
-          StreamWriter.write(key, new RdbOutput().u8(RdbType.STREAM_2.code)), STREAM_VERSION);
+      return DumpPayload.encode(ValueKind.STREAM, StreamWriter.parts(key));
     }
     ElementKind kind = ElementKind.ofType(key.type()).get(0);
     List<Element> all = kind == ElementKind.FIELD ? Hashes.compact(key) : null;
@@ -38,46 +39,33 @@ final class ElementWriter {
           (kind == ElementKind.SCORE ? elements.byValue() : elements.byName())
               .range(0, elements.size());
     }
-    return Payload.sealed(
-        body(kind, all),
-        leastExpiryMillis(all).isPresent() ? EXPIRING_VERSION : Payload.USUAL_VERSION);
+    return payload(kind, all);
   }
 
-  /** What an {@link ElementReader} reads. */
-  static RdbOutput body(ElementKind kind, List<Element> elements) {
-    OptionalLong least = leastExpiryMillis(elements);
-    RdbType type =
-        switch (kind) {
-          case ITEM -> RdbType.LIST;
-          case MEMBER -> RdbType.SET;
-          case SCORE -> RdbType.SORTED_SET;
-          case ENTRY -> RdbType.STREAM_PIECES;
-          default -> least.isPresent() ? RdbType.EXPIRING_HASH : RdbType.HASH;
-        };
-    RdbOutput out = new RdbOutput().u8(type.code);
-    least.ifPresent(millis -> out.signed(millis, Long.BYTES));
-    out.length(elements.size());
-    for (Element one : elements) {
-      least.ifPresent(
-          millis ->
-              out.length(
-                  one.expiryMillis() == Sibling.NO_EXPIRY ? 0 : one.expiryMillis() - millis + 1));
-      switch (kind) {
-        case ITEM -> out.string(one.value());
-        case MEMBER -> out.string(one.name());
-        case SCORE ->
-            out.string(one.name())
-                .signed(Double.doubleToLongBits(SortedSets.score(one)), Long.BYTES);
-        default -> out.string(one.name()).string(one.value());
+  static byte[] payload(ElementKind kind, List<Element> elements) {
+    return switch (kind) {
+      case ITEM -> encode(ValueKind.LIST, elements, one -> new Part.Text(one.value()));
+      case MEMBER -> encode(ValueKind.SET, elements, one -> new Part.Text(one.name()));
+      case SCORE ->
+          encode(
+              ValueKind.ZSET, elements, one -> new Part.Scored(one.name(), SortedSets.score(one)));
+      case ENTRY -> {
+        RdbOutput out = new RdbOutput().u8(STREAM_PIECES);
+        elements.forEach(piece -> out.string(piece.name()).string(piece.value()));
+        yield DumpPayload.seal(out.toBytes(), RdbVersion.REDIS_5);
       }
-    }
-    return out;
+      default -> encode(ValueKind.HASH, elements, ElementWriter::fieldOf);
+    };
   }
 
-  private static OptionalLong leastExpiryMillis(List<Element> elements) {
-    return elements.stream()
-        .mapToLong(Element::expiryMillis)
-        .filter(millis -> millis != Sibling.NO_EXPIRY)
-        .min();
+  private static byte[] encode(
+      ValueKind kind, List<Element> elements, Function<Element, Part> toPart) {
+    return DumpPayload.encode(kind, elements.stream().map(toPart).toList());
+  }
+
+  private static Part fieldOf(Element field) {
+    long millis = field.expiryMillis();
+    return new Part.Field(
+        field.name(), field.value(), millis == Sibling.NO_EXPIRY ? Part.NO_EXPIRY : millis);
   }
 }

@@ -1,80 +1,66 @@
 package io.cartwheel.resp.command.dump;
 
+import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.rdb.RdbInput;
-import io.cartwheel.resp.command.rdb.RdbOutput;
 import io.cartwheel.resp.protocol.Reply;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.RdbInput;
+import io.cartwheel.resp.rdb.RdbType;
+import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.resp.rdb.ValueKind;
+import java.io.IOException;
+import java.util.List;
 
-/**
- * What DUMP answers and RESTORE takes: a type of one byte, the value as in Redis's RDB files, the
- * version of that format in two bytes, and a {@link Crc64} of it all in eight. Anybody can compute
- * a checksum, so it proves nothing. (Source: {@code createDumpPayload} of Redis.)
- */
+/** A {@link DumpPayload} as RESTORE sees it: with its limits, and with Redis's errors. */
 final class Payload {
-  /** Of Redis 5. A Redis refuses versions later than its own. */
-  static final int USUAL_VERSION = 9;
+  /** Of all compressed strings together, unless a single value may be longer. */
+  private static final int MAX_EXPANDED_BYTES = 128 << 20;
 
-  /** Of Redis 8.8. */
-  private static final int LATEST_VERSION = 14;
-
-  /** Of Valkey 9, which counts on from here. */
-  private static final int VALKEY_VERSION = 80;
-
-  private static final byte STRING = 0;
-  private static final int FOOT_BYTES = Short.BYTES + Long.BYTES;
-
-  private static final Reply BAD_FOOT = Reply.err("DUMP payload version or checksum are wrong");
+  private static final Reply BAD_FOOTER = Reply.err("DUMP payload version or checksum are wrong");
 
   private Payload() {}
 
   /** That of a string. */
   static byte[] encode(byte[] value) {
-    return sealed(new RdbOutput().u8(STRING).string(value), USUAL_VERSION);
-  }
-
-  /**
-   * @param body a type and its value
-   */
-  static byte[] sealed(RdbOutput body, int version) {
-    byte[] payload = Arrays.copyOf(body.toBytes(), body.sizeBytes() + FOOT_BYTES);
-    footOf(payload)
-        .putShort((short) version)
-        .putLong(Crc64.of(payload, payload.length - Long.BYTES));
-    return payload;
+    return DumpPayload.encode(ValueKind.STRING, List.of(new Part.Text(value)));
   }
 
   /** Whether it claims to be of another type than a string. */
   static boolean isOfCollection(byte[] payload) {
-    return payload.length > 0 && payload[0] != STRING;
+    return payload.length > 0 && payload[0] != RdbType.STRING.code();
   }
 
-  /**
-   * The type and value in a payload.
-   *
-   * @throws ReplyException if it is damaged, or of an unknown version
-   */
-  static ByteBuffer body(byte[] payload) throws ReplyException {
-    if (!isSealed(payload)) {
-      throw new ReplyException(BAD_FOOT);
+  static void requireSealed(byte[] payload) throws ReplyException {
+    if (!DumpPayload.isSealed(payload)) {
+      throw new ReplyException(BAD_FOOTER);
     }
-    return ByteBuffer.wrap(payload, 0, payload.length - FOOT_BYTES);
+  }
+
+  /** The input of a sealed payload. */
+  static RdbInput body(byte[] payload, int maxValueBytes) {
+    return DumpPayload.body(payload, maxValueBytes)
+        .expandingAtMost(Math.max(MAX_EXPANDED_BYTES, maxValueBytes));
   }
 
   /**
    * The string in a payload.
    *
-   * @throws ReplyException as {@link #body} does, or if there is no string of up to {@code
-   *     maxBytes}
+   * @throws ReplyException if it is damaged, or holds no string of up to {@code maxBytes}
    */
   static byte[] decode(byte[] payload, int maxBytes) throws ReplyException {
-    RdbInput in = new RdbInput(body(payload), maxBytes);
-    RdbInput.require(in.u8() == STRING);
-    byte[] value = in.string();
-    RdbInput.require(in.remaining() == 0);
-    return value;
+    requireSealed(payload);
+    RdbInput in = body(payload, maxBytes);
+    try {
+      if (!isOfCollection(payload)
+          && DumpPayload.value(payload, in).next() instanceof Part.Text value
+          && in.remaining() == 0) {
+        return value.bytes();
+      }
+      throw badFormat();
+    } catch (IOException e) {
+      throw refusal(e);
+    }
   }
 
   /**
@@ -82,26 +68,27 @@ final class Payload {
    * maxBytes} are let out.
    */
   static int openedBytes(byte[] payload, int maxBytes) {
-    RdbInput in = new RdbInput(ByteBuffer.wrap(payload), maxBytes);
+    RdbInput in = new RdbInput(payload, payload.length, maxBytes);
     try {
-      return Math.max(payload.length, in.u8() == STRING ? in.expandedBytes() : 0);
-    } catch (ReplyException e) {
+      return Math.max(payload.length, in.u8() == RdbType.STRING.code() ? in.claimedExpansion() : 0);
+    } catch (IOException e) {
       return payload.length; // It will be refused unopened.
     }
   }
 
-  private static boolean isSealed(byte[] payload) {
-    if (payload.length < FOOT_BYTES) {
-      return false;
-    }
-    ByteBuffer foot = footOf(payload);
-    int version = Short.toUnsignedInt(foot.getShort());
-    return (version <= LATEST_VERSION || version == VALKEY_VERSION)
-        && foot.getLong() == Crc64.of(payload, payload.length - Long.BYTES);
+  /** Redis's error for a payload that makes no sense. */
+  static ReplyException badFormat() {
+    return new ReplyException(Reply.err("Bad data format"));
   }
 
-  private static ByteBuffer footOf(byte[] payload) {
-    return ByteBuffer.wrap(payload, payload.length - FOOT_BYTES, FOOT_BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN);
+  /** What the client is told of a failure to decode. */
+  static ReplyException refusal(IOException failure) {
+    if (failure instanceof TooLargeException limit) {
+      return new ReplyException(
+          limit.exceedsValueSize()
+              ? Arguments.TOO_LARGE
+              : Reply.err(String.valueOf(limit.getMessage())));
+    }
+    return badFormat();
   }
 }

@@ -6,11 +6,8 @@ import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.rdb.RdbInput;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,26 +44,28 @@ final class Restoration {
    * @throws ReplyException if the payload is refused
    */
   Plan plan(byte[] payload, long maxBytes) throws ReplyException {
-    ByteBuffer body = Payload.body(payload);
-    RdbInput.require(payload[0] != (byte) RdbType.STREAM_PIECES.code);
-    ElementReader trial = new ElementReader(body, terms.maxValueBytes());
+    Payload.requireSealed(payload);
+    if (payload[0] == (byte) ElementWriter.STREAM_PIECES) {
+      throw Payload.badFormat();
+    }
+    ElementReader trial = new ElementReader(payload, terms.maxValueBytes());
     StepSize most = StepSize.atMost(maxBytes, List.of(key));
     trial.take(most);
     if (!trial.hasMore() && payload.length <= maxBytes) {
-      return write(Arrays.copyOf(payload, body.remaining()), 0, true);
+      return write(payload, 0, true);
     }
-    trial = new ElementReader(body, terms.maxValueBytes());
+    trial = new ElementReader(payload, terms.maxValueBytes());
     for (int count = 0; trial.hasMore(); ) {
       count += trial.take(StepSize.ofSlice(key)).size();
       if (count > MAX_ELEMENTS || trial.takenBytes() > MAX_BYTES) {
         throw new ReplyException(TOO_MUCH);
       }
     }
-    return nextSlice(new ElementReader(body, terms.maxValueBytes()), 0);
+    return nextSlice(new ElementReader(payload, terms.maxValueBytes()), 0);
   }
 
   private Plan nextSlice(ElementReader rest, long bornMillis) throws ReplyException {
-    byte[] slice = ElementWriter.body(rest.kind(), rest.take(StepSize.ofSlice(key))).toBytes();
+    byte[] slice = ElementWriter.payload(rest.kind(), rest.take(StepSize.ofSlice(key)));
     return new Plan.Steps(
         write(slice, bornMillis, !rest.hasMore()),
         result -> after(result, rest, bornMillis != 0),
@@ -86,7 +85,7 @@ final class Restoration {
         : null;
   }
 
-  private Plan.Write write(byte[] body, long bornMillis, boolean isLast) {
-    return new Plan.Write(key, new RestoreElementsUpdate(terms, body, bornMillis, isLast));
+  private Plan.Write write(byte[] payload, long bornMillis, boolean isLast) {
+    return new Plan.Write(key, new RestoreElementsUpdate(terms, payload, bornMillis, isLast));
   }
 }

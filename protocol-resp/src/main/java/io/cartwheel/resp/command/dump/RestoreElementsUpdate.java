@@ -20,18 +20,16 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * A step of RESTORE of a collection. All but the last yield {@link Draft#bornMillis}.
  *
- * @param body a type and its value: the whole, or a slice; empty in a transaction that it is too
- *     large for
+ * @param payload the whole value, or a slice of it; empty in a transaction that it is too large for
  * @param bornMillis of the collection that it adds to; 0 if it founds one
  */
-record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean isLast)
+record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boolean isLast)
     implements CommandUpdate.OfElements {
   static final Opcode OPCODE =
       new Opcode(
@@ -69,10 +67,10 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
     boolean isInTheWay = bornMillis == 0 && key.type() != Draft.NONE;
     if (isInTheWay && !terms.replaces) {
       throw new ReplyException(RestoreUpdate.BUSY_KEY);
-    } else if (body.length == 0) {
+    } else if (payload.length == 0) {
       throw new StepTooLarge();
     }
-    ElementReader reader = new ElementReader(ByteBuffer.wrap(body), terms.maxValueBytes);
+    ElementReader reader = new ElementReader(payload, terms.maxValueBytes);
     List<Element> elements = reader.take(ALL);
     if (bornMillis != 0 && (key.bornMillis() != bornMillis || key.type() != reader.kind().type())) {
       throw new ReplyException(GONE);
@@ -115,14 +113,14 @@ record RestoreElementsUpdate(Terms terms, byte[] body, long bornMillis, boolean 
 
   @Override
   public int valueBytes() {
-    return body.length;
+    return payload.length;
   }
 
   @Override
   public byte[] encode() {
-    ByteWriter out = OPCODE.begin(26 + Long.BYTES * EncodingLimits.NAMES.size() + body.length);
+    ByteWriter out = OPCODE.begin(26 + Long.BYTES * EncodingLimits.NAMES.size() + payload.length);
     out.writeBoolean(terms.replaces).writeLong(terms.expiryMillis).writeInt(terms.maxValueBytes);
     terms.limits.values().forEach(out::writeLong);
-    return out.writeBytes(body).writeLong(bornMillis).writeBoolean(isLast).finish();
+    return out.writeBytes(payload).writeLong(bornMillis).writeBoolean(isLast).finish();
   }
 }

@@ -1,9 +1,10 @@
 /**
- * DUMP and RESTORE, by which keys move to a Redis and back, and the format in which they do.
+ * DUMP and RESTORE, by which keys move to a Redis and back. The format is in {@code rdb}.
  *
  * <p>May import {@code command}, {@code command.argument}, {@code command.plan}, {@code
- * command.strings}, {@code command.update}, {@code command.rdb}, {@code command.collection} and the
- * types of collections, {@code protocol}, and the cluster's {@code collection}, {@code request},
- * {@code ring} and {@code version}. Start with {@link io.cartwheel.resp.command.dump.DumpCommands}.
+ * command.strings}, {@code command.update}, {@code command.collection} and the types of
+ * collections, {@code protocol}, {@code rdb}, and the cluster's {@code collection}, {@code
+ * request}, {@code ring} and {@code version}. Start with {@link
+ * io.cartwheel.resp.command.dump.DumpCommands}.
  */
 package io.cartwheel.resp.command.dump;

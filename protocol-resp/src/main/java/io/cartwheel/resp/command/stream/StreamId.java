@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.EntryId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,10 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
 
   /** What C's strtoull takes. */
   private static final Pattern NUMBER = Pattern.compile("\\s*([+-]?)(\\d+)");
+
+  static StreamId of(EntryId id) {
+    return new StreamId(id.millis(), id.sequence());
+  }
 
   /** The one with which these bytes begin. */
   static StreamId of(byte[] bytes) {
@@ -114,6 +119,10 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
   /** They are in the order of the IDs. */
   byte[] bytes() {
     return ByteBuffer.allocate(BYTES).putLong(millis).putLong(sequence).array();
+  }
+
+  EntryId toEntryId() {
+    return new EntryId(millis, sequence);
   }
 
   Reply reply() {

@@ -1,70 +1,62 @@
 package io.cartwheel.resp.command.stream;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.resp.command.rdb.RdbOutput;
+import io.cartwheel.resp.rdb.Part;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 
-/** Writes a stream as the RDB files of Redis 7.0 have it, which {@link StreamReader} describes. */
+/** Turns a stream into the parts of Redis's format. */
 public final class StreamWriter {
   private StreamWriter() {}
 
-  /** Appends it, without the byte of its type; throws what the draft does. */
-  public static RdbOutput write(Draft key, RdbOutput out) {
+  /** Throws what the draft does. */
+  public static List<Part> parts(Draft key) {
     StreamKey stream = new StreamKey(key);
-    List<List<Entry>> nodes = nodesOf(Entry.in(stream.all()));
-    out.length(nodes.size());
-    nodes.forEach(node -> RdbNode.write(node, out));
+    List<Part> parts = nodesOf(Entry.in(stream.all()));
     Totals totals = stream.totals();
-    out.length(totals.length());
-    for (StreamId id : List.of(totals.lastId(), totals.firstId(), totals.maxDeletedId())) {
-      out.length(id.millis()).length(id.sequence());
-    }
-    List<byte[]> groups = Together.map(Group.allOf(stream), StreamWriter::bytesOf);
-    out.length(totals.added()).length(groups.size());
-    groups.forEach(out::raw);
-    return out;
+    parts.add(
+        new Part.StreamTotals(
+            totals.lastId().toEntryId(), totals.maxDeletedId().toEntryId(), totals.added()));
+    Together.map(Group.allOf(stream), StreamWriter::partsOf).forEach(parts::addAll);
+    return parts;
   }
 
   /** Entries of one ID stay together: two nodes cannot have the same base. */
-  private static List<List<Entry>> nodesOf(List<Entry> entries) {
-    List<List<Entry>> nodes = new ArrayList<>();
+  private static List<Part> nodesOf(List<Entry> entries) {
+    List<Part> nodes = new ArrayList<>();
+    List<Part.StreamEntry> node = new ArrayList<>();
     Entry previous = null;
     for (Entry entry : entries) {
       if (previous == null
           || !(entry.node().equals(previous.node()) || entry.id().equals(previous.id()))) {
-        nodes.add(new ArrayList<>());
+        node = new ArrayList<>();
+        nodes.add(new Part.Entries(node));
       }
-      nodes.get(nodes.size() - 1).add(entry);
+      node.add(new Part.StreamEntry(entry.id().toEntryId(), entry.fields()));
       previous = entry;
     }
     return nodes;
   }
 
   /** The format has only a last ID: that is set back before any entry that has come late. */
-  private static byte[] bytesOf(Group group) {
+  private static List<Part> partsOf(Group group) {
+    byte[] name = group.name();
     Progress progress = group.progress();
     StreamId lastId = group.backlog().completeUpTo();
-    RdbOutput out =
-        new RdbOutput().string(group.name()).length(lastId.millis()).length(lastId.sequence());
-    out.length(lastId.equals(progress.lastId()) ? progress.entriesRead() : Totals.UNKNOWN);
+    long entriesRead = lastId.equals(progress.lastId()) ? progress.entriesRead() : Totals.UNKNOWN;
+    List<Part> parts = new ArrayList<>();
+    parts.add(new Part.Group(name, lastId.toEntryId(), entriesRead));
     PendingList pending = group.pending();
-    List<Pending> all = pending.read(pending.within(Interval.ALL));
-    out.length(all.size());
-    all.forEach(
-        one ->
-            out.raw(one.id().bytes())
-                .signed(one.deliveredMillis(), Long.BYTES)
-                .length(one.deliveries()));
-    SortedMap<byte[], Long> consumers = group.consumers();
-    out.length(consumers.size());
-    consumers.forEach(
-        (consumer, seenMillis) -> {
-          List<StreamId> owned = pending.ids(pending.of(consumer, Interval.ALL));
-          out.string(consumer).signed(seenMillis, Long.BYTES).length(owned.size());
-          owned.forEach(id -> out.raw(id.bytes()));
-        });
-    return out.toBytes();
+    for (Pending one : pending.read(pending.within(Interval.ALL))) {
+      parts.add(
+          new Part.Pending(
+              name, one.consumer(), one.id().toEntryId(), one.deliveredMillis(), one.deliveries()));
+    }
+    group
+        .consumers()
+        .forEach(
+            (consumer, seenMillis) ->
+                parts.add(new Part.GroupConsumer(name, consumer, seenMillis)));
+    return parts;
   }
 }

@@ -1,15 +1,13 @@
 package io.cartwheel.resp.command.dump;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import io.cartwheel.resp.rdb.DumpPayload;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,12 +21,6 @@ class PayloadTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String COMPRESSED = "00c30b1e0361626361e00f02016263";
 
-  /** The check value of CRC-64/REDIS in Greg Cook's catalogue of CRC algorithms. */
-  @Test
-  void checksum_isThatOfRedis() {
-    assertEquals(0xe9c6d914c4b8d9caL, Crc64.of("123456789".getBytes(US_ASCII), 9));
-  }
-
   /** Recorded from Redis 7.2.11, Redis 8.8.0 and Valkey 9.1.0. */
   @ParameterizedTest
   @ValueSource(strings = {"0b00e1ab031e9a7a74a3", "0e00fa2f661234d6895b", "5000475e77fcf9b7fade"})
@@ -39,14 +31,14 @@ class PayloadTest {
   @Test
   void anyWrongBit_anyCut_andAnUnknownVersion_areNoticed() {
     String error = "ERR DUMP payload version or checksum are wrong";
-    byte[] whole = sealed(HEX.parseHex(COMPRESSED), 9);
+    byte[] whole = DumpPayload.seal(HEX.parseHex(COMPRESSED), 9);
     for (int bit = 0; bit < whole.length * 8; bit++) {
       byte[] damaged = whole.clone();
       damaged[bit / 8] ^= (byte) (1 << (bit % 8));
       assertEquals(error, decoded(damaged));
       assertEquals(error, decoded(Arrays.copyOf(whole, bit / 8)));
     }
-    assertEquals(error, decoded(sealed(HEX.parseHex(COMPRESSED), 15)));
+    assertEquals(error, decoded(DumpPayload.seal(HEX.parseHex(COMPRESSED), 15)));
   }
 
   @ParameterizedTest
@@ -67,14 +59,14 @@ class PayloadTest {
     "ends in an item, 00c3030a0061e0"
   })
   void liesUnderATrueChecksum_areRefused(String lie, String body) {
-    assertEquals("ERR Bad data format", decoded(sealed(HEX.parseHex(body), 9)), lie);
+    assertEquals("ERR Bad data format", decoded(DumpPayload.seal(HEX.parseHex(body), 9)), lie);
   }
 
   @Test
   void nothingExpandsBeyondTheLargestValue() {
     String error = Arguments.TOO_LARGE.text();
     for (String length : List.of("43e9", "807fffffff", "81ffffffffffffffff")) {
-      assertEquals(error, decoded(sealed(HEX.parseHex("00c302" + length + "0061"), 9)));
+      assertEquals(error, decoded(DumpPayload.seal(HEX.parseHex("00c302" + length + "0061"), 9)));
     }
     assertEquals(error, decoded(Payload.encode(new byte[MAX_BYTES + 1])));
     assertEquals(MAX_BYTES, decoded(Payload.encode(new byte[MAX_BYTES])).length());
@@ -86,16 +78,9 @@ class PayloadTest {
       for (int other = 0; other < 256; other++) {
         byte[] body = HEX.parseHex(COMPRESSED);
         body[at] = (byte) other;
-        assertDoesNotThrow(() -> decoded(sealed(body, 9)), () -> HEX.formatHex(body));
+        assertDoesNotThrow(() -> decoded(DumpPayload.seal(body, 9)), () -> HEX.formatHex(body));
       }
     }
-  }
-
-  private static byte[] sealed(byte[] body, int version) {
-    byte[] payload = new byte[body.length + 10];
-    ByteBuffer out = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
-    out.put(body).putShort((short) version).putLong(Crc64.of(payload, body.length + 2));
-    return payload;
   }
 
   /** The value, or the error. */
@@ -111,6 +96,7 @@ class PayloadTest {
   void roomIsAskedForTheExpandedValue() {
     assertEquals(
         30,
-        new RestoreUpdate(true, 0, sealed(HEX.parseHex(COMPRESSED), 9), MAX_BYTES).valueBytes());
+        new RestoreUpdate(true, 0, DumpPayload.seal(HEX.parseHex(COMPRESSED), 9), MAX_BYTES)
+            .valueBytes());
   }
 }

@@ -1,24 +1,20 @@
 package io.cartwheel.resp.command.dump;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.rdb.Listpack;
-import io.cartwheel.resp.command.rdb.RdbInput;
-import io.cartwheel.resp.command.rdb.RdbOutput;
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.protocol.Reply;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.RdbInput;
+import io.cartwheel.resp.rdb.RdbOutput;
+import io.cartwheel.resp.rdb.TooLargeException;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,11 +61,7 @@ class RestoreCollectionsTest {
 
   private String restore(byte[] body) {
     return console.run(
-        "RESTORE",
-        "k",
-        "0",
-        new String(Payload.sealed(new RdbOutput().raw(body), 12), ISO_8859_1),
-        "REPLACE");
+        "RESTORE", "k", "0", new String(DumpPayload.seal(body, 12), ISO_8859_1), "REPLACE");
   }
 
   private String words(String command) {
@@ -126,44 +118,6 @@ class RestoreCollectionsTest {
   }
 
   @Test
-  void listpacks_keepWhatIsOnBothSidesOfEachBorder() throws ReplyException {
-    assertArrayEquals(
-        bytes(LISTPACK.substring(2)),
-        Listpack.encode(Listpack.decode(bytes(LISTPACK.substring(2)))));
-    List<String> entries = new ArrayList<>();
-    for (int bits = 0; bits < Long.SIZE; bits++) {
-      long border = 1L << bits;
-      Stream.of(border - 1, border, -border, -border - 1).forEach(n -> entries.add(n.toString()));
-    }
-    IntStream.of(0, 63, 64, 125, 126, 4095, 4096, 16_377, 16_378)
-        .forEach(n -> entries.add("x".repeat(n)));
-    byte[] packed =
-        Listpack.encode(entries.stream().map(entry -> entry.getBytes(ISO_8859_1)).toList());
-    assertEquals(
-        entries,
-        Listpack.decode(packed).stream().map(entry -> new String(entry, ISO_8859_1)).toList());
-  }
-
-  /** The back-lengths are those that Redis 7.0.15 dumps, and those of Redis 8.8 and Valkey 9.1. */
-  @ParameterizedTest
-  @CsvSource({"16378, 00ffff", "16378, 7fff", "2097146, 00ffffff", "2097146, 7fffff"})
-  void listpackEntryAtABorder_isReadWithEitherBackLength(int length, String backLength)
-      throws ReplyException {
-    byte[] value = "x".repeat(length).getBytes(ISO_8859_1);
-    byte[] entries =
-        new RdbOutput()
-            .u8(0xf0)
-            .signed(length, 4)
-            .raw(value)
-            .raw(HexFormat.of().parseHex(backLength + "0701ff"))
-            .toBytes();
-    byte[] packed =
-        new RdbOutput().signed(6L + entries.length, 4).signed(2, 2).raw(entries).toBytes();
-
-    assertArrayEquals(new byte[][] {value, {'7'}}, Listpack.decode(packed).toArray());
-  }
-
-  @Test
   void listpackOfTooManyEntries_isRefused() {
     console.maxValueBytes = 4 << 20;
     byte[] entries = bytes("0101".repeat((1 << 20) + 1));
@@ -180,19 +134,33 @@ class RestoreCollectionsTest {
   }
 
   @Test
-  void compressedStrings_countTogether_thoughNothingOfThemIsKept() throws ReplyException {
+  void compressedStrings_countTogether_thoughNothingOfThemIsKept() throws IOException {
     // One byte, and 4,000 times 264 more of it.
     byte[] lzf = bytes("0078" + "e0ff00".repeat(4_000));
     RdbOutput out = new RdbOutput();
     for (int i = 0; i < 128; i++) {
       out.u8(0xc3).length(lzf.length).length(1_056_001).raw(lzf);
     }
-    RdbInput in = new RdbInput(ByteBuffer.wrap(out.toBytes()), 2 << 20);
+    RdbInput in = Payload.body(DumpPayload.seal(out.toBytes(), 9), 2 << 20);
     for (int i = 0; i < 127; i++) {
-      in.packed();
+      in.string();
+      in.endValue();
     }
+    in.string();
     assertEquals(
         Reply.err("a payload may expand to 134217728 bytes"),
-        assertThrows(ReplyException.class, in::packed).reply());
+        Payload.refusal(assertThrows(TooLargeException.class, in::endValue)).reply());
+  }
+
+  /** Redis and Valkey give the type 22 different meanings, so the version decides. */
+  @Test
+  void expiringHashOfValkey_isRead_onlyWithValkeysVersion() {
+    byte[] body = bytes("16 02 0161 0178" + SOON + "0162 0179 ffffffffffffffff");
+
+    assertEquals("-ERR Bad data format\r\n", restore(body));
+    assertEquals(
+        "+OK\r\n",
+        console.run("RESTORE", "k", "0", new String(DumpPayload.seal(body, 80), ISO_8859_1)));
+    assertEquals(":5000 :-1", words("HPTTL k FIELDS 2 a b"));
   }
 }

@@ -7,13 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.rdb.RdbOutput;
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.RealRedis;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.RdbOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,11 @@ class StreamDumpTest {
 
   private String restore(RdbOutput body) {
     return console.run(
-        "RESTORE", "s", "0", new String(Payload.sealed(body, 11), ISO_8859_1), "REPLACE");
+        "RESTORE",
+        "s",
+        "0",
+        new String(DumpPayload.seal(body.toBytes(), 11), ISO_8859_1),
+        "REPLACE");
   }
 
   @ParameterizedTest
@@ -104,14 +109,35 @@ class StreamDumpTest {
   void piecesAsBetweenNodes_areRefusedFromAClient() {
     Element piece = new Element(ElementKind.ENTRY.stored(new byte[1]), new byte[1]);
 
-    assertEquals(BAD_FORMAT, restore(ElementWriter.body(ElementKind.ENTRY, List.of(piece))));
+    byte[] payload = ElementWriter.payload(ElementKind.ENTRY, List.of(piece));
+
+    assertEquals(BAD_FORMAT, console.run("RESTORE", "s", "0", new String(payload, ISO_8859_1)));
+  }
+
+  /** Recorded from Redis 8.8.0, after XNACK of the second of three pending entries. */
+  @Test
+  void entryThatRedis88HasReleased_isPendingWithoutAConsumer() {
+    String body =
+        "1b0110000000000000000100000000000000013a3a00000018000301000101018161020001020100"
+            + "0100010101040100010101000101018162020201060100010201000101018162020201060"
+            + "1ff030301010100000301026731030103030000000000000001000000000000000158e8c7b4a2"
+            + "01000001000000000000000200000000000000010000000000000000010000000000000003000"
+            + "000000000000158e8c7b4a2010000010102633158e8c7b4a201000058e8c7b4a2010000020000"
+            + "00000000000100000000000000010000000000000003000000000000000101000000000000000"
+            + "2000000000000000140644064000000";
+
+    assertEquals(OK, restore(new RdbOutput().raw(HexFormat.of().parseHex(body))));
+
+    assertEquals(
+        "*3\r\n$3\r\n0-0\r\n*1\r\n$3\r\n2-1\r\n*0\r\n",
+        console.line("XAUTOCLAIM s g1 other 1000000 0 JUSTID"));
   }
 
   @Test
-  void anyDamagedByte_isRefused_orLeavesAStreamThatWorks() throws ReplyException {
+  void anyDamagedByte_isRefused_orLeavesAStreamThatWorks() {
     SAMPLE.forEach(console::line);
     byte[] payload = content(console.line("DUMP s")).getBytes(ISO_8859_1);
-    int bodyBytes = Payload.body(payload).remaining();
+    int bodyBytes = payload.length - DumpPayload.FOOTER_BYTES;
     for (int bit = Byte.SIZE; bit < bodyBytes * Byte.SIZE; bit++) {
       byte[] body = Arrays.copyOf(payload, bodyBytes);
       body[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));

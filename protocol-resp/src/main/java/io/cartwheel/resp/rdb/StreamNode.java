@@ -1,17 +1,12 @@
-package io.cartwheel.resp.command.stream;
+package io.cartwheel.resp.rdb;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.command.rdb.Listpack;
-import io.cartwheel.resp.command.rdb.RdbInput;
-import io.cartwheel.resp.command.rdb.RdbOutput;
 import io.cartwheel.resp.protocol.RedisNumbers;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
@@ -23,24 +18,27 @@ import java.util.stream.IntStream;
  *     or without the common fields: flags, ID minus base, m, m fields and values, how many
  * </pre>
  */
-final class RdbNode {
+final class StreamNode {
   private static final int DELETED = 1;
   private static final int COMMON_FIELDS = 2;
 
-  /** An entry that is not deleted; fields and values in turn. */
-  record Living(StreamId id, List<byte[]> fields) {}
+  private final ListIterator<byte[]> items;
+  private final long offset;
 
-  private RdbNode() {}
+  private StreamNode(List<byte[]> items, long offset) {
+    this.items = items.listIterator();
+    this.offset = offset;
+  }
 
   /** Of one entry or more. */
-  static void write(List<Entry> entries, RdbOutput out) {
-    StreamId base = entries.get(0).id();
+  static void write(List<Part.StreamEntry> entries, RdbOutput out) {
+    EntryId base = entries.get(0).id();
     List<byte[]> common = everyOther(entries.get(0).fields(), 0);
     List<byte[]> items = new ArrayList<>();
     add(items, entries.size(), 0, common.size());
     items.addAll(common);
     add(items, 0);
-    for (Entry entry : entries) {
+    for (Part.StreamEntry entry : entries) {
       long before = items.size();
       List<byte[]> fields = entry.fields();
       boolean isCommon = Arrays.deepEquals(common.toArray(), everyOther(fields, 0).toArray());
@@ -64,54 +62,67 @@ final class RdbNode {
 
   private static void add(List<byte[]> items, long... numbers) {
     for (long number : numbers) {
-      items.add(Long.toString(number).getBytes(ISO_8859_1));
+      items.add(RdbInput.digits(number));
     }
   }
 
-  /**
-   * @throws ReplyException if what follows is no node
-   */
-  static List<Living> read(RdbInput in) throws ReplyException {
-    byte[] key = in.string();
-    RdbInput.require(key.length == StreamId.BYTES);
-    StreamId base = StreamId.of(key);
-    ListIterator<byte[]> items = Listpack.decode(in.packed()).listIterator();
-    long living = number(items);
-    long deleted = number(items);
-    List<byte[]> common = new ArrayList<>();
-    for (long left = number(items); left != 0; left--) {
-      common.add(next(items));
+  /** The entries of the next node that are not deleted; none while the input is skipping. */
+  static List<Part.StreamEntry> read(RdbInput in) throws IOException {
+    long offset = in.offset();
+    byte[] base = in.string();
+    StreamNode node = new StreamNode(in.packed(Listpack::decode), offset);
+    if (in.isSkipping()) {
+      return List.of();
     }
-    RdbInput.require(number(items) == 0);
-    List<Living> entries = new ArrayList<>();
+    node.require(base.length == EntryId.BYTES);
+    return node.entries(EntryId.of(base));
+  }
+
+  private List<Part.StreamEntry> entries(EntryId base) throws RdbException {
+    long living = number();
+    long deleted = number();
+    List<byte[]> common = new ArrayList<>();
+    for (long left = number(); left != 0; left--) {
+      common.add(next());
+    }
+    require(number() == 0);
+    List<Part.StreamEntry> entries = new ArrayList<>();
     while (items.hasNext()) {
       long before = items.nextIndex();
-      long flags = number(items);
-      StreamId id = new StreamId(base.millis() + number(items), base.sequence() + number(items));
+      long flags = number();
+      EntryId id = new EntryId(base.millis() + number(), base.sequence() + number());
       boolean isCommon = (flags & COMMON_FIELDS) != 0;
-      long count = isCommon ? common.size() : number(items);
+      long count = isCommon ? common.size() : number();
       List<byte[]> fields = new ArrayList<>();
       while (fields.size() / 2 < count) {
-        fields.add(isCommon ? common.get(fields.size() / 2) : next(items));
-        fields.add(next(items));
+        fields.add(isCommon ? common.get(fields.size() / 2) : next());
+        fields.add(next());
       }
-      RdbInput.require(count > 0 && items.nextIndex() - before == number(items));
+      require(count > 0 && items.nextIndex() - before == number());
       if ((flags & DELETED) == 0) {
-        entries.add(new Living(id, fields));
+        entries.add(new Part.StreamEntry(id, fields));
       } else {
         deleted--;
       }
     }
-    RdbInput.require(living == entries.size() && deleted == 0);
+    require(living == entries.size() && deleted == 0);
     return entries;
   }
 
-  private static byte[] next(Iterator<byte[]> items) throws ReplyException {
-    RdbInput.require(items.hasNext());
+  private byte[] next() throws RdbException {
+    require(items.hasNext());
     return items.next();
   }
 
-  private static long number(Iterator<byte[]> items) throws ReplyException {
-    return RedisNumbers.parseLong(next(items)).orElseThrow(RdbInput::badFormat);
+  private long number() throws RdbException {
+    OptionalLong number = RedisNumbers.parseLong(next());
+    require(number.isPresent());
+    return number.getAsLong();
+  }
+
+  private void require(boolean condition) throws RdbException {
+    if (!condition) {
+      throw new RdbException(offset, "a damaged node of a stream");
+    }
   }
 }

@@ -1,6 +1,6 @@
-package io.cartwheel.resp.command.rdb;
+package io.cartwheel.resp.rdb;
 
-import io.cartwheel.resp.command.plan.ReplyException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * in four bytes each, their number in two, the entries, and 0xff. Each begins with the size of the
  * one before. (Source: the comment at the top of Redis's {@code ziplist.c}.)
  */
-public final class Ziplist {
+final class Ziplist {
   private static final int HEAD_BYTES = 10;
   private static final int LONG_SIZE = 0xfe;
   private static final int ZERO = 0xf1;
@@ -19,12 +19,9 @@ public final class Ziplist {
 
   private Ziplist() {}
 
-  /**
-   * @throws ReplyException if it is none, or too long
-   */
-  public static List<byte[]> decode(byte[] packed) throws ReplyException {
+  static List<byte[]> decode(byte[] packed) throws IOException {
     RdbInput in = new RdbInput(packed);
-    RdbInput.require(in.signed(Integer.BYTES) == packed.length);
+    in.require(in.signed(Integer.BYTES) == packed.length, "a wrong size");
     long lastAt = in.signed(Integer.BYTES);
     long count = in.signed(Short.BYTES) & UNCOUNTED;
     List<byte[]> entries = new ArrayList<>();
@@ -32,17 +29,20 @@ public final class Ziplist {
     while (in.remaining() > 1) {
       int at = packed.length - in.remaining();
       int first = in.u8();
-      RdbInput.require((first == LONG_SIZE ? in.signed(Integer.BYTES) : first) == at - previousAt);
+      in.require(
+          (first == LONG_SIZE ? in.signed(Integer.BYTES) : first) == at - previousAt,
+          "a wrong size of an entry");
       entries.add(entry(in));
       RdbInput.requireFewEntries(entries.size());
       previousAt = at;
     }
-    RdbInput.require(
-        in.u8() == END && lastAt == previousAt && (count == UNCOUNTED || count == entries.size()));
+    in.require(
+        in.u8() == END && lastAt == previousAt && (count == UNCOUNTED || count == entries.size()),
+        "a wrong end or count");
     return entries;
   }
 
-  private static byte[] entry(RdbInput in) throws ReplyException {
+  private static byte[] entry(RdbInput in) throws IOException {
     int first = in.u8();
     if (first <= RdbInput.LENGTH_32) {
       return in.raw(in.lengthFrom(first));
@@ -56,7 +56,7 @@ public final class Ziplist {
           case 0xf0 -> 3;
           case 0xd0 -> 4;
           case 0xe0 -> 8;
-          default -> throw RdbInput.badFormat();
+          default -> throw new RdbException(in.offset(), "an unknown encoding");
         };
     return RdbInput.digits(in.signed(bytes));
   }

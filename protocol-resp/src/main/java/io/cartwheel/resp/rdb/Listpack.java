@@ -1,7 +1,7 @@
-package io.cartwheel.resp.command.rdb;
+package io.cartwheel.resp.rdb;
 
-import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ import java.util.List;
  * 110nnnnn nnnnnnnn   a signed integer       0xf1 to 0xf4        an integer of 2, 3, 4 or 8 bytes
  * </pre>
  */
-public final class Listpack {
+final class Listpack {
   private static final int STRING_6 = 0x80;
   private static final int INT_13 = 0xc0;
   private static final int STRING_12 = 0xe0;
@@ -29,12 +29,9 @@ public final class Listpack {
 
   private Listpack() {}
 
-  /**
-   * @throws ReplyException if it is none, or too long
-   */
-  public static List<byte[]> decode(byte[] packed) throws ReplyException {
+  static List<byte[]> decode(byte[] packed) throws IOException {
     RdbInput in = new RdbInput(packed);
-    RdbInput.require(in.signed(Integer.BYTES) == packed.length);
+    in.require(in.signed(Integer.BYTES) == packed.length, "a wrong size");
     long count = in.signed(Short.BYTES) & UNCOUNTED;
     List<byte[]> entries = new ArrayList<>();
     while (in.remaining() > 1) {
@@ -43,21 +40,22 @@ public final class Listpack {
       RdbInput.requireFewEntries(entries.size());
       requireBackLength(in, before - in.remaining());
     }
-    RdbInput.require(in.u8() == END && (count == UNCOUNTED || count == entries.size()));
+    in.require(
+        in.u8() == END && (count == UNCOUNTED || count == entries.size()), "a wrong end or count");
     return entries;
   }
 
   /** Takes either form of {@link #backLength}; only the padded one can begin with 0. */
-  private static void requireBackLength(RdbInput in, int size) throws ReplyException {
+  private static void requireBackLength(RdbInput in, int size) throws IOException {
     int first = in.u8();
     byte[] expected = backLength(size, first == 0);
-    RdbInput.require(first == expected[0]);
+    in.require(first == expected[0], "a wrong size of an entry");
     for (int i = 1; i < expected.length; i++) {
-      RdbInput.require((byte) in.u8() == expected[i]);
+      in.require((byte) in.u8() == expected[i], "a wrong size of an entry");
     }
   }
 
-  private static byte[] entry(RdbInput in) throws ReplyException {
+  private static byte[] entry(RdbInput in) throws IOException {
     int first = in.u8();
     if (first < STRING_6) {
       return RdbInput.digits(first);
@@ -71,12 +69,12 @@ public final class Listpack {
     } else if (first == STRING_32) {
       return in.raw(in.signed(Integer.BYTES));
     }
-    RdbInput.require(first - INT_16 < INT_BYTES.length);
+    in.require(first - INT_16 < INT_BYTES.length, "an unknown encoding");
     return RdbInput.digits(in.signed(INT_BYTES[first - INT_16]));
   }
 
   /** Byte for byte as Redis 7.0 packs them, whose format DUMP announces. */
-  public static byte[] encode(List<byte[]> entries) {
+  static byte[] encode(List<byte[]> entries) {
     RdbOutput out = new RdbOutput();
     for (byte[] entry : entries) {
       int before = out.sizeBytes();

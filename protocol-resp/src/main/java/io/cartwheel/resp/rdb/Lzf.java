@@ -1,4 +1,4 @@
-package io.cartwheel.resp.command.rdb;
+package io.cartwheel.resp.rdb;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -20,12 +20,17 @@ final class Lzf {
   private Lzf() {}
 
   /**
-   * Expands all that remains of {@code in}.
-   *
    * @return null if that does not make exactly {@code length} bytes
-   * @throws BufferUnderflowException if it ends within an item
    */
-  static byte @Nullable [] expand(ByteBuffer in, int length) {
+  static byte @Nullable [] expand(byte[] compressed, int length) {
+    try {
+      return expand(ByteBuffer.wrap(compressed), length);
+    } catch (BufferUnderflowException endsWithinAnItem) {
+      return null;
+    }
+  }
+
+  private static byte @Nullable [] expand(ByteBuffer in, int length) {
     if (length == 0 || length > in.remaining() * MAX_RATIO) {
       return null;
     }

@@ -1,7 +1,9 @@
-package io.cartwheel.resp.command.rdb;
+package io.cartwheel.resp.rdb;
 
 import io.cartwheel.resp.protocol.RedisNumbers;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 
 /** Writes what {@link RdbInput} reads, as a Redis with {@code rdbcompression no} does. */
 public final class RdbOutput {
@@ -55,5 +57,11 @@ public final class RdbOutput {
 
   public byte[] toBytes() {
     return out.toByteArray();
+  }
+
+  /** Moves what has been written to a stream. */
+  void drainTo(OutputStream stream) throws IOException {
+    out.writeTo(stream);
+    out.reset();
   }
 }

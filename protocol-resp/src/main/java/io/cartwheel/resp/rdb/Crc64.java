@@ -1,4 +1,4 @@
-package io.cartwheel.resp.command.dump;
+package io.cartwheel.resp.rdb;
 
 /** Redis's checksum: Jones's polynomial, lowest bit first, begun with 0 and not inverted. */
 final class Crc64 {
@@ -17,10 +17,10 @@ final class Crc64 {
 
   private Crc64() {}
 
-  /** Of the first {@code length} bytes. */
-  static long of(byte[] bytes, int length) {
-    long crc = 0;
-    for (int i = 0; i < length; i++) {
+  /** Continues the checksum {@code before} over more bytes. */
+  static long update(long before, byte[] bytes, int from, int to) {
+    long crc = before;
+    for (int i = from; i < to; i++) {
       crc = OF_BYTE[(int) (crc ^ bytes[i]) & 0xff] ^ (crc >>> Byte.SIZE);
     }
     return crc;

@@ -1,0 +1,47 @@
+package io.cartwheel.resp.rdb;
+
+import java.io.IOException;
+
+/**
+ * Passes over what a module has saved. Only the module can interpret it, but each item has a tag
+ * that tells its size.
+ */
+final class ModuleData {
+  private static final String NAME_LETTERS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  private static final int NAME_LENGTH = 9;
+  private static final int LETTER_BITS = 6;
+
+  private static final int END = 0;
+  private static final int SIGNED = 1;
+  private static final int UNSIGNED = 2;
+  private static final int FLOAT = 3;
+  private static final int DOUBLE = 4;
+  private static final int STRING = 5;
+
+  private ModuleData() {}
+
+  /** Skips a module's ID and its items; returns the name of the data type in that ID. */
+  static String skip(RdbInput in) throws IOException {
+    long id = in.length();
+    skipItems(in);
+    StringBuilder name = new StringBuilder();
+    for (int i = 1; i <= NAME_LENGTH; i++) {
+      long letter = id >>> (Long.SIZE - i * LETTER_BITS);
+      name.append(NAME_LETTERS.charAt((int) letter & (NAME_LETTERS.length() - 1)));
+    }
+    return name.toString();
+  }
+
+  static void skipItems(RdbInput in) throws IOException {
+    for (int tag = in.u8(); tag != END; tag = in.u8()) {
+      switch (tag) {
+        case SIGNED, UNSIGNED -> in.length();
+        case FLOAT -> in.skip(Float.BYTES);
+        case DOUBLE -> in.skip(Double.BYTES);
+        case STRING -> in.skipString();
+        default -> throw new RdbException(in.offset() - 1, "an unknown tag in a module's data");
+      }
+    }
+  }
+}

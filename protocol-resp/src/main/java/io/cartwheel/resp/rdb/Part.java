@@ -1,0 +1,101 @@
+package io.cartwheel.resp.rdb;
+
+import java.util.List;
+
+/**
+ * A piece of a value that is small enough to hold in memory, independent of its encoding.
+ *
+ * <p>A stream consists of its {@link Entries} in order, then one {@link StreamTotals}, then each
+ * {@link Group} followed by its consumers and pending entries.
+ */
+public sealed interface Part {
+  /** In place of the expiry of a key or a field. */
+  long NO_EXPIRY = 0;
+
+  /** About how many bytes of data it holds. */
+  long sizeBytes();
+
+  /** A whole string, an item of a list, or a member of a set. */
+  record Text(byte[] bytes) implements Part {
+    @Override
+    public long sizeBytes() {
+      return bytes.length;
+    }
+  }
+
+  /** A member of a sorted set. */
+  record Scored(byte[] member, double score) implements Part {
+    @Override
+    public long sizeBytes() {
+      return (long) member.length + Double.BYTES;
+    }
+  }
+
+  /** A field of a hash; its expiry is absolute. */
+  record Field(byte[] name, byte[] value, long expiryMillis) implements Part {
+    @Override
+    public long sizeBytes() {
+      return (long) name.length + value.length;
+    }
+  }
+
+  /** An entry of a stream, with fields and values in turn. */
+  record StreamEntry(EntryId id, List<byte[]> fields) {
+    public long sizeBytes() {
+      return EntryId.BYTES + fields.stream().mapToLong(field -> field.length + 1L).sum();
+    }
+  }
+
+  /** One or more consecutive entries that Redis keeps in one node of a stream. */
+  record Entries(List<StreamEntry> entries) implements Part {
+    @Override
+    public long sizeBytes() {
+      return entries.stream().mapToLong(StreamEntry::sizeBytes).sum();
+    }
+  }
+
+  /** What a stream remembers of its removed entries. */
+  record StreamTotals(EntryId lastId, EntryId maxDeletedId, long entriesAdded) implements Part {
+    @Override
+    public long sizeBytes() {
+      return 2L * EntryId.BYTES + Long.BYTES;
+    }
+  }
+
+  /** A consumer group; {@code entriesRead} is -1 if unknown. */
+  record Group(byte[] name, EntryId lastId, long entriesRead) implements Part {
+    @Override
+    public long sizeBytes() {
+      return (long) name.length + EntryId.BYTES + Long.BYTES;
+    }
+  }
+
+  /** A consumer of a group. */
+  record GroupConsumer(byte[] group, byte[] name, long seenMillis) implements Part {
+    @Override
+    public long sizeBytes() {
+      return (long) group.length + name.length + Long.BYTES;
+    }
+  }
+
+  /**
+   * An entry that a group has delivered and that is not acknowledged.
+   *
+   * @param consumer empty if XNACK has released the entry, as XPENDING shows it
+   */
+  record Pending(byte[] group, byte[] consumer, EntryId id, long deliveredMillis, long deliveries)
+      implements Part {
+    @Override
+    public long sizeBytes() {
+      return (long) group.length + consumer.length + EntryId.BYTES + 2 * Long.BYTES;
+    }
+  }
+
+  /** Names, in words for users, data that the source has and Cartwheel cannot store. */
+  record Unsupported(String what) implements Part {
+    @Override
+    public long sizeBytes() {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.cartwheel.resp.rdb;
+
+/** What {@link RdbReader} finds in a file. */
+public sealed interface RdbRecord {
+  /**
+   * A key. Its value can be read until the reader is asked for the next record.
+   *
+   * @param expiryMillis absolute, or {@link Part#NO_EXPIRY}
+   */
+  record Key(int database, byte[] name, long expiryMillis, ValueKind kind, Parts value)
+      implements RdbRecord {}
+
+  /** A fact about the server or the snapshot, such as {@code redis-ver} or {@code repl-offset}. */
+  record Auxiliary(String name, byte[] value) implements RdbRecord {}
+
+  /** The source code of a library of Redis Functions. */
+  record Library(byte[] code) implements RdbRecord {}
+
+  /** Names, in words for users, something outside the keys that was skipped. */
+  record Skipped(String what) implements RdbRecord {}
+}

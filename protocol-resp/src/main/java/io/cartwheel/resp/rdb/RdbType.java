@@ -1,0 +1,69 @@
+package io.cartwheel.resp.rdb;
+
+import org.jspecify.annotations.Nullable;
+
+/** The encodings of a value, by the byte that announces them. (Source: Redis's {@code rdb.h}.) */
+public enum RdbType {
+  STRING(0, ValueKind.STRING),
+  LIST(1, ValueKind.LIST),
+  SET(2, ValueKind.SET),
+  HASH(4, ValueKind.HASH),
+  ZSET(5, ValueKind.ZSET),
+  MODULE(7, ValueKind.OTHER),
+  LIST_ZIPLIST(10, ValueKind.LIST),
+  SET_INTSET(11, ValueKind.SET),
+  ZSET_ZIPLIST(12, ValueKind.ZSET),
+  HASH_ZIPLIST(13, ValueKind.HASH),
+  LIST_ZIPLISTS(14, ValueKind.LIST),
+  STREAM_1(15, ValueKind.STREAM),
+  HASH_LISTPACK(16, ValueKind.HASH),
+  ZSET_LISTPACK(17, ValueKind.ZSET),
+  LIST_LISTPACKS(18, ValueKind.LIST),
+  STREAM_2(19, ValueKind.STREAM),
+  SET_LISTPACK(20, ValueKind.SET),
+  STREAM_3(21, ValueKind.STREAM),
+  VALKEY_EXPIRING_HASH(22, ValueKind.HASH),
+  EXPIRING_HASH(24, ValueKind.HASH),
+  EXPIRING_HASH_LISTPACK(25, ValueKind.HASH),
+  STREAM_4(26, ValueKind.STREAM),
+  STREAM_5(27, ValueKind.STREAM),
+  ARRAY(28, ValueKind.OTHER);
+
+  private static final RdbType[] ALL = values();
+
+  private final int code;
+  private final ValueKind kind;
+
+  RdbType(int code, ValueKind kind) {
+    this.code = code;
+    this.kind = kind;
+  }
+
+  public int code() {
+    return code;
+  }
+
+  public ValueKind kind() {
+    return kind;
+  }
+
+  /** Null if that version has no such type. Redis and Valkey share only the codes up to 21. */
+  public static @Nullable RdbType of(int code, int version) {
+    for (RdbType type : ALL) {
+      if (type.code == code) {
+        boolean isValkey = version == RdbVersion.VALKEY_9;
+        return code <= STREAM_3.code || isValkey == (type == VALKEY_EXPIRING_HASH) ? type : null;
+      }
+    }
+    return null;
+  }
+
+  /** The version to announce for a value that {@link ValueWriter} has encoded like this. */
+  int writtenVersion() {
+    return switch (this) {
+      case EXPIRING_HASH -> RdbVersion.REDIS_7_4;
+      case STREAM_2 -> RdbVersion.REDIS_7_0;
+      default -> RdbVersion.REDIS_5;
+    };
+  }
+}

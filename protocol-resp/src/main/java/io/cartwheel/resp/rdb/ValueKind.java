@@ -1,0 +1,26 @@
+package io.cartwheel.resp.rdb;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The data types of Redis, whatever their encoding. */
+public enum ValueKind {
+  STRING,
+  LIST,
+  SET,
+  ZSET,
+  HASH,
+  STREAM,
+  /** A type that Cartwheel lacks: the array of Redis 8.8, or a module's type. */
+  OTHER;
+
+  /** As the command TYPE names it. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The kind that the command TYPE means by this word. */
+  public static ValueKind named(String text) {
+    return Stream.of(values()).filter(kind -> kind.text().equals(text)).findAny().orElse(OTHER);
+  }
+}
