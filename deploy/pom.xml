@@ -15,6 +15,7 @@
     <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId></dependency>
     <dependency><groupId>io.cartwheel</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.cartwheel</groupId><artifactId>storage</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
@@ -57,6 +58,22 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Sets git.commit for version.properties; it is empty without Git or outside a checkout. -->
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." outputproperty="git.commit" errorproperty="git.error"
+                      failifexecutionfails="false">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=12 --exclude=*"/>
+                </exec>
+                <property name="git.commit" value=""/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <!-- By it the launcher knows whether anything is newer than the build. -->
             <id>stamp</id>

@@ -4,14 +4,11 @@
 home="$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 lib="$home/deploy/target/lib"
 tools="$home/.cartwheel/tools"
+# shellcheck source=deploy/bin/jvm.sh
+. "$home/deploy/bin/jvm.sh"
 
 maven_version=3.9.16
 maven_sha512=ed41650d42485cfc243fad22158caf9cbb5dc408ce7a09ddb94dd42a019de929ca43065bfa450612cf12bf78b5cafa3884b96c090de326ff590448c933454af3
-
-die() { # code, message
-  echo "cartwheel: $2" >&2
-  exit "$1"
-}
 
 can_apt() { [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; }
 
@@ -32,27 +29,8 @@ apt_install() {
   rm -f "$log"
 }
 
-major_in() { # what a java says of its version
-  if [[ $1 =~ version\ \"([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; fi
-}
-
 java_major() { # path of a java
   major_in "$("$1" -version 2>&1)"
-}
-
-# Sets java: that of JAVA_HOME, else of the PATH; 17 or later. And java_version, which takes a JVM's start to find out.
-find_java() {
-  java=""
-  if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
-    java="$JAVA_HOME/bin/java"
-  elif command -v java >/dev/null 2>&1; then
-    java="$(command -v java)"
-  fi
-  [ -n "$java" ] || return 1
-  local major
-  java_version="$("$java" -version 2>&1)"
-  major="$(major_in "$java_version")"
-  [ "${major:-0}" -ge 17 ] || return 1
 }
 
 need_java() {
@@ -117,24 +95,6 @@ build_server() {
   run_maven -Dmaven.test.skip=true -pl deploy -am package
 }
 
-# Adds to java_flags an archive of the server's classes, so that it starts in half the time. Makes it where it is missing and
-# can be written. An archive is good for one build of the JVM; an empty one tells that this JVM cannot make it.
-use_class_archive() {
-  local archive status
-  archive="$lib/classes-$(cksum <<<"$java_version" | cut -d ' ' -f 1).jsa"
-  if [ -w "$lib" ] && { [ ! -f "$archive" ] || [ "$lib/.built" -nt "$archive" ]; }; then
-    # Without the user's options, which may choose another collector.
-    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS \
-      "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
-      io.cartwheel.server.TrialRun >/dev/null 2>&1
-    status=$?
-    [ "$status" = 0 ] || : >"$archive.$$"
-    [ "$status" != 130 ] || { rm -f "$archive.$$"; exit 130; } # Ctrl-C was meant for all of this.
-    mv -f "$archive.$$" "$archive"
-  fi
-  [ ! -s "$archive" ] || java_flags+=(-XX:SharedArchiveFile="$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
-}
-
 # Compiles a module with its tests, where programs for developers stand, if they are missing or older than their sources.
 # Sets test_class_path.
 build_tests() { # module, the modules below it
@@ -160,27 +120,4 @@ build_tests() { # module, the modules below it
     mv "$stamp.new" "$stamp"
   fi
   test_class_path+=":$(cat "$stamp")"
-}
-
-# Sets java_flags for the java found.
-set_java_flags() {
-  # Netty's events for flight recordings cost a node a tenth of a second at its start; its search for leaks, a hundredth of
-  # the processor's time.
-  java_flags=(-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false
-    -Dio.netty.leakDetection.level=disabled)
-  # With a heap of up to 512 MB, Netty would get each buffer of more than 16 KB from the system anew.
-  java_flags+=(-Dio.netty.allocator.lowMemory=false)
-  # Rows lie all over the heap, and a request runs through much code: with large pages the processor finds both more
-  # quickly. Code gets them only where its whole room is there from the start; a node fills a quarter of this.
-  [ "$(uname)" != Linux ] ||
-    java_flags+=(-XX:+UseTransparentHugePages -XX:InitialCodeCacheSize=64m -XX:ReservedCodeCacheSize=64m)
-  # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a node is as fast once
-  # it is warm, and gets there in well under half the time: less code is compiled again and again.
-  java_flags+=(-XX:FreqInlineSize=70)
-  # What is interpreted takes ten times as long; so code is compiled, in a hurry, after half as many calls as usual.
-  java_flags+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
-    -XX:Tier3CompileThreshold=1000)
-  if [ "$(major_in "$java_version")" -ge 24 ]; then
-    java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
-  fi
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.parser.ConfigDocumentFactory;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

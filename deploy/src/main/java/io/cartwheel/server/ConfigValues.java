@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
+import io.cartwheel.server.support.UserError;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Secrets;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngineProvider;

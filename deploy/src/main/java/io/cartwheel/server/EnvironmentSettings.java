@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +57,7 @@ final class EnvironmentSettings {
                 + " is no setting, and is ignored; allowed: CARTWHEEL_ and a setting's name in upper"
                 + " case with _ for dots and dashes, as CARTWHEEL_RESP_PORT");
       } else {
-        Options.requireDecoded("environment variable " + name, variable.getValue());
+        UserError.requireDecoded("environment variable " + name, variable.getValue());
         texts.put(path, variable.getValue());
       }
     }

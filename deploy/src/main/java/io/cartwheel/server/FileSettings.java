@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Secrets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class FileSettings {
           path, "has bytes that are not UTF-8, perhaps Windows-1252; save the file as UTF-8");
     }
     if (value.origin().description().contains("env variables")) {
-      Options.requireDecoded("the environment variable that is used in " + file, text);
+      UserError.requireDecoded("the environment variable that is used in " + file, text);
     }
     texts.put(ConfigUtil.joinPath(path), text);
   }

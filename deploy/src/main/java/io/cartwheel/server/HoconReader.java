@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
+import io.cartwheel.server.support.UserError;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

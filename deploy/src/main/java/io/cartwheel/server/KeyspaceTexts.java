@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

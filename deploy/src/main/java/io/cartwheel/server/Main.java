@@ -1,47 +1,42 @@
 package io.cartwheel.server;
 
-import java.nio.file.InvalidPathException;
-import java.util.Arrays;
+import io.cartwheel.server.cli.Cli;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
-/** The commands of the process. Users' errors are one line on standard error, and an exit code. */
+/** The entry point of the process: gives the command line a way to start a node, and runs it. */
 public final class Main {
   private Main() {}
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws Exception {
     NameCache.keepShort();
-    int code;
-    try {
-      code = run(Arrays.asList(args));
-    } catch (UserError e) {
-      System.err.println("cartwheel: " + e.getMessage());
-      code = e.exitCode();
-    } catch (InvalidPathException e) {
-      System.err.println(
-          "cartwheel: a path cannot be used (accents need a locale such as LC_ALL=C.UTF-8): "
-              + e.getMessage());
-      code = UserError.USAGE;
-    }
+    int code = new Cli(Main.class, Main::startNode, Main::clusterWideSettings).run(args);
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {
       System.exit(code);
     }
   }
 
-  private static int run(List<String> args) {
-    List<String> rest = args.isEmpty() ? args : args.subList(1, args.size());
-    switch (args.isEmpty() ? "" : args.get(0)) {
-      case "server":
-        return ServerCommand.run(rest);
-      case "local":
-        return LocalCommand.run(rest, Main.class);
-      case "ring":
-        return RingCommand.run(rest);
-      case "--version":
-        System.out.println("cartwheel " + Version.current());
-        return 0;
-      default:
-        throw UserError.usage("unknown command; allowed: server, local, ring, --version");
+  private static Set<String> clusterWideSettings() {
+    return SettingTable.ALL.stream()
+        .filter(Setting::clusterWide)
+        .map(Setting::name)
+        .collect(Collectors.toSet());
+  }
+
+  private static void startNode(String file, List<String> overrides) {
+    SettingSources sources = new SettingSources();
+    if (!file.isEmpty()) {
+      sources.addFile(Path.of(file));
     }
+    sources.addEnvironment(System.getenv());
+    overrides.forEach(sources::addOverride);
+    sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
+
+    Server server = Server.start(new Settings(sources.texts()), file);
+    Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
   }
 }

@@ -5,6 +5,8 @@ import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageEngine;
 import java.io.IOException;

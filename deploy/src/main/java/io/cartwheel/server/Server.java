@@ -12,6 +12,8 @@ import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
+import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.support.Version;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,5 +1,7 @@
 package io.cartwheel.server;
 
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.Secrets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.support.UserError;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ final class SettingSources {
     if (equals < 1) {
       throw UserError.usage(option + "; allowed: -Dkey=value, as -Dcartwheel.resp.port=7001");
     }
-    Options.requireDecoded(option, assignment);
+    UserError.requireDecoded(option, assignment);
     List<String> path;
     try {
       path = new ArrayList<>(ConfigUtil.splitPath(assignment.substring(0, equals)));

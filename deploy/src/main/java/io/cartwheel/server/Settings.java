@@ -7,6 +7,8 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

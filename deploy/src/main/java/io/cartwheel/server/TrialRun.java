@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import static java.util.stream.Collectors.joining;
 
+import io.cartwheel.server.cli.Cli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -31,7 +33,10 @@ final class TrialRun {
 
   private TrialRun() {}
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws Exception {
+    // A node's start begins with its command line.
+    new Cli(TrialRun.class, (file, overrides) -> {}, Set::of)
+        .run("server", "--config", "file", "-Da=b");
     Path directory = Files.createTempDirectory("cartwheel-trial");
     try {
       serveIn(directory);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

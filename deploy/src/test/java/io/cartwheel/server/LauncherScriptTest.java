@@ -36,7 +36,7 @@ class LauncherScriptTest {
   @BeforeEach
   void makeCheckout() throws IOException {
     Path bin = Files.createDirectories(home.resolve("deploy/bin"));
-    for (String name : List.of("cartwheel", "toolchain.sh")) {
+    for (String name : List.of("cartwheel", "toolchain.sh", "jvm.sh")) {
       Files.copy(Path.of("bin", name), bin.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
     }
     launcher = bin.resolve("cartwheel");
@@ -53,7 +53,8 @@ class LauncherScriptTest {
     Files.createSymbolicLink(home.resolve("first"), home.relativize(launcher));
     launcher = Files.createSymbolicLink(home.resolve("jdk/bin/second"), Path.of("../../first"));
     Ended ended = launch("server", Map.of());
-    assertTrue(ended.lines.contains("-Dcartwheel-home=" + home.toRealPath()), ended.toString());
+    Path expected = home.toRealPath().resolve(".cartwheel/local");
+    assertTrue(ended.lines.contains("-Dcartwheel-local-dir=" + expected), ended.toString());
   }
 
   @ParameterizedTest
@@ -79,6 +80,14 @@ class LauncherScriptTest {
   void initialHeapOfTheUser_liftsTheSmallMaximum() throws Exception {
     assertTrue(launch("ring", Map.of()).lines.contains("-Xmx128m"));
     assertFalse(launch("ring", Map.of("CARTWHEEL_JAVA_OPTS", "-Xms1g")).lines.contains("-Xmx128m"));
+  }
+
+  @Test
+  void help_doesNotStartTheFirstBuild() throws Exception {
+    Files.delete(stamp);
+    Ended ended = launch("--help", Map.of());
+    assertEquals(0, ended.code, ended.toString());
+    assertTrue(ended.lines.get(0).startsWith("usage:"), ended.toString());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.support.UserError;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -65,16 +66,19 @@ class SettingSourcesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--requirepass=hunter2",
-        "-ahunter2",
-        "-Drequirepass hunter2",
-        "-Drequirepass:hunter2",
-        "-Dcluster..secret=hunter2",
-        "-Dcluster.key=hunter2"
+        "requirepass hunter2",
+        "requirepass:hunter2",
+        "cluster..secret=hunter2",
+        "cluster.key=hunter2"
       })
-  void wrongArgument_isRefusedWithoutThePassword(String line) {
+  void wrongOverride_isRefusedWithoutThePassword(String override) {
     UserError error =
-        assertThrows(UserError.class, () -> ServerCommand.run(List.of(line.split(" "))));
+        assertThrows(
+            UserError.class,
+            () -> {
+              sources.addOverride(override);
+              new Settings(sources.texts());
+            });
     assertFalse(error.getMessage().contains("hunter"), error.getMessage());
   }
 }

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.support;
 
 import org.jspecify.annotations.Nullable;
 
@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host name or number; an IPv6 address without its brackets
  */
-record Address(String host, int port) {
+public record Address(String host, int port) {
 
-  static boolean isValid(String text) {
+  public static boolean isValid(String text) {
     return parse(text) != null;
   }
 
   /** The address that a text means, or null. */
-  static @Nullable Address parse(String text) {
+  public static @Nullable Address parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1 || !text.substring(colon + 1).matches("\\d{1,5}")) {
       return null;

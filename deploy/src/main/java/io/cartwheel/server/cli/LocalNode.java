@@ -1,5 +1,7 @@
-package io.cartwheel.server;
+package io.cartwheel.server.cli;
 
+import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -59,9 +61,13 @@ final class LocalNode {
 
   /** What a user types to start this node again. */
   String commandLine() {
-    return Path.of(System.getProperty("cartwheel-home", "."), "deploy", "bin", "cartwheel")
+    return shellWord(System.getProperty("cartwheel-launcher", "cartwheel"))
         + " server --config "
-        + settings();
+        + shellWord(settings().toString());
+  }
+
+  private static String shellWord(String text) {
+    return text.matches("[\\w./+~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /**
@@ -79,9 +85,9 @@ final class LocalNode {
             "cartwheel {\n  cluster { name = local, seeds = [\""
                 + String.join("\", \"", seeds)
                 + "\"] }\n"
-                + "  node.data-dir = \""
-                + directory.resolve("data")
-                + "\"\n  resp.port = "
+                + "  node.data-dir = "
+                + ConfigUtil.quoteString(directory.resolve("data").toString())
+                + "\n  resp.port = "
                 + port
                 + "\n  # The nodes share the cores of this machine, and leave one to clients.\n  node.loops = "
                 + Math.max(1, (Runtime.getRuntime().availableProcessors() - 1) / seeds.size())

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.cli;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.cartwheel.server;
+package io.cartwheel.server.cli;
 
+import io.cartwheel.server.support.UserError;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,20 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code cartwheel local}: a cluster of several processes on this machine, for trying it out. */
-final class LocalCommand {
-  private static final String USAGE =
-      """
-      usage: cartwheel local [--nodes 3] [--port 7001] [--dir DIR]
-        --nodes  how many nodes, 1 to 9
-        --port   port of the first node; the others follow, and each also uses its port + 1000, for clients
-                 of Redis Cluster, and + 10000, for its peers
-        --dir    directory of data and logs; .cartwheel/local in the checkout where not given
-      Ctrl-C or SIGTERM stops all nodes; once the last has ended by itself, so does this.\
-      """;
-
+@Command(
+    name = "local",
+    description = {
+      "Run a cluster on this machine.",
+      "Ctrl-C or SIGTERM stops all nodes. The command also ends when its last node has ended."
+    })
+final class LocalCommand implements Callable<Integer> {
   private static final int MAX_NODES = 9;
 
   /** The default in a node's settings. */
@@ -32,51 +32,49 @@ final class LocalCommand {
   /** Above this, port + 10000 would not be a port. */
   private static final int MAX_PORT = 55_535;
 
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      converter = NodeCount.class,
+      description = "Number of nodes, 1 to " + MAX_NODES + ". Default: 3.")
+  private int nodes = 3;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      converter = WholeNumber.Port.class,
+      description =
+          "Port of the first node; the others follow. Each node also uses its port + 1000 for"
+              + " Redis Cluster clients, and + 10000 for its peers. Default: 7001.")
+  private int port = 7001;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "Directory of data and logs. Default: .cartwheel/local in a checkout, otherwise"
+              + " ~/.local/share/cartwheel/local.")
+  private Path directory = Path.of(System.getProperty("cartwheel-local-dir", ".cartwheel/local"));
+
   private final Class<?> main;
-  private final int nodes;
-  private final int port;
-  private final Path directory;
   private final List<LocalNode> started = new ArrayList<>();
   private volatile boolean stopping;
 
-  private LocalCommand(Class<?> main, int nodes, int port, Path directory) {
-    this.main = main;
-    this.nodes = nodes;
-    this.port = port;
-    this.directory = directory;
+  static final class NodeCount extends WholeNumber {
+    NodeCount() {
+      super(1, MAX_NODES);
+    }
   }
 
   /**
    * @param main the class that runs a node when it is told {@code server}
    */
-  static int run(List<String> args, Class<?> main) {
-    int nodes = 3;
-    int port = 7001;
-    Path directory = Path.of(System.getProperty("cartwheel-home", "."), ".cartwheel", "local");
-    for (int i = 0; i < args.size(); i += 2) {
-      String option = args.get(i);
-      if (option.equals("--help") || option.equals("-h")) {
-        System.out.println(USAGE);
-        return 0;
-      }
-      if (!List.of("--nodes", "--port", "--dir").contains(option)) {
-        throw Options.unknown(option, "--nodes N, --port PORT, --dir DIR, --help");
-      }
-      if (i + 1 == args.size()) {
-        throw UserError.usage("option " + option + " has no value");
-      }
-      String value = args.get(i + 1);
-      switch (option) {
-        case "--nodes":
-          nodes = Options.number(option, value, 1, MAX_NODES);
-          break;
-        case "--port":
-          port = Options.port(option, value);
-          break;
-        default:
-          directory = Path.of(value);
-      }
-    }
+  LocalCommand(Class<?> main) {
+    this.main = main;
+  }
+
+  @Override
+  public Integer call() {
     if (port + nodes - 1 > MAX_PORT) {
       throw UserError.usage(
           "option --port is '"
@@ -86,10 +84,7 @@ final class LocalCommand {
               + ", because each node also uses its"
               + " port + 10000");
     }
-    return new LocalCommand(main, nodes, port, directory.toAbsolutePath().normalize()).run();
-  }
-
-  private int run() {
+    directory = directory.toAbsolutePath().normalize();
     prepare();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     System.out.println(

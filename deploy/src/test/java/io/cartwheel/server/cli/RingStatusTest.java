@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,0 +1,111 @@
+# shellcheck shell=bash
+# Finds Java and starts Cartwheel on it. Sourced by the launcher of a checkout and by that of the packages, which set lib
+# to the directory of the jars.
+: "${lib:?}"
+
+die() { # code, message
+  echo "cartwheel: $2" >&2
+  exit "$1"
+}
+
+major_in() { # what a java says of its version
+  if [[ $1 =~ version\ \"([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; fi
+}
+
+# Sets java: that of JAVA_HOME, else of the PATH; 17 or later. And java_version, which takes a JVM's start to find out.
+find_java() {
+  java=""
+  if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
+    java="$JAVA_HOME/bin/java"
+  elif command -v java >/dev/null 2>&1; then
+    java="$(command -v java)"
+  fi
+  [ -n "$java" ] || return 1
+  local major
+  java_version="$("$java" -version 2>&1)"
+  major="$(major_in "$java_version")"
+  [ "${major:-0}" -ge 17 ] || return 1
+}
+
+# Whether an option that the user gives to the JVM, in a variable or in a file named there, matches a pattern.
+user_sets() { # extended regular expression
+  local word words
+  read -r -d '' -a words <<<"${CARTWHEEL_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  for word in ${words[@]+"${words[@]}"}; do
+    case "$word" in
+      @* | -XX:VMOptionsFile=*) word="${word#@}" && grep -Eqs -e "^[^#]*$1" "${word#-XX:VMOptionsFile=}" && return 0 ;;
+      *) [[ $word =~ ^$1 ]] && return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# The JVM decodes arguments, variables and file names by the locale; without one it replaces every accent.
+use_utf8() {
+  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
+}
+
+# Sets java_flags for the java found.
+set_java_flags() {
+  # Netty's events for flight recordings cost a node a tenth of a second at its start; its search for leaks, a hundredth of
+  # the processor's time.
+  java_flags=(-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false
+    -Dio.netty.leakDetection.level=disabled)
+  # With a heap of up to 512 MB, Netty would get each buffer of more than 16 KB from the system anew.
+  java_flags+=(-Dio.netty.allocator.lowMemory=false)
+  # Rows lie all over the heap, and a request runs through much code: with large pages the processor finds both more
+  # quickly. Code gets them only where its whole room is there from the start; a node fills a quarter of this.
+  [ "$(uname)" != Linux ] ||
+    java_flags+=(-XX:+UseTransparentHugePages -XX:InitialCodeCacheSize=64m -XX:ReservedCodeCacheSize=64m)
+  # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a node is as fast once
+  # it is warm, and gets there in well under half the time: less code is compiled again and again.
+  java_flags+=(-XX:FreqInlineSize=70)
+  # What is interpreted takes ten times as long; so code is compiled, in a hurry, after half as many calls as usual.
+  java_flags+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
+    -XX:Tier3CompileThreshold=1000)
+  if [ "$(major_in "$java_version")" -ge 24 ]; then
+    java_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false)
+  fi
+}
+
+# Adds to java_flags an archive of the server's classes, with which it starts in half the time. Commands that start nodes
+# make the archive where it is missing. It is good for one build of the JVM and one of Cartwheel, whose modification time
+# it gets; an empty one tells that this JVM cannot make it.
+use_class_archive() { # directory, subcommand
+  local archive status stamp="$lib/.built"
+  archive="$1/classes-$(cksum <<<"$java_version $lib" | cut -d ' ' -f 1).jsa"
+  if [ ! -f "$archive" ] || [ "$stamp" -nt "$archive" ] || [ "$stamp" -ot "$archive" ]; then
+    [[ $2 = server || $2 = local ]] && mkdir -p "$1" 2>/dev/null && [ -w "$1" ] || return 0
+    # Without the user's options, which may choose another collector.
+    env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS \
+      "$java" "${java_flags[@]}" -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$archive.$$" -Xlog:disable -cp "$lib/*" \
+      io.cartwheel.server.TrialRun >/dev/null 2>&1
+    status=$?
+    [ "$status" = 0 ] || : >"$archive.$$"
+    [ "$status" != 130 ] || { rm -f "$archive.$$"; exit 130; } # Ctrl-C was meant for all of this.
+    touch -r "$stamp" "$archive.$$"
+    mv -f "$archive.$$" "$archive"
+  fi
+  [ ! -s "$archive" ] || java_flags+=(-XX:SharedArchiveFile="$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
+}
+
+# Replaces this shell by Cartwheel, on the Java that find_java has found.
+launch() { # path of the launcher, directory for the class archive, default directory of a local cluster, arguments...
+  local launcher="$1" cache="$2" local_dir="$3" collector user_flags
+  shift 3
+  set_java_flags
+  use_utf8
+  use_class_archive "$cache" "${1:-}"
+  read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
+  if [ "${1:-}" = server ]; then
+    collector=-XX:+UseParallelGC
+  else
+    collector=-XX:+UseSerialGC
+    java_flags+=(-XX:TieredStopAtLevel=1)
+    user_sets '-Xms' || java_flags+=(-Xmx128m)
+  fi
+  # The JVM does not start with two collectors.
+  user_sets '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || java_flags+=("$collector")
+  exec "$java" "${java_flags[@]}" ${user_flags[@]+"${user_flags[@]}"} -Dcartwheel-launcher="$launcher" \
+    -Dcartwheel-local-dir="$local_dir" -cp "$lib/*" io.cartwheel.server.Main "$@"
+}

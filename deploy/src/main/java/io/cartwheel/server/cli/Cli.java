@@ -1,0 +1,177 @@
+package io.cartwheel.server.cli;
+
+import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.support.Version;
+import java.io.PrintStream;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** Runs the subcommand that the arguments name. A user's error is one line and an exit code. */
+public final class Cli {
+  private static final int HELP_COLUMNS = 100;
+
+  private final Class<?> main;
+  private final NodeStarter starter;
+  private final Supplier<Set<String>> clusterWideSettings;
+
+  /**
+   * @param main the class with which a further process of Cartwheel is started
+   * @param clusterWideSettings the names of those that must be the same on all nodes
+   */
+  public Cli(Class<?> main, NodeStarter starter, Supplier<Set<String>> clusterWideSettings) {
+    this.clusterWideSettings = clusterWideSettings;
+    this.main = main;
+    this.starter = starter;
+  }
+
+  /** In the order of the help text. */
+  private List<Callable<Integer>> subcommands() {
+    return List.of(
+        new ServerCommand(starter),
+        new LocalCommand(main),
+        new RingCommand(),
+        new DoctorCommand(clusterWideSettings),
+        new CompletionCommand(this::everything),
+        new ManPageCommand(this::everything));
+  }
+
+  /** Returns the exit code. */
+  public int run(String... args) throws Exception {
+    try {
+      return dispatch(List.of(args));
+    } catch (ParameterException e) {
+      return report(UsageErrors.of(e));
+    } catch (InvalidPathException e) {
+      return report(UsageErrors.invalidPath(e));
+    } catch (UserError e) {
+      return report(e);
+    }
+  }
+
+  private static int report(UserError error) {
+    System.err.println("cartwheel: " + error.getMessage());
+    return error.exitCode();
+  }
+
+  private int dispatch(List<String> args) throws Exception {
+    if (args.isEmpty()) {
+      printHelp("", System.err);
+      return UserError.USAGE;
+    }
+    List<String> rest = args.subList(1, args.size());
+    if (args.get(0).equals("server") && new ServerCommand(starter).startIfPlain(rest)) {
+      return 0;
+    }
+    switch (args.get(0)) {
+      case "--version" ->
+          System.out.println(
+              "cartwheel " + Version.current() + " (commit " + Version.commit() + ")");
+      case "-h", "--help", "help" -> printHelp(rest.isEmpty() ? "" : rest.get(0), System.out);
+      default -> {
+        return execute(find(args.get(0)), rest);
+      }
+    }
+    return 0;
+  }
+
+  /** Builds the model of this subcommand only, because each model takes time. */
+  private int execute(Callable<Integer> subcommand, List<String> args) throws Exception {
+    // Keys, paths and passwords may begin with @ or a dash, and the last of a repeated option wins.
+    CommandLine parser =
+        new CommandLine(withHelp(CommandSpec.forAnnotatedObject(subcommand)))
+            .setExpandAtFiles(false)
+            .setAllowOptionsAsOptionParameters(true)
+            .setOverwrittenOptionsAllowed(true);
+    ParseResult parsed = parser.parseArgs(args.toArray(String[]::new));
+    if (!parsed.isUsageHelpRequested()) {
+      return subcommand.call();
+    }
+    // Picocli overlooks wrong arguments once it has seen -h, even as the first letter of -host.
+    for (String argument : args) {
+      if (argument.equals("-h") || argument.equals("--help")) {
+        break;
+      }
+      if (argument.startsWith("-h") || parsed.unmatched().contains(argument)) {
+        throw UsageErrors.unknown(argument, parser.getCommandSpec());
+      }
+    }
+    printHelp(parser.getCommandName(), System.out);
+    return 0;
+  }
+
+  private Callable<Integer> find(String name) {
+    List<String> allowed = new ArrayList<>();
+    for (Callable<Integer> subcommand : subcommands()) {
+      Command command = annotation(subcommand);
+      if (command.name().equals(name)) {
+        return subcommand;
+      }
+      if (!command.hidden()) {
+        allowed.add(command.name());
+      }
+    }
+    // What follows the name in --option=value may be a password.
+    throw UserError.usage(
+        "unknown command '%s'; allowed: %s, --version, --help"
+            .formatted(name.replaceFirst("(?s)=.*", ""), String.join(", ", allowed)));
+  }
+
+  private static Command annotation(Callable<Integer> subcommand) {
+    return subcommand.getClass().getAnnotation(Command.class);
+  }
+
+  /** The model of all commands, for help, the man page and completion. */
+  private CommandLine everything() {
+    CommandSpec root = CommandSpec.create().name("cartwheel");
+    root.addOption(
+        OptionSpec.builder("--version")
+            .versionHelp(true)
+            .description("Print the version and the commit.")
+            .build());
+    root.usageMessage()
+        .description("Cartwheel: Amazon's Dynamo behind a Redis face.")
+        .commandListHeading("%ncommands:%n")
+        .footer(
+            "",
+            "cartwheel COMMAND --help describes a command.",
+            "CARTWHEEL_JAVA_OPTS adds options for the JVM, such as -Xmx4g.",
+            "Exit codes: 0; 2 wrong usage or settings; 3 the environment lacks something; 1 otherwise.");
+    CommandLine model = new CommandLine(withHelp(root));
+    for (Callable<Integer> subcommand : subcommands()) {
+      model.addSubcommand(withHelp(CommandSpec.forAnnotatedObject(subcommand)));
+    }
+    return model;
+  }
+
+  private static CommandSpec withHelp(CommandSpec command) {
+    command
+        .usageMessage()
+        .synopsisHeading("usage: ")
+        .descriptionHeading("%n")
+        .parameterListHeading("%n")
+        .optionListHeading("%n")
+        .sortOptions(false)
+        .sortSynopsis(false)
+        .width(HELP_COLUMNS);
+    return command.addOption(
+        OptionSpec.builder("-h", "--help").usageHelp(true).description("Print this help.").build());
+  }
+
+  /** Prints the help of a subcommand, or the overview if there is none of that name. */
+  private void printHelp(String name, PrintStream out) {
+    // Shows --port PORT instead of --port=PORT; the parser takes both.
+    CommandLine all = everything().setSeparator(" ");
+    all.getSubcommands().getOrDefault(name, all).usage(out, Ansi.AUTO);
+  }
+}

@@ -1,0 +1,98 @@
+package io.cartwheel.server.cli;
+
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import io.cartwheel.server.doctor.Doctor;
+import io.cartwheel.server.doctor.Finding;
+import io.cartwheel.server.doctor.Finding.Severity;
+import io.cartwheel.server.doctor.Survey;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code cartwheel doctor}: checks a node and its cluster, and says what to do. */
+@Command(
+    name = "doctor",
+    description = {
+      "Check a node and its cluster, and say what to do.",
+      "Asks every member about clocks, descriptors, disk, heap, settings, hints and racks, and"
+          + " changes nothing. The exit code is 1 if a check fails; warnings leave it 0.",
+      NodeOptions.PASSWORD_HELP
+    })
+final class DoctorCommand implements Callable<Integer> {
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(names = "--json", description = "Print an array with an object for each finding.")
+  private boolean isJson;
+
+  private final Supplier<Set<String>> clusterWideSettings;
+
+  DoctorCommand(Supplier<Set<String>> clusterWideSettings) {
+    this.clusterWideSettings = clusterWideSettings;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Survey survey;
+    try {
+      survey = Survey.take(node.address(), node::connect);
+    } catch (IOException e) {
+      throw node.failure(e);
+    }
+    Map<String, List<Finding>> checks = Doctor.examine(survey, clusterWideSettings.get());
+    System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks));
+    return count(checks, Severity.FAILURE) == 0 ? 0 : UserError.OTHER;
+  }
+
+  private static String text(Map<String, List<Finding>> checks) {
+    StringBuilder text = new StringBuilder();
+    checks.forEach(
+        (check, findings) -> {
+          if (findings.isEmpty()) {
+            text.append(row(check, "ok", ""));
+          }
+          for (Finding finding : findings) {
+            text.append(row(check, finding.severity().name(), finding.problem()));
+            text.append(row("", "", "-> " + finding.advice()));
+          }
+        });
+    return "%s\nfailures: %d, warnings: %d"
+        .formatted(text, count(checks, Severity.FAILURE), count(checks, Severity.WARNING));
+  }
+
+  private static String row(String check, String verdict, String text) {
+    return "%-12s %-8s %s".formatted(check, verdict, text).stripTrailing() + "\n";
+  }
+
+  private static String json(Map<String, List<Finding>> checks) {
+    List<Map<String, String>> objects = new ArrayList<>();
+    checks.forEach(
+        (check, findings) -> {
+          for (Finding finding : findings) {
+            objects.add(
+                Map.of(
+                    "check", check,
+                    "severity", finding.severity().name().toLowerCase(Locale.ROOT),
+                    "problem", finding.problem(),
+                    "advice", finding.advice()));
+          }
+        });
+    return ConfigValueFactory.fromAnyRef(objects).render(ConfigRenderOptions.concise());
+  }
+
+  private static long count(Map<String, List<Finding>> checks, Severity severity) {
+    return checks.values().stream()
+        .flatMap(List::stream)
+        .filter(finding -> finding.severity() == severity)
+        .count();
+  }
+}

@@ -1,0 +1,147 @@
+package io.cartwheel.server.cli;
+
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code cartwheel ring}: sends a RING command to a node and prints the answer. */
+@Command(
+    name = "ring",
+    description = {"Show or change the ring.", NodeOptions.PASSWORD_HELP})
+final class RingCommand implements Callable<Integer> {
+  private static final int BAR_SIGNS = 30;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** The last line of {@code RING TRANSFERS} once all has moved. */
+  private static final String ENDED = "partitions-to-move=0 nodes-to-leave=0";
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(
+      names = "--json",
+      description = "Print an array with an object for each line of the answer.")
+  private boolean isJson;
+
+  @Option(
+      names = "--wait",
+      description = "Return once all partitions have moved, and show the progress.")
+  private boolean waits;
+
+  @Parameters(
+      paramLabel = "WORD",
+      description =
+          "status, for a table of the nodes and transfers; or a subcommand of RING, such as nodes,"
+              + " partitions, where KEY, join NODE, plan, commit, transfers or help.")
+  private List<String> words = new ArrayList<>();
+
+  private CommandSpec spec = CommandSpec.create();
+
+  /** Options end at the first word, because a key may begin with a dash. */
+  @Spec
+  void configure(CommandSpec spec) {
+    this.spec = spec;
+    spec.parser().stopAtPositional(true);
+  }
+
+  @Override
+  public Integer call() {
+    if (words.isEmpty()) {
+      throw UserError.usage(
+          "ring: no word given; allowed: status, nodes, partitions, where KEY, help");
+    }
+    if (words.get(0).startsWith("-")) {
+      // Picocli takes a negative number for a word.
+      throw UsageErrors.unknown(words.get(0), spec);
+    }
+    try (NodeClient client = node.connect()) {
+      System.out.println(answer(client));
+      if (waits) {
+        awaitMoves(client);
+      }
+    } catch (IOException e) {
+      throw node.failure(e);
+    }
+    return 0;
+  }
+
+  private String answer(NodeClient client) throws IOException {
+    boolean isStatus = words.equals(List.of("status"));
+    List<String> command = new ArrayList<>(List.of("RING"));
+    command.addAll(isStatus ? List.of("NODES") : words);
+    String answer = client.text(command.toArray(String[]::new));
+    List<Map<String, String>> pairs = Replies.pairs(answer);
+    if (isJson) {
+      return ConfigValueFactory.fromAnyRef(pairs).render(ConfigRenderOptions.concise());
+    }
+    if (isStatus) {
+      String left = left(client);
+      return RingStatus.text(pairs, left.equals(ENDED) ? "nothing moves" : bar(left));
+    }
+    return TextTable.ofPairs(answer.lines().toList(), pairs);
+  }
+
+  /** What is left as a bar that fills up, where that is known. */
+  static String bar(String left) {
+    long moved = number(left, "copies-moved");
+    long toMove = number(left, "copies-left");
+    if (toMove <= 0) {
+      return left;
+    }
+    long full = BAR_SIGNS * moved / (moved + toMove);
+    long seconds = number(left, "seconds-left");
+    return "["
+        + "#".repeat((int) full)
+        + "-".repeat((int) (BAR_SIGNS - full))
+        + "] "
+        + moved
+        + " of "
+        + (moved + toMove)
+        + " copies of partitions have moved"
+        + (seconds < 0 ? "" : ", about " + seconds + " s left");
+  }
+
+  private static long number(String line, String name) {
+    Matcher found = Pattern.compile("\\b" + name + "=(\\d+)").matcher(line);
+    return found.find() ? Long.parseLong(found.group(1)) : -1;
+  }
+
+  /** What is left to move, as {@code RING TRANSFERS} sums it up. */
+  private static String left(NodeClient client) throws IOException {
+    String answer = client.text("RING", "TRANSFERS");
+    return answer.substring(answer.lastIndexOf('\n') + 1);
+  }
+
+  private static void awaitMoves(NodeClient client) throws IOException {
+    String before = "";
+    while (true) {
+      String left = left(client);
+      // A line for each copy that has moved, not for each second.
+      String news = left.replaceAll(" seconds.*", "");
+      if (!news.equals(before)) {
+        System.err.println(bar(left));
+      }
+      if (left.equals(ENDED)) {
+        return;
+      }
+      before = news;
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.cartwheel.server.doctor;
+
+import static io.cartwheel.server.doctor.Finding.failure;
+import static io.cartwheel.server.doctor.Finding.warning;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.summingLong;
+import static java.util.stream.Collectors.toList;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** The checks that compare nodes with each other. */
+final class ClusterChecks {
+  /** NTP keeps clocks far closer than this. */
+  private static final long CLOCK_WARNING_MILLIS = 1_000;
+
+  /**
+   * Settings that describe one machine or follow from its heap and limits, and Redis's aliases of
+   * settings that are compared under their own names.
+   */
+  private static final Pattern NOT_COMPARED =
+      Pattern.compile(
+          "node\\..*|(.*[.-])?(bind|port|announce|hosts|dir)|cluster\\.(seeds|rejoin)"
+              + "|storage\\..*\\..*|.*-cache-size|.*max-?memory.*|maxclients"
+              + "|.*ziplist.*|appendfsync");
+
+  private ClusterChecks() {}
+
+  static List<Finding> members(Survey survey) {
+    List<Finding> findings = new ArrayList<>();
+    for (NodeReport node : survey.nodes()) {
+      String state = node.info().text("state");
+      if (!state.equals("ok")) {
+        findings.add(
+            failure(
+                node.name() + " cannot serve all requests: " + state,
+                "Start or reconnect the nodes that it needs; its log has the details."));
+      }
+    }
+    for (Fields line : survey.ring()) {
+      findings.addAll(member(line, survey));
+    }
+    if (survey.members().size() < survey.copies()) {
+      findings.add(
+          warning(
+              "keys should have %d copies, but the ring has only %d of the nodes for them"
+                  .formatted(survey.copies(), survey.members().size()),
+              "Add nodes before you rely on this cluster."));
+    }
+    Map<String, List<String>> versions =
+        nodesBy(survey, node -> node.info().text("cartwheel_version"));
+    if (versions.size() > 1) {
+      findings.add(warning("the versions differ: " + describe(versions), "Finish the upgrade."));
+    }
+    return findings;
+  }
+
+  private static List<Finding> member(Fields line, Survey survey) {
+    String name = line.text("name");
+    if (line.text("status").equals("waiting")) {
+      return List.of(
+          warning(
+              name + " waits to join the ring",
+              "Run cartwheel ring join " + name + " and cartwheel ring commit, or stop the node."));
+    }
+    String silence = survey.silent().get(name);
+    if (silence != null && line.text("reachable").equals("no")) {
+      return List.of(
+          failure(
+              name + " is down or cut off",
+              "Start it. If it is lost for good, run cartwheel ring replace or ring remove:"
+                  + " no tombstone is purged while a member is down."));
+    }
+    if (silence != null) {
+      return List.of(
+          warning(
+              name + " is up, but could not be checked (" + silence + ")",
+              "Run the doctor where clients run, and check the node's resp.announce and password."));
+    }
+    // Members that are down are reported above; any others that a node misses are link faults.
+    long down =
+        survey.members().stream()
+            .filter(member -> member.text("reachable").equals("no"))
+            .filter(member -> survey.silent().containsKey(member.text("name")))
+            .count();
+    return survey.nodes().stream()
+        .filter(node -> node.name().equals(name))
+        .map(NodeReport::info)
+        .filter(info -> info.number("members_reachable") + down < info.number("members"))
+        .map(
+            info ->
+                failure(
+                    "%s reaches only %d of %d members"
+                        .formatted(name, info.number("members_reachable"), info.number("members")),
+                    "Check peer.announce and the firewall; the log names refused handshakes."))
+        .toList();
+  }
+
+  static List<Finding> clocks(Survey survey) {
+    long toleranceMillis = survey.nodes().get(0).settings().number("clock.tolerance");
+    List<Finding> findings = new ArrayList<>();
+    for (Fields member : survey.members()) {
+      long aheadMillis = member.number("clock-ahead-ms");
+      String problem =
+          "the clock of %s is %d ms %s"
+              .formatted(
+                  member.text("name"), Math.abs(aheadMillis), aheadMillis > 0 ? "ahead" : "behind");
+      String advice = "Run NTP on all machines, and check it with timedatectl or chronyc tracking.";
+      if (Math.abs(aheadMillis) > toleranceMillis) {
+        findings.add(failure(problem + ", more than clock.tolerance", advice));
+      } else if (Math.abs(aheadMillis) > CLOCK_WARNING_MILLIS) {
+        findings.add(warning(problem, advice));
+      }
+    }
+    return findings;
+  }
+
+  static List<Finding> settings(Survey survey, Set<String> clusterWide) {
+    Set<String> names = new TreeSet<>();
+    survey.nodes().forEach(node -> names.addAll(node.settings().values().keySet()));
+    names.removeIf(name -> !clusterWide.contains(name) && NOT_COMPARED.matcher(name).matches());
+    List<Finding> findings = new ArrayList<>();
+    for (String name : names) {
+      Map<String, List<String>> values = nodesBy(survey, node -> node.settings().text(name));
+      if (values.size() > 1) {
+        String problem = name + " differs: " + describe(values);
+        findings.add(
+            clusterWide.contains(name)
+                ? failure(problem, "It must be the same on all nodes: change it and restart them.")
+                : warning(problem, "Give it one value on all nodes, unless this is intended."));
+      }
+    }
+    return findings;
+  }
+
+  static List<Finding> racks(Survey survey) {
+    List<Fields> members = survey.members();
+    int copies = survey.copies();
+    List<String> without =
+        members.stream().filter(m -> m.text("rack").isEmpty()).map(m -> m.text("name")).toList();
+    if (without.size() == members.size()) {
+      // With up to N members, each has a copy of everything, wherever it stands.
+      return members.size() <= copies
+          ? List.of()
+          : List.of(
+              warning(
+                  "no node has a rack, so all copies of a key may share one",
+                  "If the machines are in several racks or zones, set node.rack on each."));
+    }
+    if (!without.isEmpty()) {
+      return List.of(
+          warning(
+              "no rack is set on " + String.join(", ", without) + ", but on the other nodes",
+              "Set node.rack on all nodes; one without counts as a rack of its own."));
+    }
+    Map<String, Long> weights =
+        members.stream()
+            .collect(
+                groupingBy(
+                    m -> m.text("rack"), TreeMap::new, summingLong(m -> m.number("weight"))));
+    if (weights.size() < Math.min(copies, members.size())) {
+      return List.of(
+          warning(
+              "%d copies of each key share the racks %s".formatted(copies, weights.keySet()),
+              "Spread the nodes over " + copies + " racks, so that losing one costs one copy."));
+    }
+    long total = weights.values().stream().mapToLong(Long::longValue).sum();
+    // A rack holds one copy of a key at most, so weight beyond an Nth of the total is unused.
+    if (members.size() > copies && Collections.max(weights.values()) * copies > total) {
+      return List.of(
+          warning(
+              "the racks have uneven weights " + weights + ", so nodes in small racks carry more",
+              "Give each rack the same number of nodes, or the same total weight."));
+    }
+    return List.of();
+  }
+
+  private static Map<String, List<String>> nodesBy(
+      Survey survey, Function<NodeReport, String> value) {
+    return survey.nodes().stream()
+        .collect(groupingBy(value, TreeMap::new, mapping(NodeReport::name, toList())));
+  }
+
+  private static String describe(Map<String, List<String>> nodesByValue) {
+    return nodesByValue.entrySet().stream()
+        .map(group -> "'" + group.getKey() + "' on " + String.join(", ", group.getValue()))
+        .collect(joining("; "));
+  }
+}

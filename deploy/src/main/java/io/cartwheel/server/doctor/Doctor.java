@@ -1,0 +1,35 @@
+package io.cartwheel.server.doctor;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Runs all checks on a survey. */
+public final class Doctor {
+  private Doctor() {}
+
+  /**
+   * The findings of each check, by its name; a check that has passed has none.
+   *
+   * @param clusterWide the settings that must be the same on all nodes
+   */
+  public static Map<String, List<Finding>> examine(Survey survey, Set<String> clusterWide) {
+    Map<String, List<Finding>> checks = new LinkedHashMap<>();
+    checks.put("members", ClusterChecks.members(survey));
+    checks.put("clocks", ClusterChecks.clocks(survey));
+    checks.put("descriptors", onEachNode(survey, NodeChecks::descriptors));
+    checks.put("disk", onEachNode(survey, node -> NodeChecks.disk(node, survey)));
+    checks.put("heap", onEachNode(survey, NodeChecks::heap));
+    checks.put("settings", ClusterChecks.settings(survey, clusterWide));
+    checks.put("hints", onEachNode(survey, node -> NodeChecks.hints(node, survey)));
+    checks.put("racks", ClusterChecks.racks(survey));
+    return checks;
+  }
+
+  private static List<Finding> onEachNode(
+      Survey survey, Function<NodeReport, List<Finding>> check) {
+    return survey.nodes().stream().map(check).flatMap(List::stream).toList();
+  }
+}

@@ -1,0 +1,39 @@
+package io.cartwheel.server.doctor;
+
+import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.Replies;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What one node says about itself.
+ *
+ * @param hints the lines of {@code RING HINTS}
+ */
+record NodeReport(Fields info, Fields settings, List<Fields> hints) {
+  static NodeReport read(NodeClient node) throws IOException {
+    Map<String, String> info = new TreeMap<>();
+    for (String line : node.text("INFO", "server", "clients", "memory", "ring").lines().toList()) {
+      String[] pair = line.split(":", 2);
+      if (pair.length == 2) {
+        info.put(pair[0], pair[1]);
+      }
+    }
+    Map<String, String> settings = new TreeMap<>();
+    List<String> items = node.items("CONFIG", "GET", "*");
+    for (int i = 0; i + 1 < items.size(); i += 2) {
+      settings.put(items.get(i), items.get(i + 1));
+    }
+    return new NodeReport(new Fields(info), new Fields(settings), lines(node, "HINTS"));
+  }
+
+  static List<Fields> lines(NodeClient node, String subcommand) throws IOException {
+    return Replies.pairs(node.text("RING", subcommand)).stream().map(Fields::new).toList();
+  }
+
+  String name() {
+    return info.text("node_name");
+  }
+}

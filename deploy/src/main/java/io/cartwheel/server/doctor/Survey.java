@@ -1,0 +1,110 @@
+package io.cartwheel.server.doctor;
+
+import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.support.Address;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * The state of a cluster, as its nodes report it.
+ *
+ * @param ring the lines of {@code RING NODES} at the node that was asked first
+ * @param nodes the reports of the nodes that answered
+ * @param silent why each of the other members gave no report, by name
+ */
+public record Survey(List<Fields> ring, List<NodeReport> nodes, Map<String, String> silent) {
+  /** Dead machines answer only by a timeout, so members are asked side by side. */
+  private static final int PARALLEL_REQUESTS = 16;
+
+  /** Opens an authenticated connection. */
+  @FunctionalInterface
+  public interface Connector {
+    NodeClient connect(Address address) throws IOException;
+  }
+
+  /**
+   * Asks one node, then the other members at the addresses that it gives.
+   *
+   * @throws IOException if that first node does not answer
+   */
+  public static Survey take(Address first, Connector connector)
+      throws IOException, InterruptedException {
+    List<Fields> ring;
+    List<NodeReport> nodes = new ArrayList<>();
+    try (NodeClient node = connector.connect(first)) {
+      ring = NodeReport.lines(node, "NODES");
+      nodes.add(NodeReport.read(node));
+    }
+    Map<String, Future<NodeReport>> asked = new TreeMap<>();
+    Map<String, String> silent = new TreeMap<>();
+    ExecutorService pool = Executors.newFixedThreadPool(PARALLEL_REQUESTS);
+    try {
+      for (Fields member : ring) {
+        if (member.text("self").equals("no")) {
+          asked.put(member.text("name"), pool.submit(() -> ask(member, connector)));
+        }
+      }
+      for (Map.Entry<String, Future<NodeReport>> answer : asked.entrySet()) {
+        try {
+          nodes.add(answer.getValue().get());
+        } catch (ExecutionException e) {
+          silent.put(
+              answer.getKey(), String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+        }
+      }
+    } finally {
+      pool.shutdownNow();
+    }
+    nodes.sort(Comparator.comparing(NodeReport::name));
+    return new Survey(ring, nodes, silent);
+  }
+
+  private static NodeReport ask(Fields member, Connector connector) throws IOException {
+    Address address = Address.parse(member.text("resp"));
+    if (address == null) {
+      throw new IOException("its address is not known yet");
+    }
+    try (NodeClient node = connector.connect(address)) {
+      NodeReport report = NodeReport.read(node);
+      // Through a tunnel or NAT, an announced address may lead somewhere else.
+      if (!report.name().equals(member.text("name"))) {
+        throw new IOException("another node answers there");
+      }
+      return report;
+    } catch (IOException e) {
+      throw new IOException(address + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** One line that says what was examined. */
+  public String summary() {
+    return "cluster %s: %d of %d nodes answered"
+        .formatted(
+            nodes.get(0).info().text("cluster_name"), nodes.size(), nodes.size() + silent.size());
+  }
+
+  /** The lines of the ring without the nodes that wait to join. */
+  List<Fields> members() {
+    return ring.stream().filter(line -> !line.text("status").equals("waiting")).toList();
+  }
+
+  /** The largest N of any keyspace. */
+  int copies() {
+    return nodes.get(0).settings().values().entrySet().stream()
+        .filter(setting -> setting.getKey().startsWith("keyspaces."))
+        .flatMap(setting -> Replies.pairs(setting.getValue()).stream())
+        .mapToInt(keyspace -> (int) new Fields(keyspace).number("n"))
+        .max()
+        .orElse(1);
+  }
+}

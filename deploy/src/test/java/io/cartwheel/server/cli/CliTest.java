@@ -1,0 +1,170 @@
+package io.cartwheel.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The flags, messages and exit codes that scripts rely on. */
+class CliTest {
+  private final List<String> started = new ArrayList<>();
+
+  private record Ended(int code, String out, String err) {}
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --help
+          server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --help
+          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --help
+          server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --help
+          server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --help
+          server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --help
+          server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --help
+          server --config         | option --config has no value
+          local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --help
+          local --nodes           | option --nodes has no value
+          local --nodes 0         | option --nodes is '0'; allowed: a whole number from 1 to 9
+          local --nodes -1        | option --nodes is '-1'; allowed: a whole number from 1 to 9
+          local --port 0x10       | option --port is '0x10'; allowed: a whole number from 1 to 65535
+          local --port 55534      | option --port is '55534'; allowed: up to 55533, because each node also uses its port + 10000
+          ring                    | ring: no word given; allowed: status, nodes, partitions, where KEY, help
+          ring -a secret nodes    | option '-a'; allowed: --host HOST, --port PORT, --json, --wait, --help
+          ring -1 nodes           | option '-1'; allowed: --host HOST, --port PORT, --json, --wait, --help
+          ring --host u:secret@h  | option --host has a user or password; allowed: a password in REDISCLI_AUTH
+          ring --port u:secret@1  | option --port has a user or password; allowed: a password in REDISCLI_AUTH
+          """)
+  void wrongUsage_isOneLineWithoutPasswords(String words, String message) throws Exception {
+    assertEquals(new Ended(2, "", "cartwheel: " + message + "\n"), run(words.split(" ")));
+  }
+
+  @Test
+  void unknownCommand_listsTheVisibleOnes() throws Exception {
+    Ended ended = run("frob");
+    assertEquals(2, ended.code);
+    assertTrue(ended.err.startsWith("cartwheel: unknown command 'frob'; allowed: server, local, "));
+    assertFalse(ended.err.contains("man-page"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--help", "-h", "help", "help ring", "server -h", "local --help --frob"})
+  void help_goesToStandardOutput(String words) throws Exception {
+    Ended ended = run(words.split(" "));
+    assertEquals(0, ended.code);
+    assertTrue(ended.out.startsWith("usage: cartwheel"), ended.out);
+    assertEquals(List.of(), started);
+  }
+
+  @Test
+  void noArguments_isWrongUsage() throws Exception {
+    assertEquals(new Ended(2, "", run("--help").out), run());
+  }
+
+  @Test
+  void version_namesTheCommit() throws Exception {
+    String out = run("--version").out;
+    assertTrue(
+        out.matches("cartwheel \\d\\S+ \\(commit ([0-9a-f]{12,}(-dirty)?|unknown)\\)\n"), out);
+  }
+
+  /** The second form is not plain, and goes through picocli. */
+  @ParameterizedTest
+  @ValueSource(strings = {"server --config", "server --config -h --config"})
+  void server_getsItsArgumentsAsTyped(String start, @TempDir Path directory) throws Exception {
+    String file = "@" + Files.writeString(directory.resolve("arguments"), "--help");
+    List<String> overrides =
+        List.of("keyspaces.\"a:\".n=1", "requirepass=${x} -h,'y'=z", "a=", "a=");
+    List<String> words = new ArrayList<>(List.of(start.split(" ")));
+    words.add(file);
+    overrides.forEach(override -> words.add("-D" + override));
+
+    assertEquals(new Ended(0, "", ""), run(words.toArray(String[]::new)));
+    assertEquals(List.of(file + " " + overrides), started);
+  }
+
+  @Test
+  void ring_sendsAllAfterTheFirstWordToTheNode() throws Exception {
+    String request = "*5\r\n$4\r\nRING\r\n$5\r\nwhere\r\n$2\r\n--\r\n$6\r\n--json\r\n$2\r\n-h\r\n";
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CompletableFuture<String> received = answerOnce(node, request.length(), "-ERR no\r\n");
+
+      Ended ended = run("ring", "--port", "" + node.getLocalPort(), "where", "--", "--json", "-h");
+
+      assertEquals(new Ended(1, "", "cartwheel: the node answers: ERR no\n"), ended);
+      assertEquals(request, received.get());
+    }
+  }
+
+  @Test
+  void ring_atAPortOfAnotherProtocol_saysSo() throws Exception {
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      answerOnce(node, "*2\r\n$4\r\nRING\r\n$1\r\nx\r\n".length(), "HTTP/1.1 400\r\n");
+
+      Ended ended = run("ring", "--port", "" + node.getLocalPort(), "x");
+
+      assertEquals(1, ended.code);
+      assertTrue(ended.err.contains("not in the Redis protocol"), ended.err);
+    }
+  }
+
+  @Test
+  void manPageAndCompletion_coverTheOptionsOfAllCommands() throws Exception {
+    String page = run("man-page").out.replace("\\", "");
+    String script = run("completion").out;
+    for (String option : List.of("--config", "--nodes", "--json")) {
+      assertTrue(page.contains(option) && script.contains(option), option);
+    }
+  }
+
+  private static CompletableFuture<String> answerOnce(ServerSocket node, int bytes, String reply) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try (Socket client = node.accept()) {
+            byte[] request = client.getInputStream().readNBytes(bytes);
+            client.getOutputStream().write(reply.getBytes(UTF_8));
+            return new String(request, UTF_8);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  private Ended run(String... words) throws Exception {
+    PrintStream stdout = System.out;
+    PrintStream stderr = System.err;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
+    try {
+      Cli cli =
+          new Cli(CliTest.class, (file, overrides) -> started.add(file + " " + overrides), Set::of);
+      return new Ended(cli.run(words), out.toString(UTF_8), err.toString(UTF_8));
+    } finally {
+      System.setOut(stdout);
+      System.setErr(stderr);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.cartwheel.server.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.server.client.Replies;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each case spoils one thing in a healthy cluster, and expects exactly one finding. */
+class DoctorTest {
+  private static final String HEALTHY_INFO =
+      "state=ok cartwheel_version=1 max_file_descriptors=65536 connected_clients=1 maxclients=10000"
+          + " storage_disk_free=50000000000 heap_max=2000000000 heap_after_gc=500000000"
+          + " memory_limit=8000000000";
+
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final Map<String, String> silent = new TreeMap<>();
+
+  private static final class Node {
+    final Map<String, String> ring = pairs("status=member reachable=yes weight=1 bytes=1000");
+    final Map<String, String> info = pairs(HEALTHY_INFO + " members=3 members_reachable=3");
+    final Map<String, String> settings =
+        pairs("clock.tolerance=5000ms reap.floor=60000ms timeout=0");
+    final Map<String, String> hints = new HashMap<>();
+  }
+
+  DoctorTest() {
+    List.of("a", "b", "c").forEach(this::add);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          info     | state=no-quorum               | members FAILURE b cannot serve all requests: no-quorum
+          info     | members_reachable=2           | members FAILURE b reaches only 2 of 3
+          info     | cartwheel_version=2           | members WARNING the versions differ: '1' on a, c; '2' on b
+          ring     | clock-ahead-ms=1500           | clocks WARNING the clock of b is 1500 ms ahead
+          ring     | clock-ahead-ms=-6000          | clocks FAILURE the clock of b is 6000 ms behind
+          info     | max_file_descriptors=1024     | descriptors WARNING b may open only 1024 files
+          info     | connected_clients=9500        | descriptors WARNING b has 9500 of at most 10000
+          info     | storage_disk_low=1            | disk FAILURE b stores no more values
+          info     | storage_disk_free=900000000   | disk WARNING b has only 858 MiB of disk free
+          ring     | bytes=60000000000             | disk WARNING b has only 46 GiB of disk free, beside 55 GiB
+          info     | storage_stalled=1             | disk FAILURE the storage engine of b
+          info     | storage_unreachable=1         | disk FAILURE b cannot reach its database
+          info     | heap_max=268435456            | heap WARNING b has a heap of only 256 MiB
+          info     | heap_after_gc=1800000000      | heap WARNING b still uses 1716 MiB
+          info     | memory_limit=2200000000       | heap FAILURE b has a heap of 1907 MiB in 2098 MiB
+          info     | memory_limit=3000000000       | heap WARNING b has a heap of 1907 MiB in 2861 MiB
+          settings | reap.floor=5000ms             | settings FAILURE reap.floor differs: '5000ms' on b; '60000ms' on a, c
+          settings | timeout=30                    | settings WARNING timeout differs
+          settings | keyspaces."import:"=n=3       | settings WARNING keyspaces."import:" differs
+          hints    | target=c count=7 paused=yes   | hints WARNING b holds 7 hints for c, the oldest for 0 s, and delivery is paused
+          hints    | target=c oldest-ms=90000      | hints WARNING b holds 0 hints for c, the oldest for 90 s, although
+          info     | hints_dropped=5 ring_partitions_not_current=1 | hints WARNING b has dropped 5 hints
+          ring     | rack=x                        | racks WARNING no rack is set on a, c
+          """)
+  void oneFault_givesOneFinding(String source, String change, String expected) {
+    Node node = nodes.get("b");
+    Map.of("info", node.info, "ring", node.ring, "settings", node.settings, "hints", node.hints)
+        .get(source)
+        .putAll(pairs(change));
+    assertFindings(expected);
+  }
+
+  @Test
+  void whatIsNormal_givesNoFinding() {
+    Node node = nodes.get("b");
+    node.settings.putAll(pairs("node.name=b resp.cluster-port=1 peer.bind=::1 row-cache-size=9"));
+    node.info.putAll(pairs("hints_dropped=5 storage_disk_free=-1"));
+    node.info.keySet().removeAll(Set.of("max_file_descriptors", "memory_limit", "heap_after_gc"));
+    node.hints.putAll(pairs("target=c count=3 oldest-ms=200"));
+    assertFindings();
+  }
+
+  @Test
+  void deadMember_isReportedOnce_withItsHints() {
+    nodes.get("c").ring.put("reachable", "no");
+    silent.put("c", "refused");
+    nodes.values().forEach(node -> node.info.put("members_reachable", "2"));
+    nodes.get("a").hints.putAll(pairs("target=c count=3"));
+    assertFindings("members FAILURE c is down", "hints WARNING a holds 3 hints for c");
+  }
+
+  @Test
+  void memberThatOnlyTheDoctorCannotReach_isAWarning() {
+    silent.put("c", "refused");
+    assertFindings("members WARNING c is up, but could not be checked (refused)");
+  }
+
+  @Test
+  void waitingNode_doesNotCountAsACopy() {
+    nodes.get("c").ring.put("status", "waiting");
+    assertFindings("members WARNING c waits to join", "members WARNING keys should have 3 copies");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "x y z, ''",
+    "x y z x y z, ''",
+    "w x y z, ''",
+    "x x y, racks WARNING 3 copies of each key share",
+    "x y z x, racks WARNING the racks have uneven weights",
+    "- - - -, racks WARNING no node has a rack"
+  })
+  void racks(String racks, String expected) {
+    char name = 'a';
+    for (String rack : racks.split(" ", -1)) {
+      add(String.valueOf(name++)).ring.put("rack", rack.replace("-", ""));
+    }
+    assertFindings(expected.isEmpty() ? new String[0] : new String[] {expected});
+  }
+
+  private Node add(String name) {
+    Node node = new Node();
+    node.ring.put("name", name);
+    node.info.put("node_name", name);
+    node.settings.put("keyspaces.default", "n=3 r=2 w=2");
+    nodes.put(name, node);
+    return node;
+  }
+
+  private void assertFindings(String... beginnings) {
+    List<Fields> ring = new ArrayList<>();
+    List<NodeReport> reports = new ArrayList<>();
+    nodes.forEach(
+        (name, node) -> {
+          ring.add(new Fields(node.ring));
+          if (!silent.containsKey(name)) {
+            List<Fields> hints = node.hints.isEmpty() ? List.of() : List.of(new Fields(node.hints));
+            reports.add(new NodeReport(new Fields(node.info), new Fields(node.settings), hints));
+          }
+        });
+    List<String> found = new ArrayList<>();
+    Doctor.examine(new Survey(ring, reports, silent), Set.of("reap.floor"))
+        .forEach(
+            (check, findings) ->
+                findings.forEach(
+                    one -> found.add(check + " " + one.severity() + " " + one.problem())));
+
+    assertEquals(beginnings.length, found.size(), found.toString());
+    for (int i = 0; i < beginnings.length; i++) {
+      assertTrue(found.get(i).startsWith(beginnings[i]), found.get(i));
+    }
+  }
+
+  private static Map<String, String> pairs(String line) {
+    return Replies.pairs(line).get(0);
+  }
+}
