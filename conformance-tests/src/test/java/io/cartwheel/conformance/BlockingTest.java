@@ -58,6 +58,24 @@ class BlockingTest {
     }
   }
 
+  /** The timeout is shorter than the interval at which blocked clients renew their places. */
+  @Test
+  void blockedClaim_getsNewEntries_andThoseThatBecomeIdle(TestCluster cluster) throws IOException {
+    RawClient writer = connect(cluster.node(0));
+    writer.call("XGROUP", "CREATE", "block:claim", "g", "0", "MKSTREAM");
+    String read = "XREADGROUP GROUP g c BLOCK %d CLAIM %d STREAMS block:claim >";
+    RawClient reader = blocked(cluster.node(1), read.formatted(0, 3_600_000));
+    writer.call("XADD", "block:claim", "1", "f", "v");
+    assertEquals(
+        "*1 *2 $11 block:claim *1 *4 $3 1-0 *2 $1 f $1 v :0 :0", RawClient.shown(reader.read()));
+
+    String claimed = reader.ask(read.formatted(4_000, 200).split(" "));
+
+    assertEquals(
+        "*1 *2 $11 block:claim *1 *4 $3 1-0 *2 $1 f $1 v :IDLE :1",
+        claimed.replaceFirst(":\\d{3,}", ":IDLE"));
+  }
+
   @Test
   void keysFilledInOneTransaction_areTakenInTheWaitersOrderOfPreference(TestCluster cluster)
       throws IOException {

@@ -71,6 +71,9 @@ final class CommandReference {
     if (ofRedis.contains(command.name())) {
       return differences.getOrDefault(command.name(), "");
     }
+    if (command.name().equals("delifeq")) {
+      return "from Valkey " + command.docs().since();
+    }
     String since = command.docs().since();
     return since.startsWith("0.") ? "Cartwheel only" : "from Redis " + since;
   }

@@ -13,8 +13,12 @@ public sealed interface KeySpec {
   /** From one index to another; a negative one counts from the end. */
   record Range(int first, int last, int step, Set<String> flags) implements KeySpec {}
 
-  /** The word at an index says how many keys follow it. */
-  record Counted(int at, Set<String> flags) implements KeySpec {}
+  /** The word at an index says how many keys follow it, each {@code step} words after the last. */
+  record Counted(int at, int step, Set<String> flags) implements KeySpec {
+    public Counted(int at, Set<String> flags) {
+      this(at, 1, flags);
+    }
+  }
 
   /** The word after a keyword, which is sought from an index on. */
   record AfterKeyword(String keyword, int from, Set<String> flags) implements KeySpec {}

@@ -315,6 +315,13 @@ public final class WaitQueues {
       }
     }
 
+    /** Has it try all its keys again, as if they had changed. */
+    public void retry() {
+      synchronized (WaitQueues.this) {
+        callQueues(queues);
+      }
+    }
+
     /**
      * The command ends. If its attempt has failed or was never sent, its calls go to others.
      *

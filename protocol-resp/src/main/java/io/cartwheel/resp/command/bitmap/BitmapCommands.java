@@ -167,6 +167,10 @@ public final class BitmapCommands {
     if (operator == null) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
+    if (operator.needsTwoSources() && call.argc() < 5) {
+      throw new ReplyException(
+          Reply.err("BITOP " + operator + " must be called with at least two source keys."));
+    }
     if (operator == CombineBitsUpdate.Operator.NOT && call.argc() != 4) {
       throw new ReplyException(Reply.err("BITOP NOT must be called with a single source key."));
     }

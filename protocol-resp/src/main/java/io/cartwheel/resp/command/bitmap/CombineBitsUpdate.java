@@ -33,7 +33,15 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
     OR(1),
     XOR(2),
     /** Of a single source. */
-    NOT(3);
+    NOT(3),
+    /** Set in the first source and in none of the others. */
+    DIFF(4),
+    /** Set in any of the others and not in the first. */
+    DIFF1(5),
+    /** Set in the first and in any of the others. */
+    ANDOR(6),
+    /** Set in exactly one source. */
+    ONE(7);
 
     private final int code;
 
@@ -44,6 +52,11 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
     @Override
     public int code() {
       return code;
+    }
+
+    /** Whether it sets the first source against the others, so that there must be some. */
+    boolean needsTwoSources() {
+      return this == DIFF || this == DIFF1 || this == ANDOR;
     }
   }
 
@@ -78,39 +91,66 @@ public record CombineBitsUpdate(Operator operator, List<Integer> sources, long e
 
   private byte[] combine(List<byte[]> values) {
     int length = values.stream().mapToInt(value -> value.length).max().orElse(0);
-    byte[] result = Arrays.copyOf(values.get(0), length);
-    if (operator == Operator.NOT) {
-      for (int i = 0; i < length; i++) {
-        result[i] = (byte) ~result[i];
+    byte[] first = Arrays.copyOf(values.get(0), length);
+    List<byte[]> others = values.subList(1, values.size());
+    return switch (operator) {
+      case AND -> and(first, others);
+      case OR -> or(first, others);
+      case XOR -> xor(first, others);
+      case NOT -> not(first);
+      case DIFF -> and(first, List.of(not(or(new byte[length], others))));
+      case DIFF1 -> and(not(first), List.of(or(new byte[length], others)));
+      case ANDOR -> and(first, List.of(or(new byte[length], others)));
+      case ONE -> one(first, others);
+    };
+  }
+
+  // Each of these changes and returns its first argument. A shorter value goes on with zeros.
+
+  private static byte[] and(byte[] result, List<byte[]> values) {
+    for (byte[] value : values) {
+      for (int i = 0; i < value.length; i++) {
+        result[i] &= value[i];
       }
-    }
-    for (byte[] value : values.subList(1, values.size())) {
-      combine(result, value);
+      Arrays.fill(result, value.length, result.length, (byte) 0);
     }
     return result;
   }
 
-  /** A value that is shorter than the result goes on with zeros. */
-  private void combine(byte[] result, byte[] value) {
-    switch (operator) {
-      case AND -> {
-        for (int i = 0; i < value.length; i++) {
-          result[i] &= value[i];
-        }
-        Arrays.fill(result, value.length, result.length, (byte) 0);
+  private static byte[] or(byte[] result, List<byte[]> values) {
+    for (byte[] value : values) {
+      for (int i = 0; i < value.length; i++) {
+        result[i] |= value[i];
       }
-      case OR -> {
-        for (int i = 0; i < value.length; i++) {
-          result[i] |= value[i];
-        }
-      }
-      case XOR -> {
-        for (int i = 0; i < value.length; i++) {
-          result[i] ^= value[i];
-        }
-      }
-      case NOT -> throw new IllegalStateException("NOT has a single source");
     }
+    return result;
+  }
+
+  private static byte[] xor(byte[] result, List<byte[]> values) {
+    for (byte[] value : values) {
+      for (int i = 0; i < value.length; i++) {
+        result[i] ^= value[i];
+      }
+    }
+    return result;
+  }
+
+  private static byte[] not(byte[] result) {
+    for (int i = 0; i < result.length; i++) {
+      result[i] = (byte) ~result[i];
+    }
+    return result;
+  }
+
+  private static byte[] one(byte[] result, List<byte[]> values) {
+    byte[] repeated = new byte[result.length];
+    for (byte[] value : values) {
+      for (int i = 0; i < value.length; i++) {
+        repeated[i] |= (byte) (result[i] & value[i]);
+        result[i] |= value[i];
+      }
+    }
+    return and(result, List.of(not(repeated)));
   }
 
   @Override

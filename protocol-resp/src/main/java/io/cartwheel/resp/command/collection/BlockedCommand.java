@@ -128,7 +128,11 @@ final class BlockedCommand {
     boolean isQueued = timeoutMillis > 0 && (wasPassed || member.hasSkipped());
     long millis = isQueued ? Math.max(timeoutMillis, LEAST_QUEUED_MILLIS) : timeoutMillis;
     wait = call.client().blocking().begin(millis, () -> Reply.NULL_ARRAY, this::onWaitOver);
-    renewLater(wait);
+    if (demand != null && demand.pollMillis() > 0) {
+      pollLater(wait, demand.pollMillis());
+    } else {
+      renewLater(wait);
+    }
   }
 
   private void onCalled(WaitQueues.Attempt attempt) {
@@ -184,6 +188,16 @@ final class BlockedCommand {
         () -> {
           renewLater(current);
           member.renew();
+        });
+  }
+
+  /** Each try also renews the places. */
+  private void pollLater(Blocking.Wait current, long millis) {
+    current.after(
+        millis,
+        () -> {
+          pollLater(current, millis);
+          member.retry();
         });
   }
 

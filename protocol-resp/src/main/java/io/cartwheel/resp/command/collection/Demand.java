@@ -11,8 +11,10 @@ import io.cartwheel.resp.push.WaitQueues;
  *
  * @param group the consumer group; empty unless the mode is of a group
  * @param timeoutMillis 0 for none
+ * @param pollMillis how often to try again although no key has changed; 0 for never
  */
-public record Demand(Mode mode, ElementKind kind, String group, long timeoutMillis) {
+public record Demand(
+    Mode mode, ElementKind kind, String group, long timeoutMillis, long pollMillis) {
   /** How the command uses its keys. */
   public enum Mode {
     /** It takes from the first key that has elements. */
@@ -21,7 +23,10 @@ public record Demand(Mode mode, ElementKind kind, String group, long timeoutMill
     MOVE,
     /** It takes the entries that its group has not been given yet. */
     GROUP,
-    /** It reads for a group, but names IDs of its own, which the coordinator must always see. */
+    /**
+     * It reads for a group, but names IDs or an idle time of its own, which the coordinator must
+     * always see.
+     */
     GROUP_WITH_IDS,
     /** It reads entries after IDs of its own, and takes nothing from other readers. */
     READ
@@ -29,7 +34,7 @@ public record Demand(Mode mode, ElementKind kind, String group, long timeoutMill
 
   /** For lists and sorted sets. */
   public Demand(Mode mode, ElementKind kind, long timeoutMillis) {
-    this(mode, kind, "", timeoutMillis);
+    this(mode, kind, "", timeoutMillis, 0);
   }
 
   boolean isOfGroup() {

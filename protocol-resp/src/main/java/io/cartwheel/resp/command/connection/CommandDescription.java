@@ -82,7 +82,15 @@ final class CommandDescription {
       find = range(fixed.last() < 0 ? fixed.last() : fixed.last() - fixed.first(), fixed.step(), 0);
     } else if (keys instanceof KeySpec.Counted counted) {
       begin = atIndex(counted.at());
-      find = typed("keynum", "keynumidx", Reply.ZERO, "firstkey", Reply.ONE, "keystep", Reply.ONE);
+      find =
+          typed(
+              "keynum",
+              "keynumidx",
+              Reply.ZERO,
+              "firstkey",
+              Reply.ONE,
+              "keystep",
+              Reply.integer(counted.step()));
     } else if (keys instanceof KeySpec.AfterKeyword one) {
       begin = afterKeyword(one.keyword(), one.from());
       find = range(0, 1, 0);

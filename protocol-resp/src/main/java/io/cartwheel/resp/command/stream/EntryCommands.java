@@ -38,22 +38,22 @@ final class EntryCommands {
     }
     StreamId id =
         wanted.after(stream.lastId(), step.nowMillis(), step.execution().coordinator().place());
-    Ranks surplus = options.surplus(stream, step.limits());
-    long slice = Portion.toRemove(step).of(surplus).size();
-    if (slice < surplus.size()) {
+    Trimming before = new Trimming(step, stream, options, Portion.toRemove(step));
+    if (!before.isComplete()) {
       // The entry comes in the last step, so that it comes once.
-      trim(step, stream, slice);
-      return step.goOn(Reply.OK, options.after(slice, step.limits()));
+      return step.goOn(Reply.OK, options.after(before.apply(), step.limits()));
     }
     byte[] packed = Entry.pack(fields);
     byte[] name =
         wanted.hasSequence() ? Entry.name(id, packed) : Entry.name(id, step.execution().request());
     stream.append(name, packed, step.limits());
     step.tell(0, KeyEvent.XADD);
-    trim(
-        step,
-        stream,
-        options.surplus(stream, step.limits()).first(Math.max(slice + 1, step.slice())).size());
+    // The new entry adds one to the surplus; with KEEPREF and ~, a node of any size.
+    long most =
+        options.policy() == ReferencePolicy.KEEPREF
+            ? Math.max(before.size() + 1, step.slice())
+            : Long.MAX_VALUE;
+    new Trimming(step, stream, options, new Portion(most, Long.MAX_VALUE)).apply();
     return id.reply();
   }
 
@@ -64,21 +64,13 @@ final class EntryCommands {
     }
     options.check(false);
     return step -> {
-      StreamKey stream = StreamKey.of(step, 0);
-      Ranks surplus = options.surplus(stream, step.limits());
-      long slice = Portion.toRemove(step).of(surplus).size();
-      trim(step, stream, slice);
-      return slice < surplus.size()
-          ? step.goOn(Reply.integer(slice), options.after(slice, step.limits()))
-          : Reply.integer(slice);
+      Trimming trimming =
+          new Trimming(step, StreamKey.of(step, 0), options, Portion.toRemove(step));
+      int removed = trimming.apply();
+      return trimming.isComplete()
+          ? Reply.integer(removed)
+          : step.goOn(Reply.integer(removed), options.after(removed, step.limits()));
     };
-  }
-
-  private static void trim(Step step, StreamKey stream, long count) {
-    if (count > 0) {
-      stream.trim(count);
-      step.tell(0, KeyEvent.XTRIM);
-    }
   }
 
   static Action delete(byte[][] argv) {

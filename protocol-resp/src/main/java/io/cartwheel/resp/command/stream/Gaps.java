@@ -44,15 +44,20 @@ final class Gaps {
   void onRemoved(List<Span> removed) {
     List<Span> spans = Span.union(removed);
     List<Span> vacancies = Together.map(spans, this::vacancyAround);
-    List<List<byte[]>> found =
-        Together.map(vacancies, vacancy -> vacancy.in(gaps.byName()).names());
+    // Many spans can lie in one vacancy, whose gaps are read only once.
+    List<Span> distinct = vacancies.stream().distinct().toList();
+    List<List<byte[]>> found = Together.map(distinct, vacancy -> vacancy.in(gaps.byName()).names());
     List<byte[]> old = new ArrayList<>();
     List<Span> kept = new ArrayList<>();
-    for (int i = 0; i < spans.size(); i++) {
+    for (int i = 0; i < distinct.size(); i++) {
       old.addAll(found.get(i));
+      if (distinct.get(i).first() > 0) {
+        found.get(i).forEach(name -> kept.add(Span.of(name)));
+      }
+    }
+    for (int i = 0; i < spans.size(); i++) {
       if (vacancies.get(i).first() > 0) {
         kept.add(spans.get(i));
-        found.get(i).forEach(name -> kept.add(Span.of(name)));
       }
     }
     List<byte[]> fresh = Span.union(kept).stream().map(Span::bytes).toList();

@@ -59,6 +59,13 @@ final class PendingList {
     return ranks.names().stream().map(name -> StreamId.read(afterPrefix(name))).toList();
   }
 
+  /** Those of these IDs that are pending. Reads no rows. */
+  List<StreamId> among(List<StreamId> ids) {
+    return Together.map(ids, id -> ids(within(new Interval(id, id)))).stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
   List<Pending> read(Ranks ranks) {
     List<StreamId> ids = ids(ranks);
     expect(ids);

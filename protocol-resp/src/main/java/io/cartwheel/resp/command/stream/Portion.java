@@ -21,6 +21,11 @@ record Portion(long entries, long bytes) {
     return step.execution().coordinator().maxBytes() / 4;
   }
 
+  /** For entries of which each brings about so many changes. */
+  Portion dividedBy(int changesEach) {
+    return new Portion(Math.max(1, entries / changesEach), bytes);
+  }
+
   Ranks of(Ranks all) {
     return all.first(entries).fitting(bytes);
   }

@@ -34,7 +34,7 @@ public final class StreamCommands {
                 .tips("nondeterministic_output")
                 .complexity("O(log n)")
                 .arguments(
-                    "key [NOMKSTREAM] [<MAXLEN | MINID> [= | ~] threshold [LIMIT count]] id field value [field value ...]"),
+                    "key [NOMKSTREAM] [KEEPREF | DELREF | ACKED] [<MAXLEN | MINID> [= | ~] threshold [LIMIT count]] id field value [field value ...]"),
             "Appends an entry to a stream.",
             EntryCommands::add),
         CollectionCommand.of(
@@ -43,7 +43,8 @@ public final class StreamCommands {
                 .key("RW", "delete")
                 .tips("nondeterministic_output")
                 .complexity("O(m log n)")
-                .arguments("key <MAXLEN | MINID> [= | ~] threshold [LIMIT count]"),
+                .arguments(
+                    "key <MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]"),
             "Removes the oldest entries.",
             EntryCommands::trim),
         CollectionCommand.of(
@@ -54,6 +55,14 @@ public final class StreamCommands {
                 .arguments("key id [id ...]"),
             "Removes entries by their IDs.",
             EntryCommands::delete),
+        CollectionCommand.of(
+            command("xdelex", -5, "stream", "8.2.0")
+                .flags("write", "fast")
+                .key("RW", "delete")
+                .complexity("O(m log n)")
+                .arguments("key [KEEPREF | DELREF | ACKED] IDS numids id [id ...]"),
+            "Removes entries by their IDs, with regard to the consumer groups.",
+            Deletion::delete),
         CollectionCommand.of(
             command("xsetid", -3, "stream", "5.0.0")
                 .flags("write", "denyoom", "fast")
@@ -108,7 +117,7 @@ public final class StreamCommands {
                 .movableKeys(argv -> StreamRead.keys(argv, true), keysAfterStreams(4))
                 .complexity("O(m log n)")
                 .arguments(
-                    "GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key ...] id [id ...]"),
+                    "GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time] [NOACK] STREAMS key [key ...] id [id ...]"),
             "Gives a consumer new entries, or its pending ones again.",
             argv -> new StreamRead(argv, true)),
         CollectionCommand.of(
@@ -119,6 +128,14 @@ public final class StreamCommands {
                 .arguments("key group id [id ...]"),
             "Acknowledges pending entries.",
             PendingCommands::acknowledge),
+        CollectionCommand.of(
+            command("xackdel", -6, "stream", "8.2.0")
+                .flags("write", "fast")
+                .key("RW", "update", "delete")
+                .complexity("O(m log n)")
+                .arguments("key group [KEEPREF | DELREF | ACKED] IDS numids id [id ...]"),
+            "Acknowledges pending entries, and removes them from the stream.",
+            Deletion::acknowledgeAndDelete),
         CollectionCommand.of(
             command("xpending", -3, "stream", "5.0.0")
                 .flags("readonly")

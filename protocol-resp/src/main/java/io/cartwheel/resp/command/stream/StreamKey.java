@@ -138,6 +138,11 @@ final class StreamKey {
     }
   }
 
+  /** Removes the entries of these names, which may lie between others. */
+  void trim(List<byte[]> names) {
+    new Gaps(draft).onRemoved(remove(named(names), StreamId.MIN));
+  }
+
   /** Removes the entries with these IDs; returns how many there were. */
   int delete(List<StreamId> ids) {
     List<byte[]> found = new ArrayList<>();

@@ -11,21 +11,30 @@ import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** XREAD and XREADGROUP. Not changed once parsed. */
 final class StreamRead implements Action {
   private static final long NO_BLOCK = -1;
+  private static final long NO_CLAIM = -1;
+
+  /** No write marks the moment when an entry becomes idle, so a blocked CLAIM polls. */
+  private static final long MIN_POLL_MILLIS = 50;
+
+  private static final long MAX_POLL_MILLIS = 1_000;
 
   private final byte[][] argv;
   private final boolean isForGroup;
   private long timeoutMillis = NO_BLOCK;
   private long count = Long.MAX_VALUE;
   private boolean awaitsAck = true;
+  private long minIdleMillis = NO_CLAIM;
 
   /** The indexes of words; the consumer follows the group. */
   private int groupAt;
@@ -42,6 +51,14 @@ final class StreamRead implements Action {
       } else if (more >= 1 && Args.is(argv[i], "count")) {
         long given = Arguments.integer(argv[++i]);
         count = given > 0 ? given : Long.MAX_VALUE;
+      } else if (more >= 1 && Args.is(argv[i], "claim")) {
+        Replies.require(
+            isForGroup,
+            "The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+        OptionalLong given = RedisNumbers.parseLong(argv[++i]);
+        Replies.require(given.isPresent(), "min-idle-time is not an integer or out of range");
+        minIdleMillis = given.getAsLong();
+        Replies.require(minIdleMillis >= 0, "min-idle-time must be a positive integer");
       } else if (more >= 1 && Args.is(argv[i], "streams")) {
         Replies.require(
             more % 2 == 0,
@@ -114,11 +131,13 @@ final class StreamRead implements Action {
     }
     int idsAt = keysAt + (argv.length - keysAt) / 2;
     boolean wantsOnlyNew = IntStream.range(idsAt, argv.length).allMatch(i -> Args.is(argv[i], ">"));
+    boolean claims = minIdleMillis != NO_CLAIM;
     return new Demand(
-        wantsOnlyNew ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
+        wantsOnlyNew && !claims ? Demand.Mode.GROUP : Demand.Mode.GROUP_WITH_IDS,
         ElementKind.ENTRY,
         Args.text(argv[groupAt]),
-        timeoutMillis);
+        timeoutMillis,
+        claims ? Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, minIdleMillis / 10)) : 0);
   }
 
   private static StreamId id(Step step, int key, byte[] word) throws ReplyException {
@@ -126,6 +145,9 @@ final class StreamRead implements Action {
     Replies.require(
         !Args.is(word, ">"),
         "The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
+    if (Args.is(word, "+")) {
+      return stream.length() > 0 ? stream.topId().previous() : stream.lastId();
+    }
     return Args.is(word, "$") ? stream.lastId() : StreamId.parse(word);
   }
 
@@ -144,9 +166,12 @@ final class StreamRead implements Action {
               Replies.noKeyOrGroup(argv[keysAt + key], argv[groupAt]).text()
                   + " in XREADGROUP with GROUP option"));
     }
-    Replies.require(
-        !Args.is(word, "$"),
-        "The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.");
+    if (Args.is(word, "$") || Args.is(word, "+")) {
+      throw new ReplyException(
+          Reply.err(
+              "The %1$s ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The %1$s ID would just return an empty result set."
+                  .formatted(Args.text(word))));
+    }
     return Args.is(word, ">") ? StreamId.MAX : StreamId.parse(word);
   }
 
@@ -160,7 +185,7 @@ final class StreamRead implements Action {
 
   private List<Reply> read(Step step, int key, StreamId after) {
     if (isForGroup) {
-      return isHistory(after) ? deliverAgain(step, key, after) : deliver(step, key);
+      return isHistory(after) ? deliverAgain(step, key, after) : claimAndDeliver(step, key);
     }
     StreamKey stream = new StreamKey(step.key(key));
     Ranks shown = Portion.toRead(step, count).of(stream.within(Interval.after(after)));
@@ -169,16 +194,34 @@ final class StreamRead implements Action {
         .toList();
   }
 
+  private List<Reply> claimAndDeliver(Step step, int key) {
+    Portion portion = Portion.toRead(step, count);
+    if (minIdleMillis == NO_CLAIM) {
+      return deliver(step, key, portion).stream()
+          .map(entry -> entry.shown(step.execution()))
+          .toList();
+    }
+    Group group = group(step, key);
+    byte[] consumer = argv[groupAt + 1];
+    List<Reply> replies = IdleEntries.claim(step, group, consumer, minIdleMillis, portion);
+    if (!replies.isEmpty()) {
+      group.onSeen(consumer, step, key);
+    }
+    Portion rest = new Portion(Math.max(0, portion.entries() - replies.size()), portion.bytes());
+    deliver(step, key, rest).forEach(entry -> replies.add(IdleEntries.shown(step, entry, 0, 0)));
+    return replies;
+  }
+
   /** Writes nothing if there is nothing new, so that those who wait do not wake each other. */
-  private List<Reply> deliver(Step step, int key) {
+  private List<Entry> deliver(Step step, int key, Portion portion) {
     Group group = group(step, key);
     Backlog backlog = group.backlog();
-    List<Entry> entries = backlog.first(Portion.toRead(step, count));
-    if (entries.isEmpty()) {
-      return List.of();
-    }
+    List<Entry> entries = backlog.first(portion);
     if (backlog.size() > entries.size()) {
       step.onBacklog(key);
+    }
+    if (entries.isEmpty()) {
+      return List.of();
     }
     byte[] consumer = argv[groupAt + 1];
     group.store(backlog.after(entries));
@@ -188,7 +231,7 @@ final class StreamRead implements Action {
       group.pending().expect(ids);
       ids.forEach(id -> group.pending().put(new Pending(id, consumer, step.nowMillis(), 1)));
     }
-    return entries.stream().map(entry -> entry.shown(step.execution())).toList();
+    return entries;
   }
 
   private List<Reply> deliverAgain(Step step, int key, StreamId after) {

@@ -28,13 +28,17 @@ final class TrimOptions {
   private boolean isApproximate;
   private long limit = NOT_GIVEN;
   private boolean makesStream = true;
+  private @Nullable ReferencePolicy policy;
 
   /** Reads up to the first word that is no option; {@link #check} is still to be called. */
   TrimOptions(byte[][] argv, boolean isAdding) throws ReplyException {
     this.argv = argv;
     for (; end < argv.length; end++) {
       boolean hasMore = end + 1 < argv.length;
-      if (hasMore && Args.is(argv[end], "maxlen")) {
+      ReferencePolicy named = Args.constant(ReferencePolicy.values(), argv[end]);
+      if (named != null && policy == null) {
+        policy = named;
+      } else if (hasMore && Args.is(argv[end], "maxlen")) {
         maxLength = Arguments.integer(threshold());
         Replies.require(maxLength >= 0, "The MAXLEN argument must be >= 0.");
       } else if (hasMore && Args.is(argv[end], "minid")) {
@@ -84,14 +88,26 @@ final class TrimOptions {
     return makesStream;
   }
 
-  /** The entries that are to go. */
+  ReferencePolicy policy() {
+    return policy == null ? ReferencePolicy.KEEPREF : policy;
+  }
+
+  /** The entries that may go in place of a {@link #surplus} that ACKED keeps. */
+  Ranks candidates(StreamKey stream) {
+    return minId == null ? stream.all() : stream.all().first(stream.rank(minId));
+  }
+
+  /** The entries that are to go. As in Redis, only KEEPREF rounds down to whole nodes. */
   Ranks surplus(StreamKey stream, EncodingLimits limits) {
     long count = 0;
     if (trims()) {
       count = minId != null ? stream.rank(minId) : Math.max(0, stream.length() - maxLength);
       count = Math.min(count, limit(limits));
     }
-    if (isApproximate && count > 0 && count < stream.length()) {
+    if (isApproximate
+        && policy() == ReferencePolicy.KEEPREF
+        && count > 0
+        && count < stream.length()) {
       count = stream.rank(new Entry(stream.all().order().at(count)).node());
     }
     return stream.all().first(count);

@@ -15,7 +15,9 @@ import io.cartwheel.resp.command.update.DeleteUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 
-/** DELEX and DIGEST. The same conditions of SET are read by {@link SetOptions}. */
+/**
+ * DELEX, Valkey's DELIFEQ, and DIGEST. The same conditions of SET are read by {@link SetOptions}.
+ */
 final class ComparingCommands {
   private static final Reply.Error BAD_CONDITION =
       Reply.err("Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
@@ -33,6 +35,12 @@ final class ComparingCommands {
             .build(
                 "Deletes a key if its value is as expected, or just what a token's reader saw.",
                 ComparingCommands::delex),
+        command("delifeq", 3, "string", "9.0.0")
+            .flags("write", "fast")
+            .key("RM", "delete")
+            .complexity("O(N), N the length of the value")
+            .arguments("key value")
+            .build("Deletes a key if it has this value.", ComparingCommands::delifeq),
         command("digest", 2, "string", "8.4.0")
             .flags("readonly", "fast")
             .key("RO", "access")
@@ -48,6 +56,11 @@ final class ComparingCommands {
                                 value == null
                                     ? Reply.NULL
                                     : new Reply.Bulk(ValueCondition.digest(value.value()))))));
+  }
+
+  private static Plan delifeq(Call call) {
+    ValueCondition equal = new ValueCondition(ValueCondition.Kind.IFEQ, call.arg(2));
+    return new Plan.Write(call.key(), new DeleteIfUpdate(equal, true));
   }
 
   private static Plan delex(Call call) throws ReplyException {

@@ -11,21 +11,27 @@ import io.cartwheel.resp.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DELEX with IFEQ, IFNE, IFDEQ or IFDNE. Answers 1 if the value met the condition and is deleted,
- * else 0.
+ * DELEX with IFEQ, IFNE, IFDEQ or IFDNE, and DELIFEQ. Answers 1 if the value met the condition and
+ * is deleted, else 0.
+ *
+ * @param isDelifeq DELIFEQ has another error for a key that is no string
  */
-public record DeleteIfUpdate(ValueCondition condition) implements KeyUpdate {
+public record DeleteIfUpdate(ValueCondition condition, boolean isDelifeq) implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(35, DeleteIfUpdate::read);
 
   private static final Reply.Error NO_STRING =
       Reply.err("Key should be of string type if conditions are specified");
+
+  public DeleteIfUpdate(ValueCondition condition) {
+    this(condition, false);
+  }
 
   @Override
   public Outcome decide(@Nullable Sibling current, long nowMillis) {
     if (current == null) {
       return Outcome.reply(Reply.ZERO);
     } else if (StringValue.wrongType(current) != null) {
-      return Outcome.reply(NO_STRING);
+      return Outcome.reply(isDelifeq ? KeyUpdate.WRONG_TYPE : NO_STRING);
     }
     try {
       return condition.isMetBy(current)
@@ -38,12 +44,12 @@ public record DeleteIfUpdate(ValueCondition condition) implements KeyUpdate {
 
   @Override
   public byte[] encode() {
-    ByteWriter out = OPCODE.begin(condition.encodedBytes());
+    ByteWriter out = OPCODE.begin(condition.encodedBytes() + 1);
     condition.write(out);
-    return out.finish();
+    return out.writeBoolean(isDelifeq).finish();
   }
 
   private static DeleteIfUpdate read(ByteReader in) {
-    return new DeleteIfUpdate(ValueCondition.read(in));
+    return new DeleteIfUpdate(ValueCondition.read(in), in.readBoolean());
   }
 }

@@ -14,9 +14,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The words after {@code SET key value} and {@code GETEX key}. They are read in Redis's way: in any
- * order, an option may be repeated, and whatever does not go with those before it is a syntax
- * error.
+ * The words after {@code SET key value}, {@code GETEX key} and MSETEX's pairs. They are read in
+ * Redis's way: in any order, an option may be repeated, and whatever does not go with those before
+ * it is a syntax error.
  */
 final class SetOptions {
   int flags;
@@ -37,6 +37,18 @@ final class SetOptions {
       at += options.wordsTaken(call, at, SetOptions::takesFlag, true);
     }
     if (options.token != null && (options.flags != 0 || options.condition != null)) {
+      throw new ReplyException(Arguments.SYNTAX_ERROR);
+    }
+    return options;
+  }
+
+  static SetOptions ofMsetex(Call call, int from) throws ReplyException {
+    SetOptions options = new SetOptions();
+    int at = from;
+    while (at < call.argc()) {
+      at += options.wordsTaken(call, at, SetOptions::takesFlag, false);
+    }
+    if (options.has(GET)) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
     return options;

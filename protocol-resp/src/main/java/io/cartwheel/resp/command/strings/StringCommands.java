@@ -13,6 +13,7 @@ public final class StringCommands {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ReadCommands.specs());
     all.addAll(SetCommands.specs());
+    all.add(MsetexCommand.spec());
     all.addAll(ChangeCommands.specs());
     all.addAll(LcsCommand.specs());
     all.addAll(ComparingCommands.specs());
@@ -26,6 +27,7 @@ public final class StringCommands {
         SetIfUpdate.OPCODE,
         DeleteIfUpdate.OPCODE,
         SetAllUpdate.OPCODE,
+        SetEachUpdate.OPCODE,
         GetDeleteUpdate.OPCODE,
         GetExpireUpdate.OPCODE,
         AppendUpdate.OPCODE,

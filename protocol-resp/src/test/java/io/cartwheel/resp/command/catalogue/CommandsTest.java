@@ -32,6 +32,7 @@ class CommandsTest {
           "client|no-touch",
           "cluster|myshardid",
           "delex",
+          "delifeq",
           "digest",
           "hexpire",
           "hexpireat",
@@ -45,7 +46,10 @@ class CommandsTest {
           "hpttl",
           "hsetex",
           "httl",
-          "waitaof");
+          "msetex",
+          "waitaof",
+          "xackdel",
+          "xdelex");
 
   /** PFCOUNT stores nothing here, and the flags of BITFIELD do not vary. */
   private static final Set<String> OTHER_KEY_FLAGS = Set.of("pfcount", "bitfield");

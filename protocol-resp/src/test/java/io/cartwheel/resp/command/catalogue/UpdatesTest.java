@@ -32,6 +32,7 @@ import io.cartwheel.resp.command.strings.GetExpireUpdate;
 import io.cartwheel.resp.command.strings.IncrementFloatUpdate;
 import io.cartwheel.resp.command.strings.IncrementUpdate;
 import io.cartwheel.resp.command.strings.SetAllUpdate;
+import io.cartwheel.resp.command.strings.SetEachUpdate;
 import io.cartwheel.resp.command.strings.SetIfUpdate;
 import io.cartwheel.resp.command.strings.SetRangeUpdate;
 import io.cartwheel.resp.command.strings.SetUpdate;
@@ -94,7 +95,8 @@ class UpdatesTest {
         new SetIfUpdate(
             new ValueCondition(ValueCondition.Kind.IFNE, VALUE),
             new SetUpdate(SetUpdate.GET, 5000, VALUE)),
-        new DeleteIfUpdate(new ValueCondition(ValueCondition.Kind.IFEQ, VALUE)));
+        new DeleteIfUpdate(new ValueCondition(ValueCondition.Kind.IFEQ, VALUE)),
+        new SetEachUpdate(List.of(new SetUpdate(SetUpdate.IF_EXISTS, 5000, VALUE))));
   }
 
   private static Reading reading(String value) {
@@ -170,7 +172,8 @@ class UpdatesTest {
             + " 6=SetRangeUpdate, 7=IncrementUpdate, 8=IncrementFloatUpdate, 9=ExpireUpdate,"
             + " 10=PersistUpdate, 11=SetAllUpdate, 12=CopyUpdate, 13=RenameUpdate,"
             + " 14=RestoreUpdate, 30=FieldsUpdate, 31=CombineBitsUpdate,"
-            + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate}",
+            + " 32=ObserveUpdate, 33=MergeUpdate, 34=SetIfUpdate, 35=DeleteIfUpdate,"
+            + " 54=SetEachUpdate}",
         codes.toString());
     List<Opcode> twice = List.of(SetUpdate.OPCODE, SetUpdate.OPCODE);
     assertThrows(IllegalArgumentException.class, () -> new Updates(twice));
