@@ -95,6 +95,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.reap..")
         .layer("bus")
         .definedBy("io.cartwheel.cluster.bus..")
+        .layer("system")
+        .definedBy("io.cartwheel.cluster.system..")
         .layer("node")
         .definedBy("io.cartwheel.cluster.node..")
         .whereLayer("node")
@@ -107,17 +109,27 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("bus")
         .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("system")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "bus", "node")
+        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "bus", "node")
+        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "bus", "system", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers(
-            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "bus", "node")
+            "coordinate",
+            "replica",
+            "membership",
+            "handoff",
+            "antientropy",
+            "reap",
+            "bus",
+            "system",
+            "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
             "transport",
@@ -130,6 +142,7 @@ class LayersTest {
             "antientropy",
             "reap",
             "bus",
+            "system",
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(

@@ -121,6 +121,7 @@ final class Server implements AutoCloseable {
               new Backend(
                   node.coordinator(),
                   node.notices(),
+                  node.system(),
                   node.ring(),
                   config(settings, file, files),
                   facts,

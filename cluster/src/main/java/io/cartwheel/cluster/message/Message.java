@@ -6,6 +6,8 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.DotRange;
+import io.cartwheel.cluster.version.NamedValue;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
@@ -28,6 +30,8 @@ public sealed interface Message
         Message.RandomKey,
         Message.Checkpoint,
         Message.Notify,
+        Message.SystemPull,
+        Message.SystemPush,
         Message.CompareRoots {
   int SHARD_BITS = 10;
 
@@ -519,6 +523,36 @@ public sealed interface Message
 
   /** The sender will tell. */
   record Tracked(long id) implements Reply {}
+
+  /**
+   * Asks for the values of the receiver's system database whose dots a vector does not cover.
+   *
+   * @param isFirst whether it asks for the first page; {@code known} is then the sender's version
+   */
+  record SystemPull(long id, boolean isFirst, VersionVector known) implements Message {}
+
+  /**
+   * The next of those values.
+   *
+   * @param version of the sender's copy
+   * @param removed in the last page: the dots that the version covers and no value has. Empty if
+   *     the asker's version covers the sender's
+   */
+  record SystemPage(
+      long id,
+      VersionVector version,
+      List<NamedValue> values,
+      boolean isLast,
+      List<DotRange> removed)
+      implements Reply {}
+
+  /**
+   * Asks the receiver to pull this version of the system database if it lacks it, and to store it.
+   */
+  record SystemPush(long id, VersionVector version) implements Message {}
+
+  /** That version is on the sender's disk. */
+  record SystemStored(long id) implements Reply {}
 
   /**
    * Asks in which of these partitions the receiver's hash tree has a different root.

@@ -38,6 +38,7 @@ public final class MessageCodec {
               NodeFormats.ALL,
               ExchangeFormats.ALL,
               ClusterEventFormats.ALL,
+              SystemFormats.ALL,
               ElementFormats.ALL)
           .flatMap(List::stream)
           .toList();

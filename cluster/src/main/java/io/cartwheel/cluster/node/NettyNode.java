@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.transport.Completion;
@@ -233,6 +234,11 @@ public final class NettyNode implements AutoCloseable {
         settings.partitions(),
         shared,
         secret == null || secret.isEmpty() ? null : secret);
+  }
+
+  /** As {@link Node#system}. */
+  public SystemDatabase system() {
+    return node.system();
   }
 
   /** As {@link Node#notices}. */

@@ -18,6 +18,7 @@ import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.reap.ExpiryShard;
@@ -31,8 +32,10 @@ import io.cartwheel.cluster.replica.rows.disk.FreeSpace;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.replica.rows.disk.Reclaimer;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -42,6 +45,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
 import io.cartwheel.cluster.version.HybridClock;
@@ -52,6 +56,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +93,7 @@ public final class Node {
   private final Handoff handoff;
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
+  private final SystemReplica system;
   private final NodeBus notices;
   private final ServingCoordinator coordinator;
   private final Member self;
@@ -193,6 +199,7 @@ public final class Node {
             antiEntropy,
             reclaimer::compact);
     this.checkpoints = new Checkpoints(all.get(0), settings.timeouts().request());
+    this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
     List<List<ShardService>> parts = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       parts.add(
@@ -209,6 +216,8 @@ public final class Node {
               notices.part(i),
               checkpoints.part()));
     }
+    // The first shard gets the messages that name no partition.
+    parts.set(0, Stream.concat(parts.get(0).stream(), Stream.of(system)).toList());
     this.shards = new Shards(all, parts);
     this.coordinator =
         new ServingCoordinator(
@@ -229,6 +238,11 @@ public final class Node {
   /** Whether any member, this node among them, holds rows of a partition for others. */
   private IntPredicate isAnyHandingOn(HeldForOthers own) {
     return partition -> own.isHandingOn(partition) || membership.isAnyPeerHandingOn(partition);
+  }
+
+  private List<NodeName> memberNames() {
+    MembershipView view = membership.view();
+    return view.table() == null ? List.of() : view.members().stream().map(Member::name).toList();
   }
 
   private long clockAheadMillis() {
@@ -363,6 +377,11 @@ public final class Node {
   /** What a front end tells and hears; safe for all threads. */
   public ClusterBus notices() {
     return notices;
+  }
+
+  /** What every node holds for the front end; safe for all threads. */
+  public SystemDatabase system() {
+    return system;
   }
 
   /** The copies of what this node and others store. */

@@ -21,13 +21,17 @@ import io.cartwheel.cluster.reap.ReapPorts;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
+import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.version.DotAllocator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /** Makes the parts of a node's shards that work on the rows of its replica. */
 record ShardAssembly(
@@ -91,6 +95,17 @@ record ShardAssembly(
         shards,
         replica,
         metrics);
+  }
+
+  SystemReplica system(SystemTable table, Supplier<List<NodeName>> members) {
+    return new SystemReplica(
+        shards.get(0),
+        table,
+        members,
+        new SystemReplica.Settings(
+            settings.timeouts().request(),
+            settings.timeouts().replica(),
+            settings.limits().maxValueSizeBytes()));
   }
 
   List<HandoffShard> handoffs(HintBudget budget) {

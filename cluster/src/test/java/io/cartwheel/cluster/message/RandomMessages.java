@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -8,8 +9,10 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.DotRange;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.NamedValue;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -124,15 +127,23 @@ final class RandomMessages {
     } else if (type == boolean.class) {
       return random.nextBoolean();
     } else if (type == Key.class) {
-      return new Key(bytes(random.nextInt(300)));
+      return key();
     } else if (type == byte[].class && List.of("from", "to", "until").contains(name)) {
       return bytes(1 + random.nextInt(30));
     } else if (type == byte[].class) {
       // A key that was not found is the only component that may be missing.
       return name.equals("key") && random.nextInt(8) == 0 ? bytes(0) : bytes(random.nextInt(300));
     } else if (type == EntryId.class) {
-      byte[] key = bytes(random.nextInt(300));
-      return random.nextBoolean() ? new Key(key) : new ElementId(key, bytes(1 + random.nextInt(3)));
+      return random.nextBoolean() ? key() : ElementId.of(key(), bytes(1 + random.nextInt(100)));
+    } else if (type == NamedValue.class) {
+      Dot dot = new Dot(random.nextLong(), 1 + random.nextInt(1000));
+      return new NamedValue(
+          dot,
+          random.nextLong() >>> 1,
+          "n\u00e4me",
+          random.nextBoolean() ? null : bytes(random.nextInt(100)));
+    } else if (type == DotRange.class) {
+      return new DotRange(random.nextLong(), 1 + random.nextInt(9), 9 + random.nextInt(1000));
     } else if (type == StorageKey.class) {
       return new StorageKey(bytes(Long.BYTES + random.nextInt(30)));
     } else if (type == Row.class) {
@@ -166,6 +177,11 @@ final class RandomMessages {
       return record(known);
     }
     throw new AssertionError("teach this test to make a " + type);
+  }
+
+  private Key key() {
+    int database = random.nextBoolean() ? 0 : random.nextInt(Database.SYSTEM + 1);
+    return new Key(database, bytes(random.nextInt(300)));
   }
 
   private byte[] bytes(int length) {

@@ -1,10 +1,9 @@
 package io.cartwheel.resp.command;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +43,7 @@ public final class RecentlyUsed<V> {
     sizeBytes = 0;
   }
 
-  synchronized Set<String> names() {
-    return new HashSet<>(values.keySet());
-  }
-
-  synchronized long sizeBytes() {
-    return sizeBytes;
+  synchronized Map<String, V> snapshot() {
+    return new HashMap<>(values);
   }
 }

@@ -9,9 +9,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -29,16 +27,12 @@ public final class PushRouter implements ClusterBus.Listener {
   /** Of a longer prefix, owners get the beginning. */
   private static final int MAX_PREFIX_BYTES = 256;
 
-  /** What is published on this shard channel is for the nodes themselves. */
-  private static final byte[] OF_NODES = "__cartwheel__:nodes".getBytes(ISO_8859_1);
-
   private final ClusterBus notices;
   private final Supplier<EventFilter> filter;
   private final LongFunction<@Nullable Receiver> connections;
   private final Channels channels = new Channels();
   private final Trackers trackers;
   private final WaitQueues waitQueues = new WaitQueues(InstantSource.system());
-  private volatile Consumer<byte[]> nodeListener = payload -> {};
 
   /**
    * @param filter the present value of notify-keyspace-events
@@ -98,16 +92,6 @@ public final class PushRouter implements ClusterBus.Listener {
     notices.want(filter.get().events(), prefixes, done);
   }
 
-  /** Sets who hears what {@link #tellNodes} says. A client can say anything there, too. */
-  public void listenToNodes(Consumer<byte[]> listener) {
-    nodeListener = listener;
-  }
-
-  /** Tells all nodes that can be reached, this one too; then runs {@code done}, on any loop. */
-  public void tellNodes(byte[] payload, Runnable done) {
-    notices.publish(OF_NODES, payload, true, reached -> done.run());
-  }
-
   /** A client of this node has read a key that does not exist. */
   public void onMiss(Key key) {
     notices.raise(key, KeyEvent.KEYMISS.number());
@@ -115,10 +99,7 @@ public final class PushRouter implements ClusterBus.Listener {
 
   @Override
   public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
-    if (sharded && Arrays.equals(channel, OF_NODES)) {
-      nodeListener.accept(payload);
-      return 0;
-    }
+
     return channels.deliver(channel, payload, sharded, receiver -> true);
   }
 

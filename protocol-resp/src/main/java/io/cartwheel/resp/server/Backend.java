@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
@@ -14,6 +15,7 @@ import io.cartwheel.resp.command.ServerFacts;
  *
  * @param coordinator reads and writes keys
  * @param notices what nodes tell each other for their clients
+ * @param system what every node holds
  * @param ring who owns what
  * @param config the settings that concern clients
  * @param facts what INFO says of the process
@@ -24,6 +26,7 @@ import io.cartwheel.resp.command.ServerFacts;
 public record Backend(
     Coordinator coordinator,
     ClusterBus notices,
+    SystemDatabase system,
     RingView ring,
     ServerConfig config,
     ServerFacts facts,

@@ -62,7 +62,7 @@ public final class FrontEnd {
             config::keyspaceEvents,
             () -> budget.maxBytes() / TRACKED_SHARE,
             registry::client);
-    ScriptCache scripts = ScriptCache.at(router);
+    ScriptCache scripts = ScriptCache.of(backend.system(), backend.clock());
     router.start();
     this.services =
         new NodeServices(

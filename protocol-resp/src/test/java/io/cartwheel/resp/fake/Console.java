@@ -244,7 +244,7 @@ public final class Console implements Services {
     return new PushRouter(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
   }
 
-  private final ScriptCache scripts = ScriptCache.at(switchboard());
+  private final ScriptCache scripts = ScriptCache.of(new LocalSystemDatabase(), clock);
 
   @Override
   public ScriptCache scripts() {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** Settings that a test changes as it goes. */
 public class FakeConfig implements ServerConfig {
-  private static final EventFilter NO_EVENTS = new EventFilter("");
+  public volatile EventFilter keyspaceEvents = new EventFilter("");
   public volatile String password;
   public volatile long maxValueSizeBytes = 1 << 20;
   public volatile long protoMaxBulkLenBytes = 4 << 20;
@@ -141,6 +141,6 @@ public class FakeConfig implements ServerConfig {
 
   @Override
   public EventFilter keyspaceEvents() {
-    return NO_EVENTS;
+    return keyspaceEvents;
   }
 }

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.fake.Console;
+import io.cartwheel.resp.push.EventFilter;
+import io.cartwheel.resp.push.KeyEvent;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,6 +144,29 @@ class DatabasesTest {
       expect("GET k", "$-1");
       assertTrue(monitor.line().contains(" [7 "));
     }
+  }
+
+  @Test
+  void notifications_carryTheDatabase_andNeverTellOfTheSystemOne() throws IOException {
+    server.config.keyspaceEvents = new EventFilter("KEg");
+    expect("PSUBSCRIBE __key*", "*3 $10 psubscribe $6 __key* :1");
+
+    server.notices.raise(new Key(Database.SYSTEM, new byte[] {'s'}), KeyEvent.DEL.number());
+    server.notices.raise(new Key(5, new byte[] {'k'}), KeyEvent.MOVE_TO.number());
+
+    assertTrue(client.reply().endsWith("__keyspace@5__:k $7 move_to"));
+    assertTrue(client.reply().endsWith("__keyevent@5__:move_to $1 k"));
+  }
+
+  @Test
+  void broadcastTracking_neverTellsOfTheSystemDatabase() throws IOException {
+    client.ask("HELLO", "3");
+    expect("CLIENT TRACKING ON BCAST", "+OK");
+
+    server.notices.listener.onChanged(new Key(Database.SYSTEM, new byte[] {'s'}), null);
+    server.notices.listener.onChanged(new Key(5, new byte[] {'k'}), null);
+
+    client.expect(">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n");
   }
 
   @Test

@@ -2,17 +2,12 @@ package io.cartwheel.resp.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.command.CommandSpec;
-import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.catalogue.Commands;
-import io.cartwheel.resp.fake.Console;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -237,15 +232,15 @@ return f(198)
   }
 
   @Test
-  void scriptsBetweenNodes_areNotOverheard() throws IOException {
+  void noChannel_isReserved() throws IOException {
+    String sha = client.ask("SCRIPT", "LOAD", "return 1").split(" ", -1)[1];
     try (RawClient listener = server.client()) {
       listener.ask("SSUBSCRIBE", "__cartwheel__:nodes");
-      listener.ask("PSUBSCRIBE", "*");
 
-      String sha = client.ask("SCRIPT", "LOAD", "return 1").split(" ", -1)[1];
+      assertEquals(":1", client.ask("SPUBLISH", "__cartwheel__:nodes", "F"));
 
+      assertTrue(listener.reply().endsWith("$1 F"));
       assertEquals(":1", client.ask("EVALSHA", sha, "0"));
-      assertEquals("*2 $4 pong $0 ", listener.ask("PING"));
     }
   }
 
@@ -265,19 +260,6 @@ return f(198)
             .startsWith(
                 "-ERR Error compiling script (new function): user_script:2: unexpected symbol"));
     assertTrue(eval("return " + "(".repeat(5_000)).startsWith("-ERR Error compiling script"));
-  }
-
-  @Test
-  void manyScripts_driveOutEachOther_butNoneThatWasLoaded() {
-    ScriptCache cache = new Console().scripts();
-    byte[] body = new byte[100_000];
-    cache.load(body, () -> {});
-
-    IntStream.range(0, 100).forEach(i -> cache.remember("sha" + i, body));
-
-    assertNull(cache.find("sha0"));
-    assertNotNull(cache.find("sha99"));
-    assertNotNull(cache.find(ScriptCache.sha1(body)));
   }
 
   private String eval(String script) throws IOException {

@@ -19,6 +19,7 @@ import io.cartwheel.resp.fake.FakeProcess;
 import io.cartwheel.resp.fake.FixedRing;
 import io.cartwheel.resp.fake.InMemoryCoordinator;
 import io.cartwheel.resp.fake.LocalNotices;
+import io.cartwheel.resp.fake.LocalSystemDatabase;
 import io.cartwheel.resp.fake.PartlyFailing;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.flow.ServerLimits;
@@ -53,6 +54,7 @@ final class TestServer implements AutoCloseable {
   final AtomicReference<Throwable> broken = new AtomicReference<>();
   final NettyLoops loops;
   final LocalNotices notices = new LocalNotices();
+  final LocalSystemDatabase system = new LocalSystemDatabase();
   final RespServer server;
   final InetSocketAddress address;
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();
@@ -81,6 +83,7 @@ final class TestServer implements AutoCloseable {
             new Backend(
                 faults,
                 notices,
+                system,
                 ring,
                 config,
                 new ServerFacts(

@@ -147,6 +147,7 @@ final class SimulatedNode {
         new Backend(
             node.coordinator(),
             node.notices(),
+            node.system(),
             node.ring(),
             new FakeConfig(),
             facts,

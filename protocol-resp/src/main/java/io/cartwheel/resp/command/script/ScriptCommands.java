@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.OneSlot;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;
@@ -42,10 +43,10 @@ public final class ScriptCommands {
     ScriptCommands commands = new ScriptCommands(table);
     return List.of(
         commands.evaluating("eval", "Runs a Lua script on keys of one slot, in one step."),
-        commands.evaluating("evalsha", "Runs a script that this node knows."),
+        commands.evaluating("evalsha", "Runs a script that the cluster knows."),
         commands.evaluating("eval_ro", "Runs a Lua script that only reads."),
         commands.evaluating(
-            "evalsha_ro", "Runs a script that this node knows, and that only reads."),
+            "evalsha_ro", "Runs a script that the cluster knows, and that only reads."),
         CommandSpec.command("script", -2, "scripting", "2.6.0")
             .subcommands(commands.subcommands())
             .build("Keeps scripts for EVALSHA.", null));
@@ -98,13 +99,13 @@ public final class ScriptCommands {
             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
             .complexity("O(N), N the length of the script")
             .arguments("script")
-            .build("Gives a script to all nodes.", this::load),
+            .build("Stores a script at all nodes.", this::load),
         subcommand("exists", -3)
             .flags("noscript")
             .tips("request_policy:all_shards", "response_policy:agg_logical_and")
             .complexity("O(N), N the number of names")
             .arguments("sha1 [sha1 ...]")
-            .build("Tells which scripts this node knows.", Handler.local(ScriptCommands::exists)),
+            .build("Tells which scripts the cluster knows.", Handler.local(ScriptCommands::exists)),
         subcommand("flush", -2)
             .flags("noscript")
             .order(Order.SCRIPT)
@@ -126,7 +127,7 @@ public final class ScriptCommands {
                 Help.of(
                     "SCRIPT",
                     "EXISTS <sha1> [<sha1> ...]",
-                    "Tell which of these scripts this node knows.",
+                    "Tell which of these scripts the cluster knows.",
                     "FLUSH [ASYNC|SYNC]",
                     "Have all nodes forget their scripts.",
                     "KILL",
@@ -165,8 +166,28 @@ public final class ScriptCommands {
     return Evaluation.plan(call, new ScriptUpdate(engine, script, false));
   }
 
+  /**
+   * Whether a call names a script about which this node should ask the others before it answers.
+   */
+  public static boolean namesUncertainScript(Call call) {
+    return switch (call.name()) {
+      case "evalsha", "evalsha_ro" -> isUncertain(call, call.arg(1));
+      case "script|exists" ->
+          Stream.of(call.argv()).skip(2).anyMatch(name -> isUncertain(call, name));
+      default -> false;
+    };
+  }
+
+  private static boolean isUncertain(Call call, byte[] name) {
+    return name.length == SHA_BYTES && !call.services().scripts().isCertainOf(shaOf(name));
+  }
+
+  private static String shaOf(byte[] name) {
+    return Args.text(name, SHA_BYTES + 1).toLowerCase(Locale.ROOT);
+  }
+
   private static @Nullable Source known(Call call, byte[] name) {
-    String sha = Args.text(name, SHA_BYTES + 1).toLowerCase(Locale.ROOT);
+    String sha = shaOf(name);
     byte[] body = call.services().scripts().find(sha);
     return body == null ? null : new Source(sha, body);
   }
@@ -185,7 +206,7 @@ public final class ScriptCommands {
         done ->
             call.services()
                 .scripts()
-                .load(source.body(), () -> done.accept(Reply.bulk(source.sha()))));
+                .load(source.sha(), source.body(), () -> done.accept(Reply.bulk(source.sha()))));
   }
 
   private static Reply exists(Call call) {
@@ -200,7 +221,13 @@ public final class ScriptCommands {
     boolean hasMode =
         call.argc() == 3 && (Args.is(call.arg(2), "sync") || Args.is(call.arg(2), "async"));
     return call.argc() == 2 || hasMode
-        ? new Plan.Task(done -> call.services().scripts().flush(() -> done.accept(Reply.OK)))
+        ? new Plan.Task(
+            done ->
+                call.services()
+                    .scripts()
+                    .flush(
+                        failure ->
+                            done.accept(failure == null ? Reply.OK : Failures.reply(failure))))
         : Plan.answering(Reply.err("SCRIPT FLUSH only support SYNC|ASYNC option"));
   }
 }

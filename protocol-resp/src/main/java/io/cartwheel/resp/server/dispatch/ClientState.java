@@ -166,6 +166,17 @@ public final class ClientState implements Client, Receiver {
     }
   }
 
+  /** Runs a task on the connection's loop, after which its commands may go on. From any thread. */
+  void resume(Runnable task) {
+    connection
+        .loop()
+        .execute(
+            () -> {
+              task.run();
+              connection.await();
+            });
+  }
+
   @Override
   public String name() {
     return name;

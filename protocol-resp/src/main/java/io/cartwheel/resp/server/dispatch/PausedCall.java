@@ -8,9 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command of one client that waits for the end of a {@link Pause}, or for earlier commands that
- * it must not overtake, and with it everything that the client has sent after it. On the session's
- * loop.
+ * The command of one client that waits for the end of a {@link Pause}, for earlier commands that it
+ * must not overtake, or for a script that other nodes may know, and with it everything that the
+ * client has sent after it. On the session's loop.
  */
 public final class PausedCall {
   /**
@@ -26,6 +26,7 @@ public final class PausedCall {
   private final CommandOrder order;
   private final ClientState client;
   private @Nullable PendingCall call;
+  private boolean awaitsScript;
 
   PausedCall(Pause pause, ClientState client, CommandOrder order) {
     this.order = order;
@@ -40,11 +41,17 @@ public final class PausedCall {
    */
   boolean keep(PendingCall next, boolean followsReads) {
     boolean isEarly = followsReads && next.spec().order() == Order.READING;
-    if (!isEarly && !isHeld(next) && !wouldOvertake(next)) {
+    Order kind = next.spec().order();
+    awaitsScript =
+        (kind == Order.SCRIPT || kind == Order.LOCAL) && ScriptCommands.namesUncertainScript(next);
+    if (!isEarly && !awaitsScript && !isHeld(next) && !wouldOvertake(next)) {
       return false;
     }
     call = next;
     client.blocked(isHeld(next));
+    if (awaitsScript) {
+      next.services().scripts().refresh(() -> client.resume(() -> awaitsScript = false));
+    }
     return true;
   }
 
@@ -79,7 +86,7 @@ public final class PausedCall {
   /** The command, if it need not wait any longer, else null. */
   @Nullable PendingCall release() {
     PendingCall next = call;
-    if (next == null || isHeld(next) || wouldOvertake(next)) {
+    if (next == null || awaitsScript || isHeld(next) || wouldOvertake(next)) {
       return null;
     }
     drop();

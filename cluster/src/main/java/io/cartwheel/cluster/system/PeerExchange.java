@@ -1,0 +1,159 @@
+package io.cartwheel.cluster.system;
+
+import static io.cartwheel.cluster.system.SystemState.covers;
+
+import io.cartwheel.cluster.message.Message.SystemPage;
+import io.cartwheel.cluster.message.Message.SystemPull;
+import io.cartwheel.cluster.message.Message.SystemPush;
+import io.cartwheel.cluster.message.Message.SystemStored;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.NamedValue;
+import io.cartwheel.cluster.version.VersionVector;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchange with one peer, for as long as it stays reachable: after a reconnect, it may have
+ * another disk. On the shard's loop only.
+ */
+final class PeerExchange {
+  /** This node's copy, and what the node wants of all peers. */
+  interface Local {
+    VersionVector version();
+
+    VersionVector storedVersion();
+
+    /** The version that all peers are to store. */
+    VersionVector offeredVersion();
+
+    /** The number of the latest read. It needs a pull from each peer that begins after it. */
+    long latestRead();
+
+    /**
+     * Whether some peer is being pulled from in several pages. Only one may be, to bound memory.
+     */
+    boolean isCollecting();
+
+    void merge(List<NamedValue> values, SystemPage last);
+
+    /** Something has been answered, or has timed out. */
+    void onProgress();
+  }
+
+  private final Shard shard;
+  private final NodeName peer;
+  private final Local local;
+  private final RetriedCall<SystemPage> pull;
+  private final RetriedCall<SystemStored> push;
+
+  /** The values of the pages so far of a pull. */
+  private final List<NamedValue> collected = new ArrayList<>();
+
+  private long answeredRead;
+  private VersionVector storedThere = VersionVector.EMPTY;
+
+  /** The peer's latest push, until it is acknowledged. */
+  private @Nullable SystemPush pushed;
+
+  PeerExchange(Shard shard, NodeName peer, Local local) {
+    this.shard = shard;
+    this.peer = peer;
+    this.local = local;
+    this.pull = new RetriedCall<>(shard, peer, SystemPage.class, this::endPull);
+    this.push = new RetriedCall<>(shard, peer, SystemStored.class, local::onProgress);
+  }
+
+  boolean hasAnswered(long read) {
+    return answeredRead >= read;
+  }
+
+  boolean hasStored(VersionVector version) {
+    return covers(storedThere, version);
+  }
+
+  boolean isCollecting() {
+    return !collected.isEmpty();
+  }
+
+  void onPush(SystemPush message) {
+    pushed = message;
+  }
+
+  /** Sends whatever is due. */
+  void advance() {
+    if (pushed != null && covers(local.storedVersion(), pushed.version())) {
+      shard.send(peer, new SystemStored(pushed.id()));
+      pushed = null;
+    }
+    boolean isBehind = pushed != null && !covers(local.version(), pushed.version());
+    if (!pull.isOpen() && (isBehind || !hasAnswered(local.latestRead())) && !local.isCollecting()) {
+      beginPull();
+    }
+    VersionVector offered = local.offeredVersion();
+    if (!push.isOpen() && !hasStored(offered)) {
+      push.send(
+          id -> new SystemPush(id, offered),
+          stored -> {
+            storedThere = offered;
+            local.onProgress();
+          });
+    }
+  }
+
+  /**
+   * @param read the latest when the pull began
+   * @param cause the peer's push at that time, if any
+   * @param known what need not be sent: this node's version then, and the values collected since
+   * @param seen the peer's version at the page before
+   */
+  private record Cursor(
+      long read, @Nullable SystemPush cause, VersionVector known, VersionVector seen) {}
+
+  private void beginPull() {
+    askForPage(new Cursor(local.latestRead(), pushed, local.version(), VersionVector.EMPTY));
+  }
+
+  private void askForPage(Cursor cursor) {
+    pull.send(
+        id -> new SystemPull(id, collected.isEmpty(), cursor.known), page -> onPage(cursor, page));
+  }
+
+  private void onPage(Cursor cursor, SystemPage page) {
+    // A peer that has restarted meanwhile may hold values again that the earlier pages skipped.
+    boolean isConsistent = covers(page.version(), cursor.seen);
+    if (isConsistent && page.isLast()) {
+      collected.addAll(page.values());
+      local.merge(collected, page);
+      answeredRead = cursor.read;
+      if (pushed != null
+          && pushed.equals(cursor.cause)
+          && !covers(page.version(), pushed.version())) {
+        // The push is from an earlier process, which lost that version; pulling again would not
+        // end.
+        pushed = null;
+      }
+      endPull();
+    } else if (isConsistent && (isCollecting() || !local.isCollecting())) {
+      collected.addAll(page.values());
+      VersionVector known = cursor.known;
+      for (NamedValue value : page.values()) {
+        known = known.join(VersionVector.of(value.dot(), value.time()));
+      }
+      askForPage(new Cursor(cursor.read, cursor.cause, known, page.version()));
+    } else {
+      endPull();
+    }
+  }
+
+  private void endPull() {
+    collected.clear();
+    local.onProgress();
+  }
+
+  void close() {
+    pull.close();
+    push.close();
+  }
+}
