@@ -67,14 +67,22 @@ final class PeerMerges {
     if (asked.passesOver()) {
       inSync.onPassedOver(from, asked.partition());
     }
-    if ((!hints.hasCapacity() || ring.isToGo(ring.self()))
-        && asked.rows().stream().anyMatch(row -> ring.isForeign(row.entry()))) {
+    if (hasForeignRow(asked) && (!hints.hasCapacity() || ring.isToGo(ring.self()))) {
       // A node that cannot store a hint does not take in another's row, nor does one that may be
       // gone before it could hand the row off.
       hints.onRefused();
       return false;
     }
     return true;
+  }
+
+  private boolean hasForeignRow(Merge asked) {
+    for (int i = 0; i < asked.rows().size(); i++) {
+      if (ring.isForeign(asked.rows().get(i).entry())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A merge under way. All its rows are stored in one step and one batch, or none is. */
