@@ -33,6 +33,15 @@ final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** As {@link #start}, with each node's {@link TestNode#sentinelPort} open. */
+  static TestCluster startWithSentinels(int size, String... settings) {
+    TestCluster cluster = prepare(size, settings);
+    cluster.nodes.forEach(
+        node -> node.with("cartwheel.sentinel.port=" + node.sentinelPort()).start());
+    cluster.nodes.forEach(TestNode::awaitServing);
+    return cluster;
+  }
+
   /** As {@link #start}, but starts no process yet. */
   static TestCluster prepare(int size, String... settings) {
     try {

@@ -71,6 +71,11 @@ final class TestNode {
     return port + CLUSTER_PORT_OFFSET;
   }
 
+  /** Open only in a cluster of {@link TestCluster#startWithSentinels}. */
+  int sentinelPort() {
+    return port + 3_000;
+  }
+
   Path dataDirectory() {
     return dataDirectory;
   }
@@ -123,7 +128,11 @@ final class TestNode {
             if (!password.isEmpty()) {
               client.call("AUTH", password);
             }
-            return client.call("CLUSTER", "INFO").contains("cluster_slots_assigned:16384");
+            // A node in standalone mode refuses CLUSTER.
+            String cluster = client.call("CLUSTER", "INFO");
+            return cluster.contains("cluster support disabled")
+                ? client.call("INFO", "ring").matches("(?s).*\npartitions:[1-9].*")
+                : cluster.contains("cluster_slots_assigned:16384");
           } catch (IOException e) {
             return false;
           }

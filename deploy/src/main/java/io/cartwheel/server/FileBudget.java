@@ -48,7 +48,10 @@ record FileBudget(long limit, long reserved) {
             + peers
             + Math.min(HANDSHAKES, limit / 4)
             + settings.engines().openFiles(perEngine(limit))
-            + RespServer.MAX_REFUSALS;
+            + RespServer.MAX_REFUSALS
+            + (settings.number("sentinel.port") == 0
+                ? 0
+                : sentinelClients(limit) + RespServer.MAX_REFUSALS);
     if (reserved >= limit) {
       throw new UserError(
           UserError.ENVIRONMENT,
@@ -61,6 +64,11 @@ record FileBudget(long limit, long reserved) {
   /** How many files a storage engine may keep open, unless its settings say otherwise. */
   static int perEngine(long limit) {
     return (int) Math.max(MIN_ENGINE_FILES, Math.min(MAX_ENGINE_FILES, limit / 8));
+  }
+
+  /** How many clients the Sentinel port may have. A process needs only one connection there. */
+  static int sentinelClients(long limit) {
+    return (int) Math.min(Integer.MAX_VALUE / 2, limit / 8);
   }
 
   int maxClients() {

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -78,7 +79,8 @@ final class NodeConfig implements ServerConfig {
   private static final List<String> KEPT = List.of("masterauth", "masteruser");
 
   /** Never shown. */
-  private static final List<String> SECRET = List.of("cluster.secret", "masterauth", "requirepass");
+  private static final List<String> SECRET =
+      List.of("cluster.secret", "masterauth", "requirepass", "sentinel.password");
 
   /** Redis's names for settings of ours that are read at the start. */
   private static final Map<String, String> READ_AT_START =

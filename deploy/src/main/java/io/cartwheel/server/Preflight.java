@@ -46,6 +46,7 @@ final class Preflight {
     } catch (Io.UnavailableException e) {
       throw unavailable(e);
     }
+    SentinelPort.check(settings);
     List<InetSocketAddress> taken = new ArrayList<>();
     for (String host : settings.hosts("peer")) {
       probe("peers at", new InetSocketAddress(host, settings.peerPort()), "", taken);
@@ -56,6 +57,10 @@ final class Preflight {
         // Nobody may have set this port, so an error says where it comes from.
         String advice = " with cartwheel.resp.cluster-port, 0 for none";
         probe("clients on", new InetSocketAddress(host, settings.clusterPort()), advice, taken);
+      }
+      if (settings.number("sentinel.port") != 0) {
+        probe(
+            "clients on", new InetSocketAddress(host, settings.number("sentinel.port")), "", taken);
       }
     }
     checkSecret(settings, data);

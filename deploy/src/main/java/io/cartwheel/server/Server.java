@@ -8,7 +8,9 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
+import io.cartwheel.resp.sentinel.SentinelServer;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
@@ -21,9 +23,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +41,13 @@ final class Server implements AutoCloseable {
 
   private final NettyNode node;
   private final RespServer resp;
+  private final @Nullable SentinelServer sentinel;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private Server(NettyNode node, RespServer resp) {
+  private Server(NettyNode node, RespServer resp, @Nullable SentinelServer sentinel) {
     this.node = node;
     this.resp = resp;
+    this.sentinel = sentinel;
   }
 
   /**
@@ -111,7 +117,8 @@ final class Server implements AutoCloseable {
               file,
               settings.loops(),
               node.loops().io().text(),
-              Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+              Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
+              ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
       ServerProcess process =
           new ServerProcess(
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
@@ -139,7 +146,8 @@ final class Server implements AutoCloseable {
           settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       node.whenReady(() -> log.info("serving"));
-      return new Server(node, resp);
+      return new Server(
+          node, resp, SentinelPort.open(settings, resp.backend(), node.loops(), files));
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
@@ -181,6 +189,9 @@ final class Server implements AutoCloseable {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       log.info("stopping");
+      if (sentinel != null) {
+        sentinel.close();
+      }
       resp.close();
       node.close();
       log.info("stopped");

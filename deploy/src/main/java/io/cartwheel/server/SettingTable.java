@@ -91,6 +91,27 @@ final class SettingTable {
               "",
               "host:port advertised to Redis Cluster clients; resp.announce's host and"
                   + " resp.cluster-port if empty"),
+          new Setting(
+              "resp.mode",
+              CHOICE,
+              "cluster",
+              0,
+              0,
+              List.of("cluster", "standalone"),
+              false,
+              "which kind of Redis resp.port presents in INFO, HELLO and CLUSTER"),
+          number("sentinel.port", 0, 0, 65535, "port for clients of Redis Sentinel; 0 for none"),
+          text(
+              "sentinel.announce",
+              "",
+              "host:port advertised to Sentinel clients; resp.announce's host and sentinel.port if empty"),
+          text(
+              "sentinel.master-name",
+              "mymaster",
+              "name by which Sentinel clients ask for the master"),
+          secret(
+              "sentinel.password",
+              "password of the Sentinel port, which requirepass does not guard"),
           bind("peer.bind", "addresses on which the other nodes are served"),
           number("peer.port", 0, 0, 65535, "port for the other nodes; resp.port + 10000 if 0"),
           text(

@@ -349,7 +349,7 @@ final class Settings {
     return hosts;
   }
 
-  private UserError wrong(String name, String allowed) {
+  UserError wrong(String name, String allowed) {
     String value = Setting.withoutCredentials(shown(values.get(name)));
     return UserError.usage(
         "setting cartwheel." + name + " is '" + value + "'; allowed: " + allowed);

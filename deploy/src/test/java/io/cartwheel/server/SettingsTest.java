@@ -166,7 +166,7 @@ class SettingsTest {
         "keyspaces.default.fsync=often|setting cartwheel.keyspaces.\"default\".fsync is 'often'; allowed: always",
         "keyspaces.default.durable-replicas=2|setting cartwheel.keyspaces.\"default\".durable-replicas is '2'; allowed: all, 1",
         "keyspaces.default.m=4|unknown setting cartwheel.keyspaces.default.m; allowed:",
-        "port=7|unknown setting cartwheel.port; allowed: cartwheel.resp.port, cartwheel.resp.cluster-port, cartwheel.peer.port",
+        "port=7|unknown setting cartwheel.port; allowed: cartwheel.resp.port, cartwheel.resp.cluster-port, cartwheel.sentinel.port",
         "nonsense.zzz=7|unknown setting cartwheel.nonsense.zzz; all settings are listed",
         "peer.bind=10.0.0.1|setting cartwheel.peer.bind is '10.0.0.1', beyond loopback, but cartwheel.cluster.secret",
         "resp.bind=[::1]|setting cartwheel.resp.bind is '[::1]'; allowed: addresses of this machine",

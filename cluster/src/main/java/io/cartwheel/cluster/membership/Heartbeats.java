@@ -4,6 +4,7 @@ import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the members tell each other of themselves, again and again: the time of day, what they hold
@@ -17,6 +18,7 @@ public final class Heartbeats {
   private final PeerReports reports = new PeerReports();
   private boolean stopping;
   private volatile Load load = Load.NONE;
+  private volatile byte[] applicationState = {};
 
   Heartbeats(NodeName self, BooleanSupplier diskLow, MemberClocks clocks) {
     this.self = self;
@@ -39,6 +41,16 @@ public final class Heartbeats {
     return node.equals(self) ? load : reports.loadOf(node);
   }
 
+  /** Sets the bytes that this node's heartbeats carry for its front end; from any thread. */
+  public void setApplicationState(byte[] state) {
+    applicationState = state;
+  }
+
+  /** Those of a node, perhaps this one; null before its first heartbeat. From any thread. */
+  public byte @Nullable [] applicationStateOf(NodeName node) {
+    return node.equals(self) ? applicationState : reports.applicationStateOf(node);
+  }
+
   /**
    * This node's next heartbeat to a peer.
    *
@@ -56,7 +68,8 @@ public final class Heartbeats {
         stopping,
         ring,
         clocks.readingFor(peer),
-        load);
+        load,
+        applicationState);
   }
 
   /**

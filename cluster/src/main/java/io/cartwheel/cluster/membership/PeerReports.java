@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the peers' heartbeats report, apart from being alive: the partitions of which they hold rows
@@ -98,6 +99,12 @@ public final class PeerReports {
   Load loadOf(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null ? Load.NONE : heartbeat.load();
+  }
+
+  /** Null before the peer's first heartbeat. */
+  byte @Nullable [] applicationStateOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? null : heartbeat.applicationState();
   }
 
   /** Whether this peer accepts no more values because its disk is low on space. */

@@ -77,6 +77,7 @@ public sealed interface Control extends Message {
    * @param ring a digest of what it knows of the ring; 0 without a table
    * @param clock its time of day
    * @param load what it has to carry
+   * @param applicationState opaque to the cluster: what its front end tells those of the others
    */
   record Heartbeat(
       NodeName from,
@@ -87,7 +88,8 @@ public sealed interface Control extends Message {
       boolean stopping,
       long ring,
       ClockReading clock,
-      Load load)
+      Load load,
+      byte[] applicationState)
       implements Control {}
 
   /**

@@ -126,6 +126,7 @@ final class NodeFormats {
                 out.writeLong(m.load().keys())
                     .writeLong(m.load().bytes())
                     .writeLong(m.load().requestsPerSecond());
+                out.writeBytes(m.applicationState());
               },
               in ->
                   new Heartbeat(
@@ -137,7 +138,8 @@ final class NodeFormats {
                       in.readBoolean(),
                       in.readLong(),
                       readClock(in),
-                      new Load(in.readLong(), in.readLong(), in.readLong()))),
+                      new Load(in.readLong(), in.readLong(), in.readLong()),
+                      in.readBytes())),
           new Format<>(
               31,
               AskEntry.class,

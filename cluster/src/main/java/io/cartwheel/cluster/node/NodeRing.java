@@ -96,6 +96,16 @@ final class NodeRing implements RingView {
   }
 
   @Override
+  public void setApplicationState(byte[] state) {
+    membership.heartbeats().setApplicationState(state);
+  }
+
+  @Override
+  public byte @Nullable [] applicationState(NodeName member) {
+    return membership.heartbeats().applicationStateOf(member);
+  }
+
+  @Override
   public RingAdmin admin() {
     return admin;
   }

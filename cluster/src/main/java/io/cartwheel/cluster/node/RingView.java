@@ -62,6 +62,12 @@ public interface RingView {
         now.partitions(), p -> now.of(p).head(reachable::contains).equals(self()));
   }
 
+  /** Has each heartbeat of this node carry these few bytes, which the cluster does not read. */
+  void setApplicationState(byte[] state);
+
+  /** What a member has last set: empty for nothing, null if no heartbeat has come from it. */
+  byte @Nullable [] applicationState(NodeName member);
+
   /** Who is to be in the ring. */
   RingAdmin admin();
 

@@ -148,7 +148,7 @@ class MessageCodecTest {
   @Test
   void smallMessages_areSmall() {
     assertEquals(
-        80,
+        81,
         encode(
                 new Heartbeat(
                     new NodeName("n1"),
@@ -159,7 +159,8 @@ class MessageCodecTest {
                     false,
                     0,
                     new ClockReading(0, 0, 0, 0),
-                    Load.NONE))
+                    Load.NONE,
+                    new byte[0]))
             .length);
     assertEquals(
         1 + 8 + 2 + 1 + 2 + 1 + 1,

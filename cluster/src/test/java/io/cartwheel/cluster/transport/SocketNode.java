@@ -38,7 +38,16 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
   static Heartbeat heartbeat(NodeName from, long losses) {
     byte[] nothing = {};
     return new Heartbeat(
-        from, losses, nothing, nothing, false, false, 0, new ClockReading(0, 0, 0, 0), Load.NONE);
+        from,
+        losses,
+        nothing,
+        nothing,
+        false,
+        false,
+        0,
+        new ClockReading(0, 0, 0, 0),
+        Load.NONE,
+        nothing);
   }
 
   /** A node to be started, with what most tests leave as it is. */

@@ -29,8 +29,8 @@ final class LocalCommand implements Callable<Integer> {
 
   private static final int PEER_PORT_OFFSET = 10_000;
 
-  /** Above this, port + 10000 would not be a port. */
-  private static final int MAX_PORT = 55_535;
+  private static final int SENTINEL_PORT_OFFSET = 20_000;
+  private static final int MAX_PORT = 65_535;
 
   @Option(
       names = "--nodes",
@@ -56,6 +56,17 @@ final class LocalCommand implements Callable<Integer> {
               + " ~/.local/share/cartwheel/local.")
   private Path directory = Path.of(System.getProperty("cartwheel-local-dir", ".cartwheel/local"));
 
+  @Option(
+      names = "--standalone",
+      description = "Present each node's port as a standalone Redis (resp.mode = standalone).")
+  private boolean standalone;
+
+  @Option(
+      names = "--sentinel",
+      description =
+          "Also serve Redis Sentinel clients, at each node's port + 20000. Implies --standalone.")
+  private boolean sentinel;
+
   private final Class<?> main;
   private final List<LocalNode> started = new ArrayList<>();
   private volatile boolean stopping;
@@ -75,14 +86,16 @@ final class LocalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (port + nodes - 1 > MAX_PORT) {
+    int lastOffset = sentinel ? SENTINEL_PORT_OFFSET : PEER_PORT_OFFSET;
+    if (port + nodes - 1 + lastOffset > MAX_PORT) {
       throw UserError.usage(
           "option --port is '"
               + port
               + "'; allowed: up to "
-              + (MAX_PORT - nodes + 1)
+              + (MAX_PORT - lastOffset - nodes + 1)
               + ", because each node also uses its"
-              + " port + 10000");
+              + " port + "
+              + lastOffset);
     }
     directory = directory.toAbsolutePath().normalize();
     prepare();
@@ -94,7 +107,8 @@ final class LocalCommand implements Callable<Integer> {
             + ", data and logs in "
             + directory);
     for (int i = 0; i < nodes; i++) {
-      LocalNode node = new LocalNode(i + 1, port + i, directory.resolve("node-" + (i + 1)));
+      LocalNode node =
+          new LocalNode(i + 1, port + i, directory.resolve("node-" + (i + 1)), overrides(i));
       node.start(seeds(), main);
       started.add(node);
     }
@@ -126,6 +140,9 @@ final class LocalCommand implements Callable<Integer> {
     for (int i = 0; i < nodes; i++) {
       for (int offset : new int[] {0, CLUSTER_PORT_OFFSET, PEER_PORT_OFFSET}) {
         requireFree(port + i + offset);
+      }
+      if (sentinel) {
+        requireFree(port + i + SENTINEL_PORT_OFFSET);
       }
     }
     Path shape = directory.resolve("cluster");
@@ -163,6 +180,18 @@ final class LocalCommand implements Callable<Integer> {
     }
   }
 
+  /** Not written to the node's file, so that the next start can choose otherwise. */
+  private List<String> overrides(int node) {
+    List<String> overrides = new ArrayList<>();
+    if (standalone || sentinel) {
+      overrides.add("-Dcartwheel.resp.mode=standalone");
+    }
+    if (sentinel) {
+      overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
+    }
+    return overrides;
+  }
+
   private List<String> seeds() {
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
@@ -183,6 +212,12 @@ final class LocalCommand implements Callable<Integer> {
     System.out.println("connect to any node:  redis-cli -p " + port);
     System.out.println(
         "as a Redis Cluster:   redis-cli --cluster info 127.0.0.1:" + (port + CLUSTER_PORT_OFFSET));
+    if (sentinel) {
+      System.out.println(
+          "through Sentinel:     redis-cli -p "
+              + (port + SENTINEL_PORT_OFFSET)
+              + " SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
+    }
     if (!onPath("redis-cli")) {
       System.out.println(
           "redis-cli is not installed; get it with: sudo apt-get install -y redis-tools");

@@ -1,13 +1,11 @@
 package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,12 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /** One process of a local cluster. */
 final class LocalNode {
   private static final int START_MILLIS = 60_000;
   private static final int STOP_MILLIS = 15_000;
-  private static final int PROBE_MILLIS = 1_000;
 
   /** Several nodes share this machine. */
   private static final String HEAP = "-Xmx512m";
@@ -28,15 +26,20 @@ final class LocalNode {
   private final int number;
   private final int port;
   private final Path directory;
+  private final List<String> overrides;
 
   /** Set by {@link #start}. */
   @SuppressWarnings("NullAway.Init")
   private Process process;
 
-  LocalNode(int number, int port, Path directory) {
+  /**
+   * @param overrides options of {@code cartwheel server} that override the settings file
+   */
+  LocalNode(int number, int port, Path directory, List<String> overrides) {
     this.number = number;
     this.port = port;
     this.directory = directory;
+    this.overrides = overrides;
   }
 
   int number() {
@@ -63,7 +66,8 @@ final class LocalNode {
   String commandLine() {
     return shellWord(System.getProperty("cartwheel-launcher", "cartwheel"))
         + " server --config "
-        + shellWord(settings().toString());
+        + shellWord(settings().toString())
+        + overrides.stream().map(option -> " " + option).collect(Collectors.joining());
   }
 
   private static String shellWord(String text) {
@@ -154,6 +158,7 @@ final class LocalNode {
             "server",
             "--config",
             settings().toString()));
+    command.addAll(overrides);
     return command;
   }
 
@@ -166,12 +171,8 @@ final class LocalNode {
   }
 
   private boolean isServing() {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS);
-      socket.setSoTimeout(PROBE_MILLIS);
-      socket.getOutputStream().write("CLUSTER INFO\r\n".getBytes(StandardCharsets.US_ASCII));
-      byte[] start = socket.getInputStream().readNBytes(64);
-      return new String(start, StandardCharsets.US_ASCII).contains("cluster_state:ok");
+    try (NodeClient client = NodeClient.connect(new Address("127.0.0.1", port), null)) {
+      return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals);
     } catch (IOException e) {
       return false;
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -175,6 +176,28 @@ public record CommandSpec(
       movableKeys.apply(argv).forEach(i -> keys.add(new Key(database, argv[i])));
     }
     return keys;
+  }
+
+  /** The same command, with its handler and those of its subcommands wrapped. */
+  public CommandSpec withHandlers(UnaryOperator<Handler> wrap) {
+    return new CommandSpec(
+        name,
+        arity,
+        flags,
+        isWrite,
+        valueWords,
+        firstKey,
+        lastKey,
+        keyStep,
+        movableKeys,
+        acrossDatabases,
+        keySpecs,
+        order,
+        aclCategories,
+        tips,
+        docs,
+        handler == null ? null : wrap.apply(handler),
+        subcommands.stream().map(subcommand -> subcommand.withHandlers(wrap)).toList());
   }
 
   /** The subcommand of this name, in any case, without the command's own; or null. */

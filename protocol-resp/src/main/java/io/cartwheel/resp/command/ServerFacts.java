@@ -13,6 +13,7 @@ package io.cartwheel.resp.command;
  * @param loops number of shards
  * @param io how sockets are watched, such as epoll
  * @param startHeapBytes what objects took on the heap when it started
+ * @param mode what the port {@code respPort} presents
  */
 public record ServerFacts(
     String cartwheelVersion,
@@ -24,7 +25,24 @@ public record ServerFacts(
     String configFile,
     int loops,
     String io,
-    long startHeapBytes) {
+    long startHeapBytes,
+    ServerMode mode) {
   /** What clients are told this server is: the Redis whose commands it speaks. */
   public static final String REDIS_VERSION = "7.2.0";
+
+  /** The same process at another of its ports. */
+  public ServerFacts at(int port, ServerMode modeOfPort) {
+    return new ServerFacts(
+        cartwheelVersion,
+        startMillis,
+        port,
+        runId,
+        dataDirectory,
+        storageEngine,
+        configFile,
+        loops,
+        io,
+        startHeapBytes,
+        modeOfPort);
+  }
 }

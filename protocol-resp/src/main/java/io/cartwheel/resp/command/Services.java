@@ -66,6 +66,11 @@ public interface Services {
   /** Facts for INFO that no part below knows. */
   ServerFacts facts();
 
+  /** Which kind of Redis this port presents. */
+  default ServerMode mode() {
+    return facts().mode();
+  }
+
   /** The connections of this node. */
   interface Clients {
     int count();

@@ -38,6 +38,7 @@ public final class RespServer implements AutoCloseable {
   private static final int KEEPALIVE_PROBES = 3;
 
   private final NettyLoops loops;
+  private final Backend backend;
   private final FrontEnd frontEnd;
   private final Services services;
   private final AcceptLimit acceptLimit;
@@ -46,6 +47,7 @@ public final class RespServer implements AutoCloseable {
 
   public RespServer(Backend backend, CommandTable commands, NettyLoops loops, ServerLimits limits) {
     this.loops = loops;
+    this.backend = backend;
     this.frontEnd = new FrontEnd(backend, commands, loops.all(), limits);
     this.services = frontEnd.services();
     ServerConfig config = backend.config();
@@ -53,6 +55,10 @@ public final class RespServer implements AutoCloseable {
     this.acceptLimit =
         new AcceptLimit(
             () -> Math.max(config.maxClients(), services.clients().count()) + MAX_REFUSALS);
+  }
+
+  public Backend backend() {
+    return backend;
   }
 
   /** What this server's commands use. */

@@ -18,6 +18,7 @@ import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.command.plan.Plan;
@@ -360,9 +361,11 @@ public final class Console implements Services {
     return process;
   }
 
+  public ServerMode mode = ServerMode.CLUSTER;
+
   @Override
   public ServerFacts facts() {
     return new ServerFacts(
-        "0.1.0", START_MILLIS, 7000, "0".repeat(40), "/data", "memory", "", 1, "epoll", 1);
+        "0.1.0", START_MILLIS, 7000, "0".repeat(40), "/data", "memory", "", 1, "epoll", 1, mode);
   }
 }

@@ -12,8 +12,10 @@ import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A ring of nodes named a, b, c...: partition p is owned by the p-th node, modulo their number, and
@@ -30,6 +32,10 @@ public final class FixedRing implements RingView {
   private NodeName self;
   private String notReady;
   private volatile Ownership ownership;
+
+  /** What the nodes' heartbeats have carried. */
+  public final Map<NodeName, byte[]> applicationStates = new ConcurrentHashMap<>();
+
   public int compactions;
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
@@ -58,6 +64,10 @@ public final class FixedRing implements RingView {
 
   public void unreachable(String name) {
     unreachable.add(new NodeName(name));
+  }
+
+  public void reachable(String name) {
+    unreachable.remove(new NodeName(name));
   }
 
   public void diskLow(String name) {
@@ -147,6 +157,16 @@ public final class FixedRing implements RingView {
 
   private static PartitionTable.Entry entry(Owners owners) {
     return new PartitionTable.Entry(1, owners.holder(), owners.committed(), owners.target());
+  }
+
+  @Override
+  public void setApplicationState(byte[] state) {
+    applicationStates.put(self, state);
+  }
+
+  @Override
+  public byte[] applicationState(NodeName member) {
+    return applicationStates.get(member);
   }
 
   @Override

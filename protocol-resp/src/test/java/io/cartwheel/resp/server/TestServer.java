@@ -12,6 +12,7 @@ import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.fake.FakeConfig;
@@ -87,7 +88,17 @@ final class TestServer implements AutoCloseable {
                 ring,
                 config,
                 new ServerFacts(
-                    "test", 0, 0, "0".repeat(40), "", "memory-log", "", 2, loops.io().text(), 1),
+                    "test",
+                    0,
+                    0,
+                    "0".repeat(40),
+                    "",
+                    "memory-log",
+                    "",
+                    2,
+                    loops.io().text(),
+                    1,
+                    ServerMode.CLUSTER),
                 process,
                 metrics,
                 new SystemClock()),

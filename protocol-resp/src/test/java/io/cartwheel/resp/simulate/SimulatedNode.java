@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.fake.FakeConfig;
 import io.cartwheel.resp.fake.FakeProcess;
@@ -142,7 +143,18 @@ final class SimulatedNode {
             });
     node.start();
     ServerFacts facts =
-        new ServerFacts("test", 0, 0, "0".repeat(40), "", "memory", "", loops.size(), "none", 1);
+        new ServerFacts(
+            "test",
+            0,
+            0,
+            "0".repeat(40),
+            "",
+            "memory",
+            "",
+            loops.size(),
+            "none",
+            1,
+            ServerMode.CLUSTER);
     Backend backend =
         new Backend(
             node.coordinator(),

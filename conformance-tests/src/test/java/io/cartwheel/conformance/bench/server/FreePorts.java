@@ -15,8 +15,10 @@ public final class FreePorts {
 
   private static final int RANGE = 10_000;
 
-  /** From a node's port to itself, to that for clients of Redis Cluster, and to that for peers. */
-  private static final List<Integer> OFFSETS = List.of(0, 1_000, 10_000);
+  /**
+   * From a node's port to itself, to that for clients of Redis Cluster, of Sentinel, and for peers.
+   */
+  private static final List<Integer> OFFSETS = List.of(0, 1_000, 3_000, 10_000);
 
   private FreePorts() {}
 

@@ -12,6 +12,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
@@ -49,6 +50,22 @@ public final class ClusterCommands {
   private ClusterCommands() {}
 
   public static List<CommandSpec> specs() {
+    return ofCluster().stream()
+        .map(spec -> spec.withHandlers(ClusterCommands::unlessStandalone))
+        .toList();
+  }
+
+  /** Clients take this error as the sign of a standalone Redis. */
+  private static Handler unlessStandalone(Handler handler) {
+    return call -> {
+      if (call.services().mode() == ServerMode.STANDALONE) {
+        throw new ReplyException(Reply.err("This instance has cluster support disabled"));
+      }
+      return handler.plan(call);
+    };
+  }
+
+  private static List<CommandSpec> ofCluster() {
     return List.of(
         CommandSpec.command("cluster", -2)
             .group("cluster")

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.connection;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -67,14 +68,15 @@ final class Hello {
   }
 
   private static Reply greeting(Call call, int version) {
+    ServerMode mode = call.services().mode();
     return new Reply.Map(
         List.of(
             Reply.bulk("server"), Reply.bulk("redis"),
             Reply.bulk("version"), Reply.bulk(ServerFacts.REDIS_VERSION),
             Reply.bulk("proto"), new Reply.Int(version),
             Reply.bulk("id"), new Reply.Int(call.client().id()),
-            Reply.bulk("mode"), Reply.bulk("cluster"),
-            Reply.bulk("role"), Reply.bulk("master"),
+            Reply.bulk("mode"), Reply.bulk(mode.text()),
+            Reply.bulk("role"), Reply.bulk(mode == ServerMode.SENTINEL ? "sentinel" : "master"),
             Reply.bulk("modules"), Reply.EMPTY_ARRAY));
   }
 }

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** CONFIG: the settings of this node. */
@@ -86,16 +88,17 @@ final class ConfigCommands {
       patterns.add(new GlobPattern(call.arg(i), true));
     }
     List<Reply> pairs = new ArrayList<>();
-    call.services()
-        .config()
-        .all()
-        .forEach(
-            (name, value) -> {
-              if (patterns.stream().anyMatch(pattern -> pattern.matches(name))) {
-                pairs.add(Reply.bulk(name));
-                pairs.add(Reply.bulk(value));
-              }
-            });
+    Map<String, String> all = new TreeMap<>(call.services().config().all());
+    if (call.services().mode() == ServerMode.STANDALONE) {
+      all.put("cluster-enabled", "no");
+    }
+    all.forEach(
+        (name, value) -> {
+          if (patterns.stream().anyMatch(pattern -> pattern.matches(name))) {
+            pairs.add(Reply.bulk(name));
+            pairs.add(Reply.bulk(value));
+          }
+        });
     return new Reply.Map(pairs);
   }
 

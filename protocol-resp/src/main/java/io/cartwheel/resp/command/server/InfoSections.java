@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,10 @@ final class InfoSections {
     return text.toString();
   }
 
+  private boolean isCluster() {
+    return services.mode() == ServerMode.CLUSTER;
+  }
+
   private static String title(String section) {
     return section.equals("cpu")
         ? "CPU"
@@ -57,7 +62,7 @@ final class InfoSections {
       case "commandstats" -> Statistics.commands(services.frontMetrics());
       case "errorstats" -> Statistics.errors(services.frontMetrics());
       case "latencystats" -> Statistics.latencies(services.frontMetrics());
-      case "cluster" -> Map.of("cluster_enabled", 1);
+      case "cluster" -> Map.of("cluster_enabled", isCluster() ? 1 : 0);
       case "ring" -> ring();
       case "keyspace" -> keyspace();
       default -> Map.of();
@@ -91,7 +96,7 @@ final class InfoSections {
     fields.put("redis_git_sha1", "00000000");
     fields.put("redis_git_dirty", 0);
     fields.put("redis_build_id", "0");
-    fields.put("redis_mode", "cluster");
+    fields.put("redis_mode", services.mode().text());
     fields.put(
         "os",
         System.getProperty("os.name")
@@ -120,7 +125,8 @@ final class InfoSections {
   private Map<String, Object> clients() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("connected_clients", services.clients().count());
-    fields.put("cluster_connections", Math.max(0, services.ring().members().size() - 1));
+    fields.put(
+        "cluster_connections", isCluster() ? Math.max(0, services.ring().members().size() - 1) : 0);
     fields.put("maxclients", services.config().maxClients());
     fields.put("client_recent_max_input_buffer", services.clients().recentInputBytes());
     fields.put("client_recent_max_output_buffer", services.clients().recentOutputBytes());

@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.PushRouter;
@@ -48,6 +49,11 @@ public record NodeServices(
   @Override
   public Databases databases() {
     return new Databases(config.databases(), clusterFace);
+  }
+
+  @Override
+  public ServerMode mode() {
+    return clusterFace ? ServerMode.CLUSTER : facts.mode();
   }
 
   /** The same node as clients of Redis Cluster see it. */

@@ -1,0 +1,81 @@
+package io.cartwheel.resp.sentinel;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerMode;
+import io.cartwheel.resp.server.Backend;
+import io.cartwheel.resp.server.RespServer;
+import io.cartwheel.resp.server.flow.ServerLimits;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/**
+ * A node's Sentinel. Like a Redis Sentinel process it has its own password, clients, channels and
+ * statistics: CLIENT PAUSE, CLIENT KILL and a full {@code maxclients} at the plain port leave it
+ * alone.
+ */
+public final class SentinelServer implements AutoCloseable {
+  private static final long UPDATE_MILLIS = 100;
+
+  private final Sentinel sentinel;
+  private final RespServer server;
+  private final EventLoop loop;
+  private volatile boolean closed;
+
+  /**
+   * Begins to take part in the choice of the master.
+   *
+   * @param node what the plain port stands on
+   * @param config the password and the limits of the Sentinel's clients
+   */
+  public SentinelServer(
+      Backend node,
+      ServerConfig config,
+      SentinelSettings settings,
+      NettyLoops loops,
+      ServerLimits limits) {
+    SentinelBus bus = new SentinelBus(settings.masterName());
+    sentinel =
+        new Sentinel(
+            node.ring(), node.clock(), node.facts().runId(), settings.announce(), bus::onUpdate);
+    int port = Integer.parseInt(Endpoint.of(settings.announce()).port());
+    Backend backend =
+        new Backend(
+            node.coordinator(),
+            bus,
+            node.system(),
+            node.ring(),
+            config,
+            node.facts().at(port, ServerMode.SENTINEL),
+            node.process(),
+            new MetricRegistry(),
+            node.clock());
+    CommandTable commands = new CommandTable(new SentinelCommands(sentinel, settings)::specs);
+    server = new RespServer(backend, commands, loops, limits);
+    loop = loops.all().get(0);
+    loop.execute(this::update);
+  }
+
+  /** As {@link RespServer#listen}. */
+  public InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    return server.listen(address);
+  }
+
+  private void update() {
+    if (!closed) {
+      sentinel.update();
+      loop.schedule(UPDATE_MILLIS, this::update);
+    }
+  }
+
+  /** Not to be called on a loop. */
+  @Override
+  public void close() {
+    closed = true;
+    sentinel.stop();
+    server.close();
+  }
+}

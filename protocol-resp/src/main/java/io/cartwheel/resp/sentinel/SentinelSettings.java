@@ -1,0 +1,8 @@
+package io.cartwheel.resp.sentinel;
+
+/**
+ * @param masterName by which clients ask for the master
+ * @param announce {@code host:port} at which clients reach this Sentinel
+ * @param allowsFailover whether clients of this port may send SENTINEL FAILOVER
+ */
+public record SentinelSettings(String masterName, String announce, boolean allowsFailover) {}
