@@ -16,6 +16,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,9 @@ final class Comparer {
     PartitionTable table = ports.table();
     List<Integer> differing = new ArrayList<>();
     List<Integer> unready = new ArrayList<>();
+    // The asker may have lost its share of these locks. Once in sync, it would answer reads without
+    // them and without their transactions' rows.
+    BitSet locked = ports.freshness().partitionsLockedFor(asked.ownedNanos());
     for (int i = 0; i < asked.partitions().size(); i++) {
       int partition = asked.partitions().get(i);
       // This comes first: the root may lack what is stored from now on, so the peer is told of it.
@@ -58,7 +62,7 @@ final class Comparer {
           table == null || partition >= table.partitions() || i >= asked.roots().size()
               ? 0
               : ports.ring().owners(partition).leastCopiesWith(from);
-      if (copies == 0 || !ports.replica().roots().isReady(partition)) {
+      if (copies == 0 || !ports.replica().roots().isReady(partition) || locked.get(partition)) {
         unready.add(partition);
       } else if (ports.root(partition, copies) != asked.roots().get(i)) {
         differing.add(partition);

@@ -84,7 +84,7 @@ final class Exchange {
         parts.stream().map(part -> ports.root(part.partition(), part.rows.copies())).toList();
     running++;
     conversation.ask(
-        id -> new CompareRoots(id, some, roots),
+        id -> new CompareRoots(id, some, roots, freshness.ownedNanos()),
         reply -> {
           if (reply instanceof RootsCompared compared) {
             onRoots(parts, compared, ifDiffering);

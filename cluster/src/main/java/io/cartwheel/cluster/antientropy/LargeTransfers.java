@@ -170,7 +170,7 @@ final class LargeTransfers {
     long askedMillis = ports.hybrid().nowMillis();
     boolean leaves =
         conversation.tryAsk(
-            id -> new ReadRow(id, shared.partition(), shared.epoch(), entry, false),
+            id -> new ReadRow(id, shared.partition(), shared.epoch(), entry, false, true),
             reply -> {
               conversation.addPatience(-patienceMillis);
               if (!(reply instanceof RowRead read)) {

@@ -3,10 +3,13 @@ package io.cartwheel.cluster.antientropy;
 import io.cartwheel.cluster.membership.PeerReports;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -16,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ReplicaSyncState implements InSyncState {
   private final Ring ring;
+  private final List<KeyLocks> locks;
   private final List<ShardSyncState> shards;
   private final PassedOwners passed;
   private final boolean isEmptied;
@@ -31,6 +35,7 @@ public final class ReplicaSyncState implements InSyncState {
   public ReplicaSyncState(
       List<Shard> of, PeerReports reports, ShardSyncState.Settings settings, Runnable onFilled) {
     this.ring = of.get(0).ring();
+    this.locks = of.stream().map(Shard::locks).toList();
     this.shards = of.stream().map(shard -> new ShardSyncState(shard, reports, settings)).toList();
     this.passed = new PassedOwners(of);
     this.isEmptied = settings.isEmptied();
@@ -40,6 +45,16 @@ public final class ReplicaSyncState implements InSyncState {
 
   ShardSyncState ofShard(int index) {
     return shards.get(index);
+  }
+
+  /** The partitions in which this node has held a lock for at least so long; from any thread. */
+  BitSet partitionsLockedFor(long nanos) {
+    BitSet found = new BitSet();
+    PartitionTable table = ring.table();
+    for (int i = 0; table != null && i < locks.size(); i++) {
+      found.or(locks.get(i).partitionsLockedFor(nanos, table.partitions()));
+    }
+    return found;
   }
 
   PassedOwners passed() {

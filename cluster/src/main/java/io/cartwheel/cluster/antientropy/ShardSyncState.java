@@ -75,6 +75,7 @@ public final class ShardSyncState {
 
   private @Nullable PartitionTable table;
   private boolean ticked;
+  private long tableNanos;
   private long wokenNanos;
 
   /** Written only on this loop, after what the tick has found. */
@@ -181,6 +182,7 @@ public final class ShardSyncState {
     PartitionTable now = ring.table();
     PartitionTable before = table;
     table = now;
+    tableNanos = clock.monotonicNanos();
     for (int i = 0; i < replicas.length && now != null; i++) {
       int partition = share.partitionAt(i);
       if (before == null || !now.entry(partition).hasOwnersOf(before.entry(partition))) {
@@ -194,6 +196,11 @@ public final class ShardSyncState {
 
   private boolean isNew(PartitionTable.Entry now, PartitionTable.Entry before) {
     return now.isOwner(ring.self()) && !before.isKeeper(ring.self());
+  }
+
+  /** For how long this shard has had its present table; it does not know the locks from before. */
+  long ownedNanos() {
+    return clock.monotonicNanos() - tableNanos;
   }
 
   /** To be passed to {@link #onExchanged} by an exchange that begins now. */

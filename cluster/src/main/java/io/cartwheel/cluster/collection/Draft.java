@@ -168,6 +168,11 @@ public final class Draft {
     return stamp().dot();
   }
 
+  /** The same with the right to continue its actor. */
+  public StoredRow.Mint mint() {
+    return stamp().mint();
+  }
+
   /** How many elements had expired, and have been removed here. */
   public int expiredElements() {
     return edits.expired();

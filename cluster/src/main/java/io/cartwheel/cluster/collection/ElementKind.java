@@ -56,7 +56,7 @@ public enum ElementKind {
   /**
    * Whether names are in the order of their hashes, so that a number can be a cursor among them.
    */
-  private boolean isScattered() {
+  boolean isScattered() {
     return this == MEMBER || this == FIELD || this == SCORE;
   }
 

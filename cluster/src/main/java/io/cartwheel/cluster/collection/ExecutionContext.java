@@ -45,6 +45,9 @@ public final class ExecutionContext {
   private long changedBytes;
   private long shownBytes;
   private long instructions;
+  private long maxRead = MAX_READ;
+  private long maxChanged = MAX_CHANGED;
+  private long command;
   private boolean mayAssume;
   private boolean hasAssumed;
   private boolean isAbandoned;
@@ -63,6 +66,21 @@ public final class ExecutionContext {
     this.nowMillis = nowMillis;
   }
 
+  /**
+   * It runs off the event loops, where only memory limits how many elements it reads and changes.
+   */
+  public void limitElements(long maxElements) {
+    maxRead = maxElements;
+    maxChanged = maxElements;
+  }
+
+  /**
+   * It is the command at this index of its request, and draws other random numbers than the others.
+   */
+  public void numberCommand(long index) {
+    command = index;
+  }
+
   public Coordinator coordinator() {
     return coordinator;
   }
@@ -75,7 +93,7 @@ public final class ExecutionContext {
   /** Gives the same numbers in each run. */
   public SplittableRandom random() {
     if (random == null) {
-      random = new SplittableRandom(request.process() + request.sequence());
+      random = new SplittableRandom(request.process() + request.sequence() + Long.reverse(command));
     }
     return random;
   }
@@ -181,7 +199,7 @@ public final class ExecutionContext {
   void onRead(long elements, long bytes) {
     read += elements;
     readBytes += bytes;
-    if (read > MAX_READ || readBytes > coordinator.maxBytes) {
+    if (read > maxRead || readBytes > coordinator.maxBytes) {
       throw new StepTooLarge();
     }
   }
@@ -189,7 +207,7 @@ public final class ExecutionContext {
   void onChanged(long bytes) {
     changed++;
     changedBytes += bytes;
-    if (changed > MAX_CHANGED || changedBytes > coordinator.maxBytes) {
+    if (changed > maxChanged || changedBytes > coordinator.maxBytes) {
       throw new StepTooLarge();
     }
   }

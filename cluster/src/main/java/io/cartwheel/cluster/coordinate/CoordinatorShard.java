@@ -8,6 +8,7 @@ import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.read.Queries;
 import io.cartwheel.cluster.coordinate.read.QueryOperation;
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
 import io.cartwheel.cluster.coordinate.walk.ScanOperation;
@@ -33,6 +34,7 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
@@ -62,7 +64,6 @@ public final class CoordinatorShard implements ShardService {
   private final ForwardedWrites forwarded;
   private final CollectionMaintenance maintenance;
   private long sequence;
-  private boolean stopped;
 
   /**
    * @param process random bits drawn when this process started, the same for all shards
@@ -116,6 +117,11 @@ public final class CoordinatorShard implements ShardService {
       request.update().onNamed(id);
       new QueryOperation<>(shard, queries, request, id, done).start();
     }
+  }
+
+  /** What the node's transactions need of this shard; from any thread. */
+  public Transactions.Ports transactionPorts(ShardService replica, TransactionStorage storage) {
+    return new Transactions.Ports(shard, writes, this::nextRequest, replica, storage);
   }
 
   private RequestId nextRequest() {
@@ -175,7 +181,7 @@ public final class CoordinatorShard implements ShardService {
    * @param ended run when they have, or at the deadline
    */
   void stop(long deadlineNanos, Runnable ended) {
-    stopped = true;
+    shard.onStopped();
     forwarded.stop();
     maintenance.stop();
     awaitEnd(deadlineNanos, ended);
@@ -197,7 +203,7 @@ public final class CoordinatorShard implements ShardService {
   /** Whether another request may begin; if not, answers it with the reason. */
   private <T> boolean admit(Consumer<Result<T>> done) {
     Failure refusal = null;
-    if (stopped) {
+    if (shard.isStopped()) {
       refusal = STOPPING;
     } else if (shard.ring().table() == null) {
       refusal = new Failure.NotReady("the partition table is not known yet");
@@ -215,7 +221,7 @@ public final class CoordinatorShard implements ShardService {
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Message.Forward forward) {
       forwarded.onForward(from, forward);
-    } else if (message instanceof Message.Query query && stopped) {
+    } else if (message instanceof Message.Query query && shard.isStopped()) {
       shard.send(
           from, Message.Forwarded.refusal(query.id(), Message.Forwarded.Outcome.NOT_SERVING));
     } else if (message instanceof Message.Query query) {

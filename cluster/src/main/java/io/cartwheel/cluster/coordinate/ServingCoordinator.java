@@ -1,9 +1,11 @@
 package io.cartwheel.cluster.coordinate;
 
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServingCoordinator implements Coordinator {
   private final ShardedCoordinator behind;
+  private final Transactions transactions;
   private final Shard.Node node;
   private final Supplier<@Nullable String> notReadyReason;
   private volatile boolean stopping;
@@ -29,8 +32,12 @@ public final class ServingCoordinator implements Coordinator {
    * @param notReadyReason why this node does not serve, in one line, or null
    */
   public ServingCoordinator(
-      ShardedCoordinator behind, Shard.Node node, Supplier<@Nullable String> notReadyReason) {
+      ShardedCoordinator behind,
+      Transactions transactions,
+      Shard.Node node,
+      Supplier<@Nullable String> notReadyReason) {
     this.behind = behind;
+    this.transactions = transactions;
     this.node = node;
     this.notReadyReason = notReadyReason;
   }
@@ -91,15 +98,32 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
-    if (admits(done)) {
+    if (!admits(done)) {
+      return;
+    }
+    if (Transactions.areNeededFor(request.entries(), request.update())) {
+      transactions.write(request, done);
+    } else {
       behind.write(request, done);
     }
   }
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
-    if (admits(done)) {
+    if (!admits(done)) {
+      return;
+    }
+    if (Transactions.areNeededFor(request.keys(), request.update())) {
+      transactions.query(request, done);
+    } else {
       behind.query(request, done);
+    }
+  }
+
+  @Override
+  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    if (admits(done)) {
+      transactions.transact(request, done);
     }
   }
 

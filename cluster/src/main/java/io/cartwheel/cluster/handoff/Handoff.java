@@ -3,9 +3,11 @@ package io.cartwheel.cluster.handoff;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +17,20 @@ public final class Handoff implements HeldForOthers, HintsView {
   private final List<HandoffShard> shards;
   private final List<OwnershipShard> successions;
   private final int partitions;
+  private final BooleanSupplier hasOverdueRecords;
   private volatile boolean paused;
 
   /**
    * @param shards in order of their indices
    * @param partitions of the ring
+   * @param hasOverdueRecords whether this node holds rows of transactions, of whatever partitions
    */
-  public Handoff(List<HandoffShard> shards, List<OwnershipShard> successions, int partitions) {
+  public Handoff(
+      List<HandoffShard> shards,
+      List<OwnershipShard> successions,
+      int partitions,
+      BooleanSupplier hasOverdueRecords) {
+    this.hasOverdueRecords = hasOverdueRecords;
     this.shards = List.copyOf(shards);
     this.successions = List.copyOf(successions);
     this.partitions = partitions;
@@ -34,6 +43,11 @@ public final class Handoff implements HeldForOthers, HintsView {
 
   @Override
   public byte[] handingOn() {
+    if (hasOverdueRecords.getAsBoolean()) {
+      BitSet all = new BitSet();
+      all.set(0, partitions);
+      return all.toByteArray();
+    }
     return bitmap(null);
   }
 

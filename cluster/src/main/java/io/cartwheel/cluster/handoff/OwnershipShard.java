@@ -240,15 +240,26 @@ public final class OwnershipShard implements ShardService {
     }
 
     private void close() {
-      if (departure.isThrough() && !departure.isSealed()) {
+      if (departure.isThrough() && !departure.isSealed() && !holdsLocks()) {
         departure.seal();
       }
-      if (departure.isThrough()) {
+      if (departure.isThrough() && departure.isSealed()) {
         written = true;
         ring().change(partition, step.made(entry));
       } else if (ports.shard().clock().monotonicNanos() - closedNanos > CLOSING_NANOS) {
         departure.reopen();
       }
+    }
+
+    /**
+     * The taker would not know these locks, and could form a quorum that misses their transactions.
+     */
+    private boolean holdsLocks() {
+      return ports
+          .shard()
+          .locks()
+          .partitionsLockedFor(0, ring().requireTable().partitions())
+          .get(partition);
     }
 
     /** The taker has all rows for which there is no hint. */

@@ -19,11 +19,15 @@ final class ElementFormats {
               CheckElements.class,
               (out, m) -> {
                 Fields.request(out, m);
-                Fields.entry(out, m.key());
+                Fields.entry(out, m.key()).writeBoolean(m.ignoresLocks());
               },
               in ->
                   new CheckElements(
-                      in.readLong(), Fields.partition(in), in.readVarint(), Fields.key(in))),
+                      in.readLong(),
+                      Fields.partition(in),
+                      in.readVarint(),
+                      Fields.key(in),
+                      in.readBoolean())),
           new Format<>(
               121,
               ElementsChecked.class,

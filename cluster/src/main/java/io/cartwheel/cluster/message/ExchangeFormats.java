@@ -32,8 +32,9 @@ final class ExchangeFormats {
                 out.writeLong(m.id());
                 partitions(out, m.partitions());
                 longs(out, m.roots());
+                out.writeLong(m.ownedNanos());
               },
-              in -> new CompareRoots(in.readLong(), partitions(in), longs(in))),
+              in -> new CompareRoots(in.readLong(), partitions(in), longs(in), in.readLong())),
           new Format<>(
               20,
               RootsCompared.class,

@@ -32,7 +32,8 @@ public sealed interface Message
         Message.Notify,
         Message.SystemPull,
         Message.SystemPush,
-        Message.CompareRoots {
+        Message.CompareRoots,
+        Message.AboutAttempt {
   int SHARD_BITS = 10;
 
   /** More than a message takes besides its keys, rows and results. */
@@ -74,9 +75,19 @@ public sealed interface Message
     }
   }
 
-  /** Asks for an entry's row, without the values' bytes if {@code versionsOnly}. */
-  record ReadRow(long id, int partition, long epoch, EntryId entry, boolean versionsOnly)
+  /**
+   * Asks for an entry's row, without the values' bytes if {@code versionsOnly}.
+   *
+   * @param ignoresLocks for repair, whose findings no client sees directly
+   */
+  record ReadRow(
+      long id, int partition, long epoch, EntryId entry, boolean versionsOnly, boolean ignoresLocks)
       implements Request {
+    /** For a read, which waits while the key is locked. */
+    public ReadRow(long id, int partition, long epoch, EntryId entry, boolean versionsOnly) {
+      this(id, partition, epoch, entry, versionsOnly, false);
+    }
+
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + KeyedRow.sizeOf(entry, Row.EMPTY);
@@ -384,7 +395,9 @@ public sealed interface Message
       /** Not executed: the rows that it would change do not fit into one message. */
       TOO_LARGE,
       /** Not executed: its update has thrown. */
-      DEFECT
+      DEFECT,
+      /** Not executed: a transaction has locked a key. The sender may ask again at once. */
+      LOCKED
     }
   }
 
@@ -407,8 +420,18 @@ public sealed interface Message
   record Scanned(long id, boolean current, List<KeyedRow> rows, StorageKey until)
       implements Reply {}
 
-  /** Asks what the receiver holds of a key and its elements. */
-  record CheckElements(long id, int partition, long epoch, Key key) implements Request {
+  /**
+   * Asks what the receiver holds of a key and its elements.
+   *
+   * @param ignoresLocks as for {@link ReadRow}
+   */
+  record CheckElements(long id, int partition, long epoch, Key key, boolean ignoresLocks)
+      implements Request {
+    /** For a read, which waits while the key is locked. */
+    public CheckElements(long id, int partition, long epoch, Key key) {
+      this(id, partition, epoch, key, false);
+    }
+
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + (long) key.bytes().length;
@@ -502,6 +525,43 @@ public sealed interface Message
   /** The request was not executed: the receiver's queues are full, or it came far too late. */
   record Overloaded(long id) implements Reply {}
 
+  /** The key has been locked for a while, and still is. The asker may ask again at once. */
+  record Locked(long id) implements Reply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES;
+    }
+  }
+
+  /** A transaction's request to a partition's shard; see {@link TransactionMessages}. */
+  sealed interface TransactionRequest extends Request
+      permits TransactionMessages.Lock, TransactionMessages.Fetch, TransactionMessages.Apply {}
+
+  /** The reply to a transaction's message. */
+  sealed interface TransactionReply extends Reply
+      permits TransactionMessages.Granted,
+          TransactionMessages.Fetched,
+          TransactionMessages.Verdict {}
+
+  /** A message to an attempt's executor or witness, for the shard that the attempt's id selects. */
+  sealed interface AboutAttempt extends Message
+      permits TransactionMessages.Wound,
+          TransactionMessages.Inquire,
+          TransactionMessages.StoreRecord,
+          TransactionMessages.ForgetRecord {
+    RequestId attemptId();
+
+    /** The shard for an attempt at a node with so many; at its executor, the one that runs it. */
+    static int shardOf(RequestId attemptId, int shards) {
+      return (int) (attemptId.sequence() & ((1 << SHARD_BITS) - 1)) % shards;
+    }
+
+    @Override
+    default long batchedBytes() {
+      return HEADER_BYTES;
+    }
+  }
+
   /**
    * A batch of notices; it is sent again until it is answered.
    *
@@ -558,8 +618,11 @@ public sealed interface Message
    * Asks in which of these partitions the receiver's hash tree has a different root.
    *
    * @param roots one for each partition, in their order
+   * @param ownedNanos for how long the sender has been running with its present partition table. It
+   *     does not know of older locks
    */
-  record CompareRoots(long id, List<Integer> partitions, List<Long> roots) implements Message {}
+  record CompareRoots(long id, List<Integer> partitions, List<Long> roots, long ownedNanos)
+      implements Message {}
 
   /**
    * The partitions whose roots differ.

@@ -39,7 +39,8 @@ public final class MessageCodec {
               ExchangeFormats.ALL,
               ClusterEventFormats.ALL,
               SystemFormats.ALL,
-              ElementFormats.ALL)
+              ElementFormats.ALL,
+              TransactionFormats.ALL)
           .flatMap(List::stream)
           .toList();
 

@@ -22,6 +22,7 @@ import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -32,6 +33,10 @@ import java.util.List;
 
 /** The binary forms of what is said about rows: reads, merges, writes and pages. */
 final class RowFormats {
+  // The flags of a ReadRow.
+  private static final int VERSIONS_ONLY = 1;
+  private static final int IGNORES_LOCKS = 2;
+
   /** A constant is written as its place here, which never changes. */
   private static final List<Outcome> OUTCOMES =
       List.of(
@@ -45,7 +50,8 @@ final class RowFormats {
           Outcome.UNREAD,
           Outcome.NO_SPACE,
           Outcome.TOO_LARGE,
-          Outcome.DEFECT);
+          Outcome.DEFECT,
+          Outcome.LOCKED);
 
   private static final List<Write.Kind> KINDS =
       List.of(
@@ -63,11 +69,11 @@ final class RowFormats {
               (out, m) -> {
                 request(out, m);
                 entry(out, m.entry());
-                out.writeBoolean(m.versionsOnly());
+                out.writeByte(
+                    (m.versionsOnly() ? VERSIONS_ONLY : 0)
+                        | (m.ignoresLocks() ? IGNORES_LOCKS : 0));
               },
-              in ->
-                  new ReadRow(
-                      in.readLong(), partition(in), in.readVarint(), entry(in), in.readBoolean())),
+              RowFormats::readReadRow),
           new Format<>(
               2,
               RowRead.class,
@@ -195,6 +201,16 @@ final class RowFormats {
               in -> new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in))));
 
   private RowFormats() {}
+
+  private static ReadRow readReadRow(ByteReader in) {
+    long id = in.readLong();
+    int partition = partition(in);
+    long epoch = in.readVarint();
+    EntryId entry = entry(in);
+    int flags = in.readVarint(VERSIONS_ONLY | IGNORES_LOCKS);
+    return new ReadRow(
+        id, partition, epoch, entry, (flags & VERSIONS_ONLY) != 0, (flags & IGNORES_LOCKS) != 0);
+  }
 
   private static void merge(ByteWriter out, Merge merge) {
     request(out, merge);

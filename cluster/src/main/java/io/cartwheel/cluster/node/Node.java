@@ -10,6 +10,7 @@ import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
@@ -177,9 +178,14 @@ public final class Node {
     for (int i = 0; i < all.size(); i++) {
       replica.elements(i).listen(coordinators.get(i)::settleAt);
     }
+    List<ShardService> elementAnswers =
+        all.stream().map(shard -> replica.elements(shard.index()).answers(freshness)).toList();
+    Transactions transactions = assembly.transactions(coordinators, elementAnswers, ports.io());
+    transactions.restore(store.recordChunks(), settings.partitions());
     List<HandoffShard> handoffs = assembly.handoffs(budget);
     List<OwnershipShard> successions = assembly.successions(budget);
-    this.handoff = new Handoff(handoffs, successions, settings.partitions());
+    this.handoff =
+        new Handoff(handoffs, successions, settings.partitions(), transactions::hasOverdueRecords);
     List<ReapShard> reapers = assembly.reapers(isAnyHandingOn(handoff));
     List<ExpiryShard> expiries = assembly.expiries(notices, coordinators);
     List<RepairShard> exchanges = assembly.exchanges(ports.random());
@@ -205,8 +211,10 @@ public final class Node {
       parts.add(
           List.of(
               coordinators.get(i),
+              transactions.readGate(i),
               replica.part(i),
-              replica.elements(i).answers(freshness),
+              elementAnswers.get(i),
+              transactions.service(i),
               handoffs.get(i),
               successions.get(i),
               reapers.get(i),
@@ -222,6 +230,7 @@ public final class Node {
     this.coordinator =
         new ServingCoordinator(
             new ShardedCoordinator(coordinators, seen, clock),
+            transactions,
             common,
             () -> membership.view().notReadyReason());
   }

@@ -6,6 +6,7 @@ import static io.cartwheel.cluster.metric.Metric.gauge;
 import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.bus.BusMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
+import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
@@ -35,6 +36,7 @@ public final class NodeMetrics {
       Stream.of(
               OWN,
               CoordinatorMetrics.ALL,
+              TransactionMetrics.ALL,
               StorageMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,

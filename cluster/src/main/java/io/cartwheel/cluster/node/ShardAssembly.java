@@ -10,6 +10,7 @@ import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
@@ -25,10 +26,12 @@ import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.version.DotAllocator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -64,6 +67,24 @@ record ShardAssembly(
                 coordination,
                 decoder,
                 metrics));
+  }
+
+  /**
+   * @param workers run what may take long
+   */
+  Transactions transactions(
+      List<CoordinatorShard> coordinators, List<ShardService> elementAnswers, Executor workers) {
+    List<Transactions.Ports> ports =
+        each(
+            shard -> {
+              int i = shard.index();
+              ShardService reads =
+                  (from, message) ->
+                      replica.part(i).onMessage(from, message)
+                          || elementAnswers.get(i).onMessage(from, message);
+              return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
+            });
+    return new Transactions(ports, settings.limits().transactionBytes(), workers);
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {

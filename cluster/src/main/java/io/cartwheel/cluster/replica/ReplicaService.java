@@ -26,6 +26,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.VectorLimit;
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ public final class ReplicaService {
       RowRanges ranges,
       ElementShard elements,
       ExpiryIndex expiries,
-      VersionReader versions) {}
+      VersionReader versions,
+      TransactionRows transactions) {}
 
   /**
    * How rows are kept.
@@ -131,6 +133,8 @@ public final class ReplicaService {
       rows.consult(elements);
       VersionReader versions = new VersionReader(rows, disk, loop);
       rows.listen(versions);
+      TransactionRows transactions = new TransactionRows(rows, hints);
+      rows.maintain(transactions);
       shards.add(
           new ShardRows(
               loop,
@@ -147,7 +151,8 @@ public final class ReplicaService {
               new RowRanges(rows, disk, loop),
               elements,
               new ExpiryIndex(shard, settings.partitions(), disk, rows, survey),
-              versions));
+              versions,
+              transactions));
     }
     List<LiveCounts> counts = shards.stream().map(ShardRows::counts).toList();
     LiveKeys keys = new LiveKeys(settings.partitions(), counts, disk);
@@ -210,6 +215,11 @@ public final class ReplicaService {
   /** The part of a shard that answers for the live keys of the whole node. */
   public ShardService liveKeys(int shard) {
     return liveKeys.get(shard);
+  }
+
+  /** The storage of a shard, for transactions. */
+  public TransactionStorage transactions(int shard) {
+    return shards.get(shard).transactions;
   }
 
   /** The rows of a shard. */

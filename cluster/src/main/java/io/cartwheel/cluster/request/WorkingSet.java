@@ -94,6 +94,19 @@ public final class WorkingSet {
     return events;
   }
 
+  /** Adds the events of the expired elements that drafts remove by themselves, before an update. */
+  public void addExpiryEvents() {
+    for (int k = 0; events != null && k < size(); k++) {
+      Draft draft = drafts().get(k);
+      if (draft.expiredElements() > 0) {
+        events.add(new Event(k, ClusterBus.ELEMENTS_EXPIRED));
+        if (draft.type() == Draft.NONE && !draft.isOverdue()) {
+          events.add(new Event(k, ClusterBus.DELETED));
+        }
+      }
+    }
+  }
+
   /** The keys with their elements; only for an update that {@link Update#usesElements}. */
   public List<Draft> drafts() {
     return Objects.requireNonNull(drafts, "the update has not asked for elements");

@@ -148,6 +148,15 @@ public final class Owners {
     return fallbacks;
   }
 
+  /** The first reachable fallbacks: one for each owner that cannot be reached. */
+  public List<NodeName> fallbacksInUse(Predicate<NodeName> reachable) {
+    int missing = 0;
+    for (int i = 0; i < copies; i++) {
+      missing += reachable.test(committed.get(i)) ? 0 : 1;
+    }
+    return missing == 0 ? List.of() : fallbacks.stream().filter(reachable).limit(missing).toList();
+  }
+
   /** The fallbacks as the asking node would use them: itself first, if it is one. */
   public List<NodeName> standIns() {
     return standIns;

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.function.Consumer;
@@ -77,6 +78,18 @@ public interface LocalElements {
 
     /** For how long this node has been pulling from a peer; 0 if it is not. */
     long pullingNanos(NodeName peer);
+
+    /**
+     * A transaction has written the key under this node's actor, and all its rows are here: they
+     * count as this node's own writes.
+     *
+     * @param head the version that it has given the key's own row
+     * @param hasRemoved whether it has removed an element
+     */
+    void adopt(Sibling head, boolean hasRemoved);
+
+    /** There may be writes under this node's actor that it does not have. */
+    void disown();
 
     /** The head and the elements may be at odds, or some have expired: somebody is to look soon. */
     void onUnsettled();

@@ -31,6 +31,7 @@ public final class Shard {
   private final Node node;
   private final StepClock time;
   private final Calls calls;
+  private final KeyLocks locks;
   private final long incarnation;
   private final BackgroundThrottle admission;
 
@@ -42,6 +43,7 @@ public final class Shard {
     this.loop = loop;
     this.node = node;
     this.incarnation = random;
+    this.locks = new KeyLocks(loop, node.clock);
     this.time = new StepClock(loop, node.clock);
     this.admission = new BackgroundThrottle(time::nanos);
     this.calls =
@@ -95,6 +97,11 @@ public final class Shard {
 
   public NodeName self() {
     return node.ring.self();
+  }
+
+  /** The keys that transactions have locked here. */
+  public KeyLocks locks() {
+    return locks;
   }
 
   public Calls calls() {

@@ -39,6 +39,9 @@ public interface Transport {
     if (message instanceof Message.Reply reply) {
       return reply.shard();
     }
+    if (message instanceof Message.AboutAttempt about) {
+      return Message.AboutAttempt.shardOf(about.attemptId(), shards);
+    }
     return message instanceof Control ? Share.CONTROL : 0;
   }
 

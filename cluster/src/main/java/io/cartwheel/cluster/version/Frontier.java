@@ -158,14 +158,14 @@ public final class Frontier {
     return Long.BYTES * (entries.length + 2);
   }
 
-  void write(ByteWriter out) {
+  public void write(ByteWriter out) {
     out.writeVarint(horizon).writeVarint(entries.length / STRIDE);
     for (long number : entries) {
       out.writeLong(number);
     }
   }
 
-  static Frontier read(ByteReader in) {
+  public static Frontier read(ByteReader in) {
     long horizon = in.readVarint();
     long[] entries = new long[in.readCount(STRIDE * Long.BYTES) * STRIDE];
     for (int i = 0; i < entries.length; i += STRIDE) {

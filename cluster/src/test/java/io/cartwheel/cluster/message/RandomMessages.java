@@ -154,6 +154,10 @@ final class RandomMessages {
       return row.isEmpty() || random.nextBoolean()
           ? row
           : row.knowing(new ElementContext(written, written.shortened(1, 9)));
+    } else if (type == Frontier.class) {
+      return Frontier.of(random.nextLong(), random.nextInt(9));
+    } else if (type == Dot.class) {
+      return new Dot(random.nextLong(), 1 + random.nextInt(1000));
     } else if (type == VersionVector.class) {
       return row().context();
     } else if (type == NodeName.class) {

@@ -17,6 +17,7 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
   public static final AttemptResult BUSY = refused(Outcome.BUSY);
   public static final AttemptResult NOT_SERVING = refused(Outcome.NOT_SERVING);
   public static final AttemptResult TOO_LARGE = refused(Outcome.TOO_LARGE);
+  public static final AttemptResult LOCKED = refused(Outcome.LOCKED);
 
   /** It may have been executed, and nothing more is known. */
   public static final AttemptResult UNKNOWN = of(Outcome.NO_QUORUM, 0, 1);
@@ -34,7 +35,17 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
     if (reply instanceof Message.Forwarded it) {
       return new AttemptResult(it.outcome(), it.answered(), it.needed(), it.clock());
     }
+    if (reply instanceof Message.Locked) {
+      return LOCKED;
+    }
     return reply instanceof Message.Overloaded ? BUSY : NOT_SERVING;
+  }
+
+  /** The reply that tells a peer of a refusal. */
+  public Message.Reply toRefusal(long id) {
+    return outcome == Outcome.LOCKED
+        ? new Message.Locked(id)
+        : new Message.Forwarded(id, outcome, new byte[0], answered, needed, clock);
   }
 
   public boolean isDone() {

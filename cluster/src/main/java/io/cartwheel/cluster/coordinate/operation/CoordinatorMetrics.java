@@ -32,7 +32,10 @@ public final class CoordinatorMetrics {
           counter("coordinator.retries", "attempts at a write or a query after the first"),
           counter(
               "coordinator.no-quorums", "requests that failed because too few replicas answered"),
-          counter("coordinator.busy", "requests refused because too many were under way"));
+          counter("coordinator.busy", "requests refused because too many were under way"),
+          counter(
+              "coordinator.lock-waits",
+              "times that a read or a write waited for a transaction's lock"));
 
   public final Histogram getMicros;
   public final Histogram putMicros;
@@ -43,6 +46,8 @@ public final class CoordinatorMetrics {
   public final Counter retries;
   public final Counter noQuorums;
   public final Counter busy;
+  public final Counter lockWaits;
+  public final TransactionMetrics transactions;
 
   CoordinatorMetrics(MetricRegistry registry) {
     getMicros = registry.histogram("coordinator.get");
@@ -54,5 +59,7 @@ public final class CoordinatorMetrics {
     retries = registry.counter("coordinator.retries");
     noQuorums = registry.counter("coordinator.no-quorums");
     busy = registry.counter("coordinator.busy");
+    lockWaits = registry.counter("coordinator.lock-waits");
+    transactions = new TransactionMetrics(registry);
   }
 }

@@ -34,6 +34,7 @@ public record CoordinatorSettings(
   private static final int ANSWER_EARLY = 20;
 
   private static final int RETRIES_PER_TIMEOUT = 8;
+  private static final int LOCK_POLLS_PER_TIMEOUT = 5;
 
   /** More than a message takes besides its rows. */
   private static final int MESSAGE_HEADER_BYTES = 4 << 10;
@@ -87,6 +88,13 @@ public record CoordinatorSettings(
   /** The pause before what was refused as busy, or found the send queue full, is tried again. */
   public long retryPauseNanos() {
     return replicaTimeoutNanos() / RETRIES_PER_TIMEOUT;
+  }
+
+  /**
+   * How long a request waits at a lock before it is sent back: well before anybody seems silent.
+   */
+  public long lockPollMillis() {
+    return Math.max(1, replicaTimeoutMillis / LOCK_POLLS_PER_TIMEOUT);
   }
 
   /** How long the rows of one write may be together: a message holds two of the longest rows. */

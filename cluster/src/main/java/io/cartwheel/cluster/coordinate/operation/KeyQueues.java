@@ -28,11 +28,19 @@ public final class KeyQueues<W> {
   /** A queued request; compared by identity. */
   private static final class Waiting<W> {
     final List<? extends EntryId> keys;
-    final W request;
+    final @Nullable W request;
 
-    Waiting(List<? extends EntryId> keys, W request) {
+    /** Set in place of a request. */
+    final @Nullable Runnable task;
+
+    Waiting(List<? extends EntryId> keys, @Nullable W request, @Nullable Runnable task) {
       this.keys = keys;
       this.request = request;
+      this.task = task;
+    }
+
+    W request() {
+      return Objects.requireNonNull(request);
     }
   }
 
@@ -96,7 +104,7 @@ public final class KeyQueues<W> {
         return false;
       }
     }
-    Waiting<W> waiting = new Waiting<>(keys, request);
+    Waiting<W> waiting = new Waiting<>(keys, request, null);
     for (int k = 0; k < keys.size(); k++) {
       Queue<W> queue = queues.computeIfAbsent(keys.get(k), key -> new Queue<>());
       if (queue.size() >= limitPerKey) {
@@ -110,6 +118,18 @@ public final class KeyQueues<W> {
     return true;
   }
 
+  /**
+   * Runs a task between two groups of a key, after all that wait for it now; at once if none does.
+   */
+  public void runInTurn(EntryId key, Runnable task) {
+    Queue<W> queue = queues.get(key);
+    if (queue == null) {
+      task.run();
+    } else {
+      queue.add(new Waiting<>(List.of(key), null, task));
+    }
+  }
+
   /** Begins all groups that may. One that ends at once does not deepen the stack. */
   public void beginReady() {
     if (isBeginning) {
@@ -118,10 +138,14 @@ public final class KeyQueues<W> {
     isBeginning = true;
     for (Queue<W> queue = ready.poll(); queue != null; queue = ready.poll()) {
       Waiting<W> head = queue.running ? null : queue.first;
-      if (head != null && head.keys.size() == 1) {
+      if (head != null && head.task != null) {
+        queue.removeFirst();
+        onFree(head.keys.get(0), queue);
+        head.task.run();
+      } else if (head != null && head.keys.size() == 1) {
         runner.accept(takeRun(queue, head));
       } else if (head != null && takeAlone(head)) {
-        runner.accept(new Group<>(head.keys, List.of(head.request)));
+        runner.accept(new Group<>(head.keys, List.of(head.request())));
       }
     }
     isBeginning = false;
@@ -131,14 +155,17 @@ public final class KeyQueues<W> {
     queue.running = true;
     queue.removeFirst();
     if (queue.first == null) {
-      return new Group<>(head.keys, List.of(head.request));
+      return new Group<>(head.keys, List.of(head.request()));
     }
     List<W> requests = new ArrayList<>(queue.size() + 1);
-    requests.add(head.request);
+    requests.add(head.request());
     for (Waiting<W> next = queue.first;
-        next != null && next.keys.size() == 1 && joins.test(next.request, head.request);
+        next != null
+            && next.task == null
+            && next.keys.size() == 1
+            && joins.test(next.request(), head.request());
         next = queue.first) {
-      requests.add(next.request);
+      requests.add(next.request());
       queue.removeFirst();
     }
     return new Group<>(head.keys, requests);
@@ -160,15 +187,18 @@ public final class KeyQueues<W> {
   /** The group is through with its keys: their next groups begin. */
   public void end(Group<W> group) {
     for (int k = 0; k < group.keys.size(); k++) {
-      Queue<W> queue = queueOf(group.keys.get(k));
-      queue.running = false;
-      if (queue.first == null) {
-        queues.remove(group.keys.get(k));
-      } else {
-        ready.add(queue);
-      }
+      onFree(group.keys.get(k), queueOf(group.keys.get(k)));
     }
     beginReady();
+  }
+
+  private void onFree(EntryId key, Queue<W> queue) {
+    queue.running = false;
+    if (queue.first == null) {
+      queues.remove(key);
+    } else {
+      ready.add(queue);
+    }
   }
 
   private Queue<W> queueOf(EntryId key) {

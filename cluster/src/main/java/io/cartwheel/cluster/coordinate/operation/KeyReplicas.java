@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.storage.Durability;
@@ -67,6 +70,46 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
       }
     }
     return null;
+  }
+
+  /**
+   * How a write ends if it would store a value while disks are low on space: the coordinator's
+   * disk, or so many others that too few nodes are left, or that a read quorum could miss the
+   * value. Null if there is space, or if too few nodes can be reached for any other reason.
+   */
+  public static @Nullable AttemptResult noSpace(
+      Ring ring, List<KeyReplicas> keys, int w, NodeName coordinator) {
+
+    for (int k = 0; k < keys.size(); k++) {
+      Owners owners = keys.get(k).owners();
+      List<NodeName> all = owners.preferenceList();
+      if (!isAnyDiskLow(ring, all)) {
+        continue;
+      }
+      boolean canMiss =
+          keys.get(k)
+                  .policy()
+                  .read()
+                  .isMetBy(all, i -> ring.isDiskLow(all.get(i)) && ring.isReachable(all.get(i)))
+              && owners.committed().stream().noneMatch(ring::takesValues);
+      Quorum quorum = keys.get(k).policy().write(w);
+      if (canMiss
+          || ring.isDiskLow(coordinator)
+          || !quorum.isMetBy(all, i -> ring.takesValues(all.get(i)))) {
+        int withSpace = canMiss ? 0 : Math.min(quorum.size(), owners.count(ring::takesValues));
+        return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
+      }
+    }
+    return null;
+  }
+
+  private static boolean isAnyDiskLow(Ring ring, List<NodeName> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      if (ring.isDiskLow(nodes.get(i)) && ring.isReachable(nodes.get(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** How durable the coordinator's own copy must be: as the strictest keyspace asks. */

@@ -7,10 +7,12 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Ring;
@@ -24,6 +26,9 @@ import java.util.function.Predicate;
 public final class RequestShard {
   /** A node that does not know the latest owners yet is asked again after so long. */
   public static final int LEARNING_MILLIS = 2;
+
+  /** A request gives up after waiting for locks for so long. */
+  private static final long MAX_LOCK_WAIT_MILLIS = 60_000;
 
   private final Shard shard;
   private final CoordinatorPorts ports;
@@ -42,6 +47,8 @@ public final class RequestShard {
 
   /** Acknowledged writes that still wait for their last owners. */
   private int lingering;
+
+  private boolean isStopped;
 
   public RequestShard(
       CoordinatorPorts ports, CoordinatorSettings settings, MetricRegistry registry) {
@@ -71,6 +78,30 @@ public final class RequestShard {
 
   public Calls calls() {
     return shard.calls();
+  }
+
+  public KeyLocks locks() {
+    return shard.locks();
+  }
+
+  /** Waits a moment for the end of a key's lock, before any transaction that wants it. */
+  public void awaitUnlock(EntryId key, Runnable onUnlocked, Runnable onStillLocked) {
+    metrics.lockWaits.inc();
+    locks().await(key, KeyLocks.FIRST, settings.lockPollMillis(), onUnlocked, onStillLocked);
+  }
+
+  /** Whether a request that began then, and has met a lock, is to go on waiting. */
+  public boolean mayAwaitLock(long begunMachineNanos) {
+    return time.waitedMillis(begunMachineNanos) < MAX_LOCK_WAIT_MILLIS;
+  }
+
+  /** Whether this node is about to end. */
+  public boolean isStopped() {
+    return isStopped;
+  }
+
+  public void onStopped() {
+    isStopped = true;
   }
 
   public NodeName self() {
@@ -167,6 +198,10 @@ public final class RequestShard {
 
   /** What a client is told of a request that has run out of time, given its last refusal. */
   public Failure failureOf(AttemptResult last, long begunMachineNanos, boolean mayTakeEffect) {
+    if (last.outcome() == Outcome.LOCKED) {
+      metrics.busy.inc();
+      return new Failure.Busy("a transaction has locked the key");
+    }
     if (last.outcome() == Outcome.BUSY || last.outcome() == Outcome.STALLED) {
       metrics.busy.inc();
       return new Failure.Busy(

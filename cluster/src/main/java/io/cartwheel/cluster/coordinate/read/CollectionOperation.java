@@ -80,7 +80,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     }
     readCheck =
         new CollectionReadCheck(
-            shard, keys, purpose, PendingRequest.lastDeadlineNanos(left), this::onChecked);
+            shard, keys, purpose, PendingRequest.lastDeadlineNanos(left), null, this::onChecked);
     readCheck.start();
   }
 

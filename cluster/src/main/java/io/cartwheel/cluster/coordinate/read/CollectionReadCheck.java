@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Quorum;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  * the replicas knew at first. A later value cannot have been removed before the requests began, so
  * another coordinator's writes do not keep these waiting.
  */
-final class CollectionReadCheck extends ReadCheck {
+public final class CollectionReadCheck extends ReadCheck {
   private static final int EAGER_ROUNDS = 3;
 
   private final PinnedKeys held;
   private final long deadlineNanos;
+  private final @Nullable Attempt locker;
+  private boolean isLocked;
   private @Nullable AttemptResult unread;
   private boolean hasPulled;
 
@@ -32,11 +35,31 @@ final class CollectionReadCheck extends ReadCheck {
   private long arrivals;
   private long departures;
 
-  CollectionReadCheck(
-      RequestShard shard, PinnedKeys held, Purpose purpose, long deadlineNanos, Listener listener) {
+  /**
+   * @param locker for which the replicas that are asked set their locks; null for none
+   */
+  public CollectionReadCheck(
+      RequestShard shard,
+      PinnedKeys held,
+      Purpose purpose,
+      long deadlineNanos,
+      @Nullable Attempt locker,
+      Listener listener) {
     super(shard, held.replicas(), purpose, listener);
+    this.locker = locker;
     this.held = held;
     this.deadlineNanos = deadlineNanos;
+  }
+
+  /** A lock is set at a write quorum too, so that every read quorum meets it. */
+  @Override
+  @Nullable Quorum quorumFor(KeyReplicas key) {
+    Quorum read = super.quorumFor(key);
+    Quorum write = key.policy().write(0);
+    if (locker == null || write.isOne()) {
+      return read;
+    }
+    return read == null ? write : read.and(write);
   }
 
   @Override
@@ -55,12 +78,19 @@ final class CollectionReadCheck extends ReadCheck {
         shard.settings().attemptTimeoutMillis() * CoordinatorSettings.NANOS_PER_MILLI;
     long untilNanos = Math.min(deadlineNanos, shard.time().nanos() + patienceNanos);
     new CollectionReadRepair(
-            shard, held.get(k), quorum, untilNanos, repair -> onRepaired(keys.get(k), repair))
+            shard,
+            held.get(k),
+            quorum,
+            untilNanos,
+            locker,
+            repair -> onRepaired(keys.get(k), repair))
         .start(purpose != Purpose.LOCAL_READ);
   }
 
   private void onRepaired(KeyReplicas key, CollectionReadRepair repair) {
-    Quorum read = key.policy().read();
+    Quorum read =
+        locker == null ? key.policy().read() : key.policy().read().and(key.policy().write(0));
+    isLocked |= repair.isLocked();
     hasPulled |= repair.hasPulled();
     if (round() == 1 && !read.isOne()) {
       toldTime = Math.max(toldTime, repair.latestTime());
@@ -75,6 +105,9 @@ final class CollectionReadCheck extends ReadCheck {
 
   @Override
   @Nullable AttemptResult refusal() {
+    if (isLocked) {
+      return AttemptResult.LOCKED;
+    }
     boolean isOutdated =
         held.departures() != departures
             || (purpose == Purpose.LOCAL_READ && held.arrivals() != arrivals);

@@ -3,7 +3,9 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
@@ -12,6 +14,7 @@ import io.cartwheel.cluster.shard.LocalElements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sees to it that this node knows of a key, with all its elements, what enough replicas do. It asks
@@ -23,6 +26,7 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   private final Owners owners;
   private final ReadTracker tracker;
   private final long deadlineNanos;
+  private final @Nullable Attempt locker;
   private final Consumer<CollectionReadRepair> done;
 
   /** Those who have answered that they know more, and have not been pulled from to the end. */
@@ -33,28 +37,47 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   private long latestTime;
   private boolean hasPulled;
   private boolean mayPull;
+  private boolean isLocked;
 
   /**
    * @param quorum of the replicas to be heard, this one included
    * @param deadlineNanos it ends then, with those that have been
+   * @param locker for which each replica that is asked sets its lock; null for none
    */
   public CollectionReadRepair(
       RequestShard shard,
       LocalElements.Held key,
       Quorum quorum,
       long deadlineNanos,
+      @Nullable Attempt locker,
       Consumer<CollectionReadRepair> done) {
     super(shard);
+    this.locker = locker;
     this.key = key;
     this.owners = shard.ring().ownersOf(key.key());
     this.deadlineNanos = deadlineNanos;
     this.done = done;
     this.tracker =
         new ReadTracker(
-            owners.selfFirst(),
+            locker == null ? owners.selfFirst() : lockable(),
             owners.copies(),
             quorum,
             node -> shard.reports().isCurrent(owners.partition(), node));
+  }
+
+  /**
+   * A fallback is locked only in place of an owner that is down. In place of one that is merely
+   * slow, it would leave a quorum of owners that know nothing of the lock.
+   */
+  private List<NodeName> lockable() {
+    List<NodeName> nodes = new ArrayList<>(owners.selfFirst().subList(0, owners.copies()));
+    nodes.addAll(owners.fallbacksInUse(reachable()));
+    return nodes;
+  }
+
+  /** Whether another transaction holds the key at a replica. */
+  public boolean isLocked() {
+    return isLocked;
   }
 
   /** How many replicas count. */
@@ -114,11 +137,7 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
       tracker.onAsked(node, shard.time().nanos());
       if (node.equals(shard.self())) {
         onKnown(node, shard.freshness().isCurrent(owners.partition()));
-      } else if (call(
-              node,
-              this,
-              id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), key.key()))
-          == 0) {
+      } else if (call(node, this, this::question) == 0) {
         tracker.onFailed(node);
       }
     }
@@ -129,6 +148,13 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
     } else {
       setTimer(Math.min(silenceNanos(), deadlineNanos - shard.time().nanos()));
     }
+  }
+
+  private Message question(long id) {
+    return locker == null
+        ? new Message.CheckElements(id, owners.partition(), owners.epoch(), key.key())
+        : new TransactionMessages.Lock(
+            id, owners.partition(), owners.epoch(), key.key(), locker, true);
   }
 
   private long silenceNanos() {
@@ -149,6 +175,11 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
       pulls++;
       latestTime = Math.max(latestTime, checked.head().latestTime());
       compare(from, checked);
+      return;
+    }
+    if (reply instanceof Message.Locked) {
+      isLocked = true;
+      finish();
       return;
     }
     if (reply instanceof Message.StaleEpoch stale) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -31,7 +32,7 @@ public final class GetOperation {
   private final Keyspace keyspace;
   private final Consumer<Result<Reading>> done;
   private final long begunMachineNanos;
-  private final long deadlineNanos;
+  private long deadlineNanos;
 
   /** Hybrid time before anything of the row was read that may be stored somewhere. */
   private long readTime;
@@ -68,6 +69,9 @@ public final class GetOperation {
   /** The loop itself sees more, and notes which rows are read. */
   private static @Nullable StoredRow lookIfCurrent(
       RequestShard shard, EntryId entry, int partition) {
+    if (shard.locks().isLocked(entry)) {
+      return null;
+    }
     if (shard.loop().inLoop()) {
       return shard.freshness().isCurrent(partition) ? shard.rows().ifResident(entry) : null;
     }
@@ -96,7 +100,9 @@ public final class GetOperation {
 
   /** The row at this node, if that is a current owner and has it at hand; else null. */
   private @Nullable Row currentRow(Owners owners) {
-    if (owners.ownPlace() < 0 || !shard.freshness().isCurrent(owners.partition())) {
+    if (owners.ownPlace() < 0
+        || !shard.freshness().isCurrent(owners.partition())
+        || shard.locks().get(entry) != null) {
       return null;
     }
     StoredRow stored = shard.rows().ifResident(entry);
@@ -113,6 +119,7 @@ public final class GetOperation {
   private void onGathered(QuorumRead gather, QuorumRead.End end) {
     switch (end) {
       case MOVED -> gather();
+      case LOCKED -> onLocked();
       case TOO_FEW -> {
         shard.metrics().noQuorums.inc();
         int needed = gather.needed();
@@ -127,6 +134,15 @@ public final class GetOperation {
         answer(gather.merged());
         repair(gather, shard.hybrid().expiry().nowMillis());
       }
+    }
+  }
+
+  private void onLocked() {
+    if (shard.mayAwaitLock(begunMachineNanos)) {
+      deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+      gather();
+    } else {
+      finish(new Result<>(null, shard.failureOf(AttemptResult.LOCKED, begunMachineNanos, false)));
     }
   }
 

@@ -20,7 +20,7 @@ public final class PinnedKeys {
   private boolean hasFetched;
   private int fetching;
 
-  PinnedKeys(LocalElements elements, List<KeyReplicas> replicas) {
+  public PinnedKeys(LocalElements elements, List<KeyReplicas> replicas) {
     this.replicas = replicas;
     this.keys = new LocalElements.Held[replicas.size()];
     Arrays.setAll(keys, k -> elements.hold(Key.of(replicas.get(k).entry())));
@@ -103,7 +103,7 @@ public final class PinnedKeys {
     return time;
   }
 
-  void release() {
+  public void release() {
     watches.forEach(LocalElements.ArrivalWatch::close);
     for (LocalElements.Held key : keys) {
       if (hasFetched) {

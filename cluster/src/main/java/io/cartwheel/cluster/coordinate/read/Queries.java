@@ -107,7 +107,19 @@ public final class Queries {
     Pending query = new Pending(keys, from, shard.time().nanos() + patienceNanos, id, route);
     if (shard.rows().isStalled()) {
       query.refuse(shard, AttemptResult.refused(Outcome.STALLED));
-    } else if (query.admit(shard) && !queues.offer(keys, query)) {
+    } else if (query.admit(shard)) {
+      enqueueWhenUnlocked(query, route == Route.SNAPSHOT ? List.of() : keys);
+    }
+  }
+
+  /** Each key need only have been unlocked once: rows that are merged later come all at once. */
+  private void enqueueWhenUnlocked(Pending query, List<? extends EntryId> keys) {
+    EntryId locked = shard.locks().firstLocked(keys);
+    if (locked != null) {
+      List<? extends EntryId> rest = keys.subList(keys.indexOf(locked) + 1, keys.size());
+      shard.awaitUnlock(
+          locked, () -> enqueueWhenUnlocked(query, rest), () -> query.end(AttemptResult.LOCKED));
+    } else if (!queues.offer(query.entries(), query)) {
       query.refuse(shard, AttemptResult.BUSY);
     } else if (!isBeginDue) {
       isBeginDue = true;
@@ -146,6 +158,10 @@ public final class Queries {
 
     @Override
     protected @Nullable AttemptResult refusal(List<Pending> queries, boolean hasHeardAllOwners) {
+      if (queries.get(0).route != Route.SNAPSHOT
+          && group.keys().stream().anyMatch(shard.locks()::isPartlyMerged)) {
+        return AttemptResult.LOCKED;
+      }
       return KeyReplicas.refusal(
           shard, keys.replicas(), shard.ring().epochOf(keys.replicas().get(0).partition()));
     }

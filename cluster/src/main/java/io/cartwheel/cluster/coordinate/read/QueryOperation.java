@@ -31,7 +31,11 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
   private final RequestId id;
   private final Consumer<Result<R>> done;
   private final long begunMachineNanos;
-  private final long firstDeadlineNanos;
+  private long firstDeadlineNanos;
+
+  /** When the request began, or last found a key locked; by the machine's clock. */
+  private long patientSinceNanos;
+
   private long deadlineNanos;
 
   /** The node that was asked last; null to begin with the first. */
@@ -57,11 +61,16 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
     this.id = id;
     this.done = done;
     this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos =
+    startTimeout();
+  }
+
+  private void startTimeout() {
+    patientSinceNanos = shard.time().machineNanos();
+    deadlineNanos =
         shard.time().nanos()
             + shard.settings().requestTimeoutMillis(request.update().valueBytes())
                 * NANOS_PER_MILLI;
-    this.firstDeadlineNanos = deadlineNanos;
+    firstDeadlineNanos = deadlineNanos;
   }
 
   public void start() {
@@ -180,8 +189,22 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
       finish(new Result<>(null, new Failure.TooLarge()));
     } else if (how.outcome() == Outcome.DEFECT) {
       finish(new Result<>(null, new Failure.Defect()));
+    } else if (isLatest && isAwaited && how.outcome() == Outcome.LOCKED) {
+      onLocked();
     } else if (isLatest && isAwaited) {
       onRefused(how);
+    }
+  }
+
+  /** Waiting for a lock is no sign of a fault: the query starts again, with a new timeout. */
+  private void onLocked() {
+    refusal = AttemptResult.LOCKED;
+    if (shard.mayAwaitLock(begunMachineNanos)) {
+      startTimeout();
+      last = null;
+      retryIn(0);
+    } else {
+      giveUp();
     }
   }
 
@@ -219,7 +242,7 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
     long now = shard.time().nanos();
     if (now >= deadlineNanos) {
       deadlineNanos =
-          shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, isAwaited && lastCall == 0);
+          shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, isAwaited && lastCall == 0);
     }
     if (now >= deadlineNanos) {
       giveUp();

@@ -27,7 +27,9 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
     /** Too few answered in time. */
     TOO_FEW,
     /** The partition's entry has changed since the replicas were asked. */
-    MOVED
+    MOVED,
+    /** A transaction has locked the key at one of them. */
+    LOCKED
   }
 
   /** Is told when it ends. */
@@ -183,7 +185,11 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
     tracker.onAsked(node, shard.time().nanos());
     if (node.equals(shard.self())) {
       rowFrom = rowFrom == null ? node : rowFrom;
-      shard.rows().read(entry, stored -> onOwn(stored.row()));
+      if (shard.locks().get(entry) == null) {
+        readOwn();
+      } else {
+        shard.awaitUnlock(entry, this::readOwn, this::onLocked);
+      }
       return;
     }
     boolean whole = plan.wantsValues && rowFrom == null;
@@ -191,6 +197,19 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
       tracker.onFailed(node);
     } else if (whole) {
       rowFrom = node;
+    }
+  }
+
+  private void readOwn() {
+    shard.rows().read(entry, stored -> onOwn(stored.row()));
+  }
+
+  /**
+   * No other replica may answer in its place: it may be the only one that knows of the transaction.
+   */
+  private void onLocked() {
+    if (!isEnded()) {
+      finish(End.LOCKED);
     }
   }
 
@@ -281,6 +300,9 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
         shard.hedgeDelay().onAnswered(shard.time().nanos() - tracker.askedAtNanos(from));
         quorum.add(from, read.row(), read.current());
       }
+    } else if (reply instanceof Message.Locked) {
+      onLocked();
+      return;
     } else if (reply instanceof Message.StaleEpoch stale) {
       shard.ring().learn(stale.partition(), stale.entry());
       if (shard.ring().epochOf(owners.partition()) != owners.epoch()) {

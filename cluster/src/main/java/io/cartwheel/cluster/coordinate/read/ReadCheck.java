@@ -78,7 +78,7 @@ public abstract class ReadCheck {
     onRound();
     awaited = 1;
     for (int k = 0; k < keys.size(); k++) {
-      Quorum quorum = quorumOf(shard, keys.get(k), purpose);
+      Quorum quorum = quorumFor(keys.get(k));
       if (quorum == null) {
         hasHeardAllOwners &= keys.get(k).owners().copies() == 1;
         onSkipped(k);
@@ -104,6 +104,11 @@ public abstract class ReadCheck {
   /** From 1. */
   final int round() {
     return round;
+  }
+
+  /** As {@link #quorumOf}. */
+  @Nullable Quorum quorumFor(KeyReplicas key) {
+    return quorumOf(shard, key, purpose);
   }
 
   /** A round begins. */

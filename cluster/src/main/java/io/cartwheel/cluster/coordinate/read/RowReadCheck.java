@@ -51,6 +51,7 @@ public final class RowReadCheck extends ReadCheck {
   private boolean hasNews;
   private boolean hasMissedWrite;
   private boolean hasMoved;
+  private boolean isLocked;
 
   public RowReadCheck(RequestShard shard, List<KeyReplicas> keys, Plan plan, Listener listener) {
     super(shard, keys, plan.purpose, listener);
@@ -113,6 +114,7 @@ public final class RowReadCheck extends ReadCheck {
 
   private void onRows(int k, QuorumRead quorumRead, QuorumRead.End end) {
     hasMoved |= end == QuorumRead.End.MOVED;
+    isLocked |= end == QuorumRead.End.LOCKED;
     boolean isRead = quorumRead.hasMet(keys.get(k).policy().read());
     onLearned(
         k,
@@ -142,6 +144,9 @@ public final class RowReadCheck extends ReadCheck {
 
   @Override
   @Nullable AttemptResult refusal() {
+    if (isLocked) {
+      return AttemptResult.LOCKED;
+    }
     return hasMoved ? AttemptResult.NOT_SERVING : isTooLarge() ? AttemptResult.TOO_LARGE : null;
   }
 

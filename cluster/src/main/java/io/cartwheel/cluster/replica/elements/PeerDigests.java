@@ -82,11 +82,15 @@ final class PeerDigests {
     }
     changes++;
     if (isOwn) {
-      ownWrite = after.sibling(0).versionOnly();
-      removalTime = Element.isIn(after) ? removalTime : Math.min(removalTime, ownWrite.time());
+      onOwnWrite(after.sibling(0), !Element.isIn(after));
     } else {
       arrivals++;
     }
+  }
+
+  void onOwnWrite(Sibling write, boolean isRemoval) {
+    ownWrite = write.versionOnly();
+    removalTime = isRemoval ? Math.min(removalTime, write.time()) : removalTime;
   }
 
   void onLetGo() {

@@ -286,6 +286,16 @@ final class PinnedKey implements LocalElements.Held {
   }
 
   @Override
+  public void adopt(Sibling head, boolean hasRemoved) {
+    peers.onOwnWrite(head, hasRemoved);
+  }
+
+  @Override
+  public void disown() {
+    peers.onLetGo();
+  }
+
+  @Override
   public void onUnsettled() {
     common.onUnsettled(open.key);
   }

@@ -131,7 +131,7 @@ final class RangeSync {
   /** Asks for the peer's head, and sees to it that both know what the other does. */
   private void check(Consumer<ElementsChecked> then) {
     ask(
-        id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), open.key),
+        id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), open.key, true),
         ElementsChecked.class,
         checked -> {
           long readTime = shard.hybrid().now();
@@ -261,7 +261,7 @@ final class RangeSync {
   private void read(EntryId entry) {
     long askedMillis = shard.hybrid().nowMillis();
     ask(
-        id -> new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, false),
+        id -> new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, false, true),
         Message.RowRead.class,
         read -> {
           long bytes = Message.KeyedRow.sizeOf(entry, read.row());

@@ -73,6 +73,11 @@ public final class Hints implements RowStore.Listener {
     return move != null && move.isSealed() && move.partition() == partition;
   }
 
+  /** Whether the move of a partition from this node is about to end. */
+  public boolean isClosing(int partition) {
+    return move != null && move.isClosing() && move.partition() == partition;
+  }
+
   /** Runs the task at once, or when the taker of a closing departure has these rows. */
   public void whenTaken(List<? extends EntryId> ids, Runnable task) {
     if (move == null || !isDeparting(ids.get(0))) {

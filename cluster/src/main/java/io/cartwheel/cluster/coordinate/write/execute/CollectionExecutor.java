@@ -10,8 +10,6 @@ import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.request.ClusterBus;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
@@ -77,7 +75,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     } else {
       reportUnsettled(drafts);
     }
-    addExpiryEvents(drafts, workingSet.events());
+    workingSet.addExpiryEvents();
     AttemptResult refusal = execute(write, workingSet);
     if (refusal != null) {
       return refusal;
@@ -99,19 +97,6 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       }
     }
     return false;
-  }
-
-  /** A draft removes some expired elements by itself, before the update sees it. */
-  private static void addExpiryEvents(List<Draft> drafts, @Nullable List<Update.Event> events) {
-    for (int k = 0; events != null && k < drafts.size(); k++) {
-      Draft draft = drafts.get(k);
-      if (draft.expiredElements() > 0) {
-        events.add(new Update.Event(k, ClusterBus.ELEMENTS_EXPIRED));
-        if (draft.type() == Draft.NONE && !draft.isOverdue()) {
-          events.add(new Update.Event(k, ClusterBus.DELETED));
-        }
-      }
-    }
   }
 
   private @Nullable AttemptResult refusalOfRows(PendingWrite write, List<List<Draft.Made>> made) {

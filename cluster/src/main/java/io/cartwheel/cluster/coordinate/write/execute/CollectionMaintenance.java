@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.write.execute;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Alarms;
@@ -132,7 +133,8 @@ public final class CollectionMaintenance {
             (how, unsettled) -> {
               underWay--;
               shard.loop().execute(this::settleNext);
-              if (!isCurrent && unsettled != null && unsettled.length > 0) {
+              if (how.outcome() == Outcome.LOCKED
+                  || (!isCurrent && unsettled != null && unsettled.length > 0)) {
                 settleAt(key, shard.hybrid().expiry().nowMillis() + AGAIN_MILLIS);
               }
             });

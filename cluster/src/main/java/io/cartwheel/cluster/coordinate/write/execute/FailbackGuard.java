@@ -21,11 +21,11 @@ import java.util.function.Predicate;
  * all. The owner cannot tell a stand-in that is late from one that is down, so it insists only for
  * half a request timeout: after that the two count as the sides of a network partition.
  */
-final class FailbackGuard {
+public final class FailbackGuard {
   private FailbackGuard() {}
 
   /** Whether this node has started, woken, or ceased to be alone, only a moment ago. */
-  static boolean isReturning(RequestShard shard, int partition) {
+  public static boolean isReturning(RequestShard shard, int partition) {
     return shard.isMomentAgo(
         Math.max(shard.ring().metNanos(), shard.freshness().wokenNanos(partition)));
   }

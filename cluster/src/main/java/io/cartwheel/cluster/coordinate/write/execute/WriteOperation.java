@@ -8,11 +8,6 @@ import io.cartwheel.cluster.coordinate.read.ReadCheck;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
-import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -72,43 +67,9 @@ final class WriteOperation {
     return refusal;
   }
 
-  /**
-   * How a write ends if it would store a value while disks are low on space: this node's disk, or
-   * so many others that too few nodes are left, or that a read quorum could miss the value. Null if
-   * there is space, or if too few nodes can be reached for any other reason.
-   */
+  /** As {@link KeyReplicas#noSpace}, at this node. */
   @Nullable AttemptResult noSpace(PendingWrite write) {
-    Ring ring = shard.ring();
-    for (int k = 0; k < keys.size(); k++) {
-      Owners owners = keys.get(k).owners();
-      List<NodeName> all = owners.preferenceList();
-      if (!isAnyDiskLow(all)) {
-        continue;
-      }
-      boolean canMiss =
-          keys.get(k)
-                  .policy()
-                  .read()
-                  .isMetBy(all, i -> ring.isDiskLow(all.get(i)) && ring.isReachable(all.get(i)))
-              && owners.committed().stream().noneMatch(ring::takesValues);
-      Quorum quorum = keys.get(k).policy().write(write.write().w());
-      if (canMiss
-          || ring.isDiskLow(shard.self())
-          || !quorum.isMetBy(all, i -> ring.takesValues(all.get(i)))) {
-        int withSpace = canMiss ? 0 : Math.min(quorum.size(), owners.count(ring::takesValues));
-        return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
-      }
-    }
-    return null;
-  }
-
-  private boolean isAnyDiskLow(List<NodeName> nodes) {
-    for (int i = 0; i < nodes.size(); i++) {
-      if (shard.ring().isDiskLow(nodes.get(i)) && shard.ring().isReachable(nodes.get(i))) {
-        return true;
-      }
-    }
-    return false;
+    return KeyReplicas.noSpace(shard.ring(), keys, write.write().w(), shard.self());
   }
 
   /**

@@ -24,6 +24,9 @@ public final class WritePipeline {
 
   private final List<EntryId> arrivedKeys = new ArrayList<>();
 
+  /** Set while a group that has waited for a lock in vain ends: those behind it have waited too. */
+  private boolean isRefusingLocked;
+
   public WritePipeline(RequestShard shard) {
     this.shard = shard;
     this.queues =
@@ -55,7 +58,35 @@ public final class WritePipeline {
     arrivedKeys.clear();
   }
 
+  /** Runs a task when no write of the key is under way, after those that wait now. */
+  public void runInTurn(EntryId key, Runnable task) {
+    queues.runInTurn(key, task);
+  }
+
+  /** The group keeps its turn while it waits, so that no further transaction gets ahead of it. */
+  private void awaitUnlock(KeyQueues.Group<PendingWrite> group, EntryId locked) {
+    Runnable refuse =
+        () -> new WriteOperation(shard, queues, group).refuseAll(AttemptResult.LOCKED);
+    if (isRefusingLocked) {
+      refuse.run();
+      return;
+    }
+    shard.awaitUnlock(
+        locked,
+        () -> begin(group),
+        () -> {
+          isRefusingLocked = true;
+          refuse.run();
+          isRefusingLocked = false;
+        });
+  }
+
   private void begin(KeyQueues.Group<PendingWrite> group) {
+    EntryId locked = shard.locks().firstLocked(group.keys());
+    if (locked != null) {
+      awaitUnlock(group, locked);
+      return;
+    }
     WriteOperation operation = new WriteOperation(shard, queues, group);
     AttemptResult refusal = operation.refusal(group.requests());
     if (refusal != null) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.forward;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -35,7 +36,11 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
   private final Consumer<Result<R>> done;
   private final long begunMachineNanos;
   private final Attempts attempts;
-  private final long firstDeadlineNanos;
+  private long firstDeadlineNanos;
+
+  /** When the request began, or last found a key locked; by the machine's clock. */
+  private long patientSinceNanos;
+
   private long deadlineNanos;
   private long firstSent;
 
@@ -96,11 +101,16 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
     this.done = done;
     this.begunMachineNanos = shard.time().machineNanos();
     this.attempts = new Attempts(request.kind().isRepeatable());
-    this.deadlineNanos =
-        shard.time().nanosAt(begunMachineNanos)
+    startTimeout(begunMachineNanos);
+  }
+
+  private void startTimeout(long machineNanos) {
+    patientSinceNanos = machineNanos;
+    deadlineNanos =
+        shard.time().nanosAt(machineNanos)
             + shard.settings().requestTimeoutMillis(request.update().valueBytes())
                 * NANOS_PER_MILLI;
-    this.firstDeadlineNanos = deadlineNanos;
+    firstDeadlineNanos = deadlineNanos;
   }
 
   /**
@@ -171,7 +181,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
     if (shard.time().nanos() >= deadlineNanos) {
       // An attempt at this node ends by itself.
       boolean isHere = attempts.state() == Attempts.State.UNDER_WAY && shard.self().equals(last);
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, isHere);
+      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, isHere);
     }
     return shard.time().nanos() >= deadlineNanos;
   }
@@ -326,6 +336,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
         attempts.onNotExecuted();
         startAgainSoon();
       }
+      case LOCKED -> onLocked(ended);
       case STALLED -> {
         refusal = ended;
         attempts.onNotExecuted();
@@ -352,6 +363,19 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
       case NO_QUORUM -> fail(ended, true);
       case DONE -> throw new AssertionError();
     }
+  }
+
+  /** Waiting for a lock is no sign of a fault: the same node is asked again, with a new timeout. */
+  private void onLocked(AttemptResult ended) {
+    refusal = ended;
+    attempts.onNotExecuted();
+    if (!shard.mayAwaitLock(begunMachineNanos)) {
+      giveUp();
+      return;
+    }
+    startTimeout(shard.time().machineNanos());
+    last = beforeLast;
+    setTimer(CoordinatorSettings.transferMillis(request.update().valueBytes()) * NANOS_PER_MILLI);
   }
 
   private void onHopeless(Failure failure) {

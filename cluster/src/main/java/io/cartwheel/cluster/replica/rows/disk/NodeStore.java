@@ -5,11 +5,13 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
+import io.cartwheel.storage.StorageIterator;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +38,12 @@ public final class NodeStore implements Memory {
   /** The entries of the system database that every node holds. */
   public static final Table SYSTEM = new Table("system");
 
+  /** The commit records of transactions that this node has witnessed, until they are delivered. */
+  public static final Table RECORDS = new Table("records");
+
   /** The engine is opened with these. */
-  public static final List<Table> TABLES = List.of(META, ROWS, HINTS, PAGES, EXPIRIES, SYSTEM);
+  public static final List<Table> TABLES =
+      List.of(META, ROWS, HINTS, PAGES, EXPIRIES, SYSTEM, RECORDS);
 
   /**
    * What the tables may hold; a release refuses a later format. Format 2 adds keys outside database
@@ -149,6 +155,17 @@ public final class NodeStore implements Memory {
     } catch (UnavailableException e) {
       return false;
     }
+  }
+
+  /** The values of {@link #RECORDS}, in order of their keys. */
+  public List<byte[]> recordChunks() {
+    List<byte[]> chunks = new ArrayList<>();
+    try (StorageIterator all = engine.iterate(RECORDS, null, null)) {
+      while (all.next()) {
+        chunks.add(all.value());
+      }
+    }
+    return chunks;
   }
 
   /** Whether this node's replicas have ever held all they should: not in a new directory. */

@@ -1,0 +1,296 @@
+package io.cartwheel.cluster.collection;
+
+import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.collection.tree.Page;
+import io.cartwheel.cluster.collection.tree.PageTable;
+import io.cartwheel.cluster.collection.tree.Pages;
+import io.cartwheel.cluster.ring.ElementId;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction's working copy of a key that it has locked: a cache of the coordinator's snapshot,
+ * with the changes of the transaction's commands on top. Each command gets a fresh {@link Draft} of
+ * it, and its rows are {@linkplain #apply applied} only if it ends, so a command that meets a cache
+ * miss leaves nothing to undo. For one thread at a time.
+ *
+ * <p>An element that the index lacks counts as absent, although the coordinator may hold a
+ * tombstone for it. A new value is then concurrent with that tombstone, and wins as an add does.
+ * This saves a round trip for every new element.
+ */
+public final class RemoteKey implements StoredKey {
+  /** About what the objects around a row cost here. */
+  public static final int ROW_OVERHEAD_BYTES = 320;
+
+  /** The same for a key, with what its lock and snapshot cost at its coordinator. */
+  private static final int KEY_OVERHEAD_BYTES = 3_072;
+
+  /**
+   * A round trip costs about as much as sending this many elements. Once the round trips for a key
+   * have cost as much as sending all of it, the rest is loaded in bulk.
+   */
+  private static final int ITEMS_PER_FETCH = 64;
+
+  private static final int MAX_WANTED = 2_048;
+  private static final int MAX_WANTED_BYTES = 256 << 10;
+
+  /**
+   * What drafts of such keys take their dots from. It never begins an actor, and so never changes:
+   * the head's mint always continues the actor that was granted.
+   */
+  public static final DotAllocator DOTS = new DotAllocator(new SplittableRandom(0), 0);
+
+  private final Key key;
+  private final Frontier spent;
+  private final long actor;
+  private final long grantedItems;
+  private final PageTable fetchedPages = new PageTable();
+  private final Pages pages = Pages.over(this::fetchedPage);
+  private final ElementIndex index;
+  private final Map<EntryId, Row> rows = new LinkedHashMap<>();
+  private final Set<EntryId> changed = new LinkedHashSet<>();
+  private final ArrayDeque<RowChange> unindexed = new ArrayDeque<>(0);
+  private final Set<Long> wantedPages = new LinkedHashSet<>();
+  private final Set<EntryId> wantedRows = new LinkedHashSet<>();
+  private StoredRow head;
+  private boolean isChanged;
+  private boolean hasNewValue;
+  private int fetches;
+  private int nextRank;
+  private long sizeBytes;
+
+  /**
+   * @param dot the first that the transaction may use; those that follow are its own too
+   * @param spent as {@link StoredKey#spent} at the coordinator
+   * @param index as {@link ElementIndex#write} has written it
+   */
+  public RemoteKey(Key key, Row head, Dot dot, Frontier spent, byte[] index) {
+    this.key = key;
+    this.spent = spent;
+    this.actor = dot.actor();
+    this.head = new StoredRow(head, new StoredRow.Mint(dot.actor(), dot.counter() - 1, 0));
+    this.index = ElementIndex.read(new ByteReader(index), pages);
+    this.grantedItems = this.index.tree().size();
+    this.sizeBytes = KEY_OVERHEAD_BYTES + 2L * key.bytes().length + head.sizeBytes() + index.length;
+  }
+
+  @Override
+  public Key key() {
+    return key;
+  }
+
+  @Override
+  public @Nullable StoredRow find(EntryId id, Use use) {
+    if (id instanceof Key) {
+      return head;
+    }
+    Row row = rows.get(id);
+    if (row != null) {
+      return new StoredRow(row, null);
+    }
+    if (index.tree().lacks(id.element(), pages::find)) {
+      return StoredRow.ABSENT;
+    }
+    wantedRows.add(id);
+    return null;
+  }
+
+  @Override
+  public @Nullable Page page(long number) {
+    return pages.find(number);
+  }
+
+  private @Nullable Page fetchedPage(long number) {
+    Page page = fetchedPages.get(number);
+    if (page == null) {
+      wantedPages.add(number);
+    }
+    return page;
+  }
+
+  /** It follows the changes only now: those of a transaction's last command need no pages. */
+  @Override
+  public ElementIndex index() {
+    follow();
+    if (index.doubtfulTime() != 0) {
+      siftDoubtful();
+    }
+    return index;
+  }
+
+  private void follow() {
+    while (!unindexed.isEmpty()) {
+      List<RowChange> some = unindexed.stream().limit(RowChange.TOGETHER).toList();
+      if (!index.tryFollow(some)) {
+        index.canFollow(List.copyOf(unindexed));
+        throw new CacheMiss();
+      }
+      some.forEach(followed -> unindexed.remove());
+    }
+  }
+
+  /** The floor has risen above some elements, and perhaps not above all. */
+  private void siftDoubtful() {
+    List<Item> doubtful = index.tree().upTo(index.doubtfulTime(), Items.FIRST, Integer.MAX_VALUE);
+    List<EntryId> ids =
+        doubtful.stream().<EntryId>map(item -> ElementId.of(key, item.key())).toList();
+    if (ids.stream().filter(id -> find(id, Use.READ) == null).count() > 0) {
+      throw new CacheMiss();
+    }
+    for (EntryId id : ids) {
+      Row before = Objects.requireNonNull(rows.get(id));
+      Row rest = before.siftedBy(index.context());
+      rows.put(id, rest);
+      unindexed.add(new RowChange(id.element(), before, rest));
+    }
+    index.onSifted();
+    follow();
+  }
+
+  @Override
+  public int missing() {
+    return wantedPages.size() + wantedRows.size();
+  }
+
+  @Override
+  public boolean missesPages() {
+    return false;
+  }
+
+  @Override
+  public Frontier spent() {
+    return spent;
+  }
+
+  @Override
+  public long snapshot(StoredRow ofHead) {
+    throw new IllegalStateException("a transaction cannot be read in several steps");
+  }
+
+  @Override
+  public @Nullable StoredKey snapshot(long name) {
+    return null;
+  }
+
+  @Override
+  public void dropSnapshot(long name) {}
+
+  /**
+   * The next part of what is {@link #missing}.
+   *
+   * @param mayReadAhead whether there is memory for more than that
+   */
+  public Excerpt.Request wanted(boolean mayReadAhead) {
+    List<byte[]> elements = new ArrayList<>();
+    long bytes = 0;
+    for (EntryId id : wantedRows) {
+      if (elements.size() == MAX_WANTED || bytes > MAX_WANTED_BYTES) {
+        break;
+      }
+      elements.add(id.element());
+      bytes += id.element().length;
+    }
+    boolean readsAhead =
+        mayReadAhead && nextRank < grantedItems && (long) fetches * ITEMS_PER_FETCH >= grantedItems;
+    return new Excerpt.Request(
+        wantedPages.stream().limit(MAX_WANTED).toList(),
+        elements,
+        readsAhead ? nextRank : Excerpt.NO_RANGE);
+  }
+
+  /** Takes in a part of the snapshot. What the transaction has changed stays as it is. */
+  public void add(Excerpt excerpt) {
+    fetches++;
+    if (excerpt.nextRank() != Excerpt.NO_RANGE) {
+      nextRank = Math.max(nextRank, excerpt.nextRank());
+    }
+    for (Excerpt.StoredPage page : excerpt.pages()) {
+      wantedPages.remove(page.number());
+      if (fetchedPages.get(page.number()) == null) {
+        // A page that changes is there twice.
+        sizeBytes += 2 * fetchedPages.add(Page.of(page.number(), page.bytes())).sizeBytes();
+      }
+    }
+    for (Excerpt.ElementRow row : excerpt.rows()) {
+      EntryId id = ElementId.of(key, row.element());
+      wantedRows.remove(id);
+      if (!rows.containsKey(id)) {
+        put(id, row.row());
+      }
+    }
+  }
+
+  private void put(EntryId id, Row row) {
+    Row before = rows.put(id, row);
+    sizeBytes +=
+        row.sizeBytes()
+            + (before == null ? ROW_OVERHEAD_BYTES + id.element().length : -before.sizeBytes());
+  }
+
+  /** Takes the rows that a draft of this key has {@linkplain Draft#finish made}. */
+  public void apply(List<Draft.Made> made) {
+    for (Draft.Made one : made) {
+      Row after = one.after().row();
+      hasNewValue |= after.hasValueBeside(one.before().row());
+      if (one.id() instanceof Key) {
+        if (Objects.requireNonNull(one.after().mint()).actor() != actor) {
+          throw new AssertionError("a dot that was not granted");
+        }
+        // A changed row is there twice, once in the commit record.
+        sizeBytes += 2 * (after.sizeBytes() - (isChanged ? head.row().sizeBytes() : 0));
+        head = one.after();
+        isChanged = true;
+        index.onHead(after.elements());
+      } else {
+        put(one.id(), after);
+        sizeBytes +=
+            changed.add(one.id())
+                ? key.bytes().length + one.id().element().length + after.sizeBytes()
+                : 0;
+        unindexed.add(
+            new RowChange(one.id().element(), one.before().row(), after.siftedBy(index.context())));
+      }
+    }
+  }
+
+  /** Whether a changed row needs space on a disk. */
+  public boolean hasNewValue() {
+    return hasNewValue;
+  }
+
+  /** Shows the changed rows, the head first; none if nothing has changed. */
+  public void forEachChange(BiConsumer<EntryId, Row> action) {
+    if (isChanged) {
+      action.accept(key, head.row());
+    }
+    for (EntryId id : changed) {
+      Row row = Objects.requireNonNull(rows.get(id)).siftedBy(head.row().elements());
+      if (!row.isEmpty()) {
+        action.accept(id, row);
+      }
+    }
+  }
+
+  /** About what it takes on the heap, with its share of the commit record. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+}

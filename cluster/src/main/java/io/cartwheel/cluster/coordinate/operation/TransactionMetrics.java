@@ -1,0 +1,55 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import static io.cartwheel.cluster.metric.Metric.Unit.MICROSECONDS;
+import static io.cartwheel.cluster.metric.Metric.counter;
+import static io.cartwheel.cluster.metric.Metric.histogram;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.metric.Metric;
+import java.util.List;
+
+/** What transactions count and measure. Safe for use by all threads. */
+public final class TransactionMetrics {
+  public static final List<Metric> ALL =
+      List.of(
+          histogram("transaction.time", "time taken by transactions that clients sent to this node")
+              .in(MICROSECONDS),
+          histogram("transaction.batch-size", "transactions that committed together"),
+          counter(
+              "transaction.fetches",
+              "round trips for parts of a collection that did not come with its lock"),
+          counter(
+              "transaction.wounds", "attempts that gave way to an older transaction and ran again"),
+          counter("transaction.faults", "attempts that ended because a node failed or refused"),
+          counter(
+              "transaction.in-doubt",
+              "batches answered with an error although they may have committed"),
+          counter(
+              "transaction.recovered",
+              "commit records that this node delivered in place of their executor"),
+          counter(
+              "transaction.broken-locks",
+              "locks that this node ended because nobody was at work on their transaction"));
+
+  public final Histogram micros;
+  public final Histogram batchSize;
+  public final Counter fetches;
+  public final Counter wounds;
+  public final Counter faults;
+  public final Counter inDoubt;
+  public final Counter recovered;
+  public final Counter brokenLocks;
+
+  TransactionMetrics(MetricRegistry registry) {
+    micros = registry.histogram("transaction.time");
+    batchSize = registry.histogram("transaction.batch-size");
+    fetches = registry.counter("transaction.fetches");
+    wounds = registry.counter("transaction.wounds");
+    faults = registry.counter("transaction.faults");
+    inDoubt = registry.counter("transaction.in-doubt");
+    recovered = registry.counter("transaction.recovered");
+    brokenLocks = registry.counter("transaction.broken-locks");
+  }
+}

@@ -1,0 +1,42 @@
+package io.cartwheel.cluster.coordinate.transaction;
+
+import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
+import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
+import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Inquire;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.ShardService;
+
+/**
+ * Hands the messages of transactions to one shard's executor, lock manager or witness. On its loop
+ * only.
+ */
+record TransactionShard(ExecutorShard executor, LockManager locks, Witness witness)
+    implements ShardService {
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (message instanceof Message.TransactionRequest request) {
+      locks.onRequest(from, request);
+    } else if (message instanceof StoreRecord asked) {
+      witness.onStore(from, asked);
+    } else if (message instanceof ForgetRecord told) {
+      witness.onForget(told.attemptId());
+    } else if (message instanceof Inquire asked && asked.fences()) {
+      witness.onInquire(from, asked);
+    } else if (message instanceof Inquire asked) {
+      executor
+          .shard()
+          .send(from, new Verdict(asked.id(), executor.active().containsKey(asked.attemptId())));
+    } else if (message instanceof Wound told) {
+      executor.active().getOrDefault(told.attemptId(), () -> {}).run();
+    } else {
+      return false;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,155 @@
+package io.cartwheel.cluster.coordinate.transaction;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
+import io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler;
+import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorMemory;
+import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
+import io.cartwheel.cluster.coordinate.transaction.execute.SingleUpdate;
+import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
+import io.cartwheel.cluster.coordinate.transaction.lock.ReadGate;
+import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.request.Coordinator.QueryRequest;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The transactions of a node, over all its shards. Safe for use by all threads. */
+public final class Transactions {
+  /**
+   * What they need of one shard.
+   *
+   * @param ids never the same twice; they name the shard
+   * @param replica answers peers' reads of rows and elements
+   */
+  public record Ports(
+      RequestShard shard,
+      WritePipeline writes,
+      Supplier<RequestId> ids,
+      ShardService replica,
+      TransactionStorage storage) {}
+
+  private final List<TransactionShard> shards = new ArrayList<>();
+  private final List<ShardService> gates = new ArrayList<>();
+  private final AtomicInteger overdueRecords = new AtomicInteger();
+  private final BatchScheduler scheduler;
+
+  /**
+   * @param ports in order of the shards' indices
+   * @param limitBytes of one transaction at its executor; also of all locks, and of all records
+   * @param workers run the commands that are too large for a turn of a loop
+   */
+  public Transactions(List<Ports> ports, long limitBytes, Executor workers) {
+    ExecutorMemory memory = new ExecutorMemory(limitBytes);
+    ByteBudget locks = new ByteBudget(limitBytes);
+    ByteBudget records = new ByteBudget(limitBytes);
+    for (Ports of : ports) {
+      shards.add(
+          new TransactionShard(
+              new ExecutorShard(of.shard, of.ids, memory, workers, new LinkedHashMap<>()),
+              new LockManager(of.shard, of.writes, of.replica, of.storage, locks),
+              new Witness(of.shard, of.storage, records, overdueRecords)));
+      gates.add(new ReadGate(of.shard, of.replica));
+    }
+    this.scheduler = new BatchScheduler(shards.stream().map(TransactionShard::executor).toList());
+  }
+
+  /**
+   * Takes over the commit records that a previous process has left; before the node listens.
+   *
+   * @param chunks as they are stored, in order of their names
+   */
+  public void restore(List<byte[]> chunks, int partitions) {
+    Map<Key, Attempt> locks = new LinkedHashMap<>();
+    List<StoredRecord> records = StoredRecord.load(chunks);
+    for (StoredRecord record : records) {
+      Attempt attempt = record.attempt();
+      // It has committed alone, so no other node has a lock that hides a half-delivered record.
+      if (record.isComplete() && attempt.witnesses().contains(attempt.executor())) {
+        record.keys().forEach(key -> locks.put(key, attempt));
+      }
+    }
+    locks.forEach(
+        (key, attempt) -> {
+          int partition = key.partition(partitions);
+          onShard(
+              Share.shardOf(partition, shards.size()),
+              shard -> shard.locks().restore(attempt, partition, key));
+        });
+    overdueRecords.addAndGet(records.size());
+    for (StoredRecord record : records) {
+      onShard(
+          Message.AboutAttempt.shardOf(record.attempt().id(), shards.size()),
+          shard -> shard.witness().restore(record));
+    }
+  }
+
+  private void onShard(int index, Consumer<TransactionShard> task) {
+    TransactionShard shard = shards.get(index);
+    shard.executor().shard().loop().execute(() -> task.accept(shard));
+  }
+
+  /** The service that must see a shard's messages before its replica does. */
+  public ShardService readGate(int shard) {
+    return gates.get(shard);
+  }
+
+  /** The service for a shard's messages of transactions. */
+  public ShardService service(int shard) {
+    return shards.get(shard);
+  }
+
+  /**
+   * Whether this node holds a record whose rows may arrive late; no tombstone may be purged then.
+   */
+  public boolean hasOverdueRecords() {
+    return overdueRecords.get() > 0;
+  }
+
+  /** Whether an update on these keys cannot be one step at one coordinator. */
+  public static boolean areNeededFor(List<? extends EntryId> keys, Update<?> update) {
+    for (int k = 1; k < keys.size(); k++) {
+      if (Position.slot(keys.get(k).position()) != Position.slot(keys.get(0).position())) {
+        return true;
+      }
+    }
+    return update.usesUndeclaredKeys();
+  }
+
+  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    scheduler.submit(request, done);
+  }
+
+  public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
+    List<Key> keys = request.entries().stream().map(Key::of).distinct().toList();
+    if (keys.size() < request.entries().size() || request.kind() == Write.Kind.CONTEXT) {
+      throw new IllegalArgumentException("duplicate keys, or a token for several slots");
+    }
+    new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), done);
+  }
+
+  public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    new SingleUpdate<>(request.keys(), request.update(), true).submit(scheduler, 0, done);
+  }
+}

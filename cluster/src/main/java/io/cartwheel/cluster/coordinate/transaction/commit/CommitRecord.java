@@ -1,0 +1,168 @@
+package io.cartwheel.cluster.coordinate.transaction.commit;
+
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionFormats;
+import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The redo record of a batch: all its new rows, by their owners. Rows are merged, so delivering a
+ * record twice does no harm. For one thread.
+ */
+public final class CommitRecord {
+  /** A slice is merged in one step of its owner's loop. */
+  private static final int SLICE_BYTES = 128 << 10;
+
+  private static final int CHUNK_BYTES = 256 << 10;
+
+  /**
+   * The locked keys of one partition that have the same owners.
+   *
+   * @param w how many of these must have the rows
+   * @param slices at least one; without rows if the keys were only read
+   */
+  record Share(int partition, int w, List<Slice> slices) {
+    int copies() {
+      return slices.get(0).copies();
+    }
+
+    boolean hasRows() {
+      return !slices.get(0).rows().isEmpty();
+    }
+  }
+
+  private record Part(Share share, Slice slice) {}
+
+  /** Collects a record key by key. */
+  public static final class Builder {
+    private record ShareId(int partition, int copies) {}
+
+    private static final class Open {
+      private final List<List<KeyedRow>> slices = new ArrayList<>(List.of(new ArrayList<>()));
+      private long lastBytes;
+      private int w;
+      private @Nullable NodeName coordinator;
+
+      void add(EntryId entry, Row row) {
+        if (lastBytes >= SLICE_BYTES) {
+          slices.add(new ArrayList<>());
+          lastBytes = 0;
+        }
+        slices.get(slices.size() - 1).add(new KeyedRow(entry, row));
+        lastBytes += KeyedRow.sizeOf(entry, row);
+      }
+    }
+
+    private final Map<ShareId, Open> shares = new LinkedHashMap<>();
+
+    /**
+     * Adds a key that is locked, or may be.
+     *
+     * @param coordinator that was asked for its lock
+     * @return takes the key's new rows, the head first
+     */
+    public BiConsumer<EntryId, Row> add(KeyReplicas key, NodeName coordinator, Quorum w) {
+      Open share =
+          shares.computeIfAbsent(
+              new ShareId(key.partition(), key.keyspace().n()), id -> new Open());
+      share.w = Math.max(share.w, w.size());
+      if (!coordinator.equals(key.owners().first())) {
+        share.coordinator = coordinator;
+      }
+      return share::add;
+    }
+
+    public CommitRecord build() {
+      List<Share> built = new ArrayList<>(shares.size());
+      shares.forEach(
+          (id, share) -> {
+            List<Slice> slices = new ArrayList<>(share.slices.size());
+            for (List<KeyedRow> rows : share.slices) {
+              slices.add(
+                  new Slice(
+                      id.copies,
+                      share.coordinator,
+                      rows,
+                      slices.size() == share.slices.size() - 1));
+            }
+            built.add(new Share(id.partition, share.w, slices));
+          });
+      return new CommitRecord(built);
+    }
+  }
+
+  private final List<Share> shares;
+  private final List<List<Part>> chunks = new ArrayList<>();
+
+  private CommitRecord(List<Share> shares) {
+    this.shares = shares;
+    if (shares.stream().noneMatch(Share::hasRows)) {
+      return;
+    }
+    long bytes = CHUNK_BYTES;
+    for (Share share : shares) {
+      for (Slice slice : share.slices) {
+        if (bytes >= CHUNK_BYTES) {
+          chunks.add(new ArrayList<>());
+          bytes = 0;
+        }
+        chunks.get(chunks.size() - 1).add(new Part(share, slice));
+        bytes += slice.sizeBytes();
+      }
+    }
+  }
+
+  /** Reads what {@link #chunk} has written. */
+  static CommitRecord decode(List<byte[]> chunks) {
+    List<Share> shares = new ArrayList<>();
+    List<Slice> slices = new ArrayList<>();
+    for (byte[] chunk : chunks) {
+      for (ByteReader in = new ByteReader(chunk); in.remaining() > 0; ) {
+        int partition = in.readVarint(Position.SLOTS - 1);
+        int w = in.readVarint(Integer.MAX_VALUE);
+        Slice slice = TransactionFormats.readSlice(in);
+        slices.add(slice);
+        if (slice.isLast()) {
+          shares.add(new Share(partition, w, slices));
+          slices = new ArrayList<>();
+        }
+      }
+    }
+    return new CommitRecord(shares);
+  }
+
+  List<Share> shares() {
+    return shares;
+  }
+
+  public boolean hasRows() {
+    return !chunks.isEmpty();
+  }
+
+  /** In how many pieces it travels and is stored; 0 if it has no rows. */
+  int chunkCount() {
+    return chunks.size();
+  }
+
+  byte[] chunk(int index) {
+    ByteWriter out = new ByteWriter();
+    for (Part part : chunks.get(index)) {
+      TransactionFormats.writeSlice(
+          out.writeVarint(part.share.partition).writeVarint(part.share.w), part.slice);
+    }
+    return out.finish();
+  }
+}

@@ -1,0 +1,231 @@
+package io.cartwheel.cluster.coordinate.transaction.commit;
+
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Inquire;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.storage.Durability;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit records that one shard keeps for other nodes' transactions. A complete record is a
+ * committed one, so recovery never undoes anything: if the executor does not report the record
+ * delivered, the witness delivers it. An attempt whose record is not here when an owner asks is
+ * <em>fenced</em>, and can no longer commit here. On the shard's loop only.
+ */
+public final class Witness {
+  /** Beyond so many fences, the oldest gives way to a refusal of all attempts up to its age. */
+  private static final int MAX_FENCES = 4_096;
+
+  /** An executor may leave so many questions unanswered, a request timeout apart. */
+  private static final int PATIENCE = 2;
+
+  private final RequestShard shard;
+  private final TransactionStorage storage;
+  private final ByteBudget budget;
+  private final AtomicInteger overdue;
+  private final Map<RequestId, Kept> records = new LinkedHashMap<>();
+  private final Map<RequestId, Long> fences = new LinkedHashMap<>();
+  private long fencedAge;
+
+  /**
+   * @param budget for the records of all shards
+   * @param overdue counts those of them that their executors have not delivered promptly
+   */
+  public Witness(
+      RequestShard shard, TransactionStorage storage, ByteBudget budget, AtomicInteger overdue) {
+    this.shard = shard;
+    this.storage = storage;
+    this.budget = budget;
+    this.overdue = overdue;
+  }
+
+  /** Takes over a record from the disk, which has been counted as overdue. */
+  public void restore(StoredRecord record) {
+    Kept kept = new Kept(record);
+    records.put(record.attempt().id(), kept);
+    kept.isOverdue = true;
+    kept.isStored = record.isComplete();
+    kept.takeOver();
+  }
+
+  public void onStore(NodeName from, StoreRecord asked) {
+    Kept kept = records.get(asked.attemptId());
+    int have = kept == null ? 0 : kept.record.chunks().size();
+    if (asked.index() > have
+        || (kept == null && (isFenced(asked.attempt()) || !shard.isRecent(asked.sentTime())))) {
+      shard.send(from, new Verdict(asked.id(), false));
+    } else if (asked.count() == 0) {
+      shard.send(from, new Verdict(asked.id(), true));
+    } else if (asked.index() == have
+        && (shard.rows().isStalled() || !budget.take(asked.chunk().length))) {
+      shard.send(from, new Message.Overloaded(asked.id()));
+    } else {
+      Kept taken = asked.index() == have ? add(kept, asked) : Objects.requireNonNull(kept);
+      shard
+          .rows()
+          .whenStored(
+              asked.toDisk() ? Durability.SYNCED : Durability.BUFFERED,
+              () -> {
+                taken.isStored |= asked.index() == asked.count() - 1;
+                shard.send(from, new Verdict(asked.id(), true));
+              });
+    }
+  }
+
+  private Kept add(@Nullable Kept earlier, StoreRecord asked) {
+    StoredChunk chunk =
+        new StoredChunk(
+            asked.attempt(), asked.index(), asked.count(), asked.sentTime(), asked.chunk());
+    storage.stageChunk(chunk.name(), chunk.encode());
+    Kept kept = earlier;
+    if (kept == null) {
+      kept = new Kept(new StoredRecord(chunk));
+      records.put(asked.attemptId(), kept);
+    } else {
+      kept.record.chunks().add(chunk);
+    }
+    kept.isBudgeted = true;
+    return kept;
+  }
+
+  /** The executor has delivered the record. */
+  public void onForget(RequestId attempt) {
+    Kept kept = records.get(attempt);
+    if (kept != null) {
+      kept.delete();
+    }
+  }
+
+  /** An owner holds a lock of the attempt, and has given up on its executor. */
+  public void onInquire(NodeName from, Inquire asked) {
+    Kept kept = records.get(asked.attemptId());
+    if (kept == null) {
+      fence(asked.attempt());
+    } else if (kept.record.isComplete() && !kept.isStored) {
+      // Neither answer would be true yet; the owner asks again.
+      return;
+    } else if (!kept.hasTried) {
+      kept.takeOver();
+    }
+    shard.send(
+        from, new Verdict(asked.id(), kept != null && kept.record.isComplete() && !kept.hasTried));
+  }
+
+  private boolean isFenced(Attempt attempt) {
+    return attempt.age() <= fencedAge || fences.containsKey(attempt.id());
+  }
+
+  private void fence(Attempt attempt) {
+    fences.put(attempt.id(), attempt.age());
+    if (fences.size() > MAX_FENCES) {
+      fencedAge =
+          Math.max(
+              fencedAge, Objects.requireNonNull(fences.remove(fences.keySet().iterator().next())));
+    }
+  }
+
+  /** A record, until it is delivered. */
+  private final class Kept extends Operation {
+    private final StoredRecord record;
+    private boolean isBudgeted;
+    private boolean isStored;
+    private boolean isOverdue;
+    private int unanswered;
+    private boolean isTakenOver;
+    private boolean isDelivering;
+
+    /** Whether a delivery has ended short of a quorum. Locks no longer wait for the next. */
+    private boolean hasTried;
+
+    Kept(StoredRecord record) {
+      super(Witness.this.shard);
+      this.record = record;
+      setTimer(shard.settings().requestTimeoutNanos());
+    }
+
+    @Override
+    protected void onTimer() {
+      setTimer(shard.settings().requestTimeoutNanos());
+      if (!isOverdue) {
+        isOverdue = true;
+        overdue.incrementAndGet();
+      }
+      Attempt attempt = record.attempt();
+      if (isTakenOver
+          || unanswered++ == PATIENCE
+          || !shard.ring().isReachable(attempt.executor())) {
+        takeOver();
+      } else {
+        call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));
+      }
+    }
+
+    private void onExecutor(NodeName from, Message.Reply reply) {
+      closeCall(reply.id());
+      unanswered = 0;
+      if (reply instanceof Verdict isAtWork && !isAtWork.yes()) {
+        takeOver();
+      }
+    }
+
+    /** The executor is not going to finish. */
+    void takeOver() {
+      isTakenOver = true;
+      if (!record.isComplete()) {
+        fence(record.attempt());
+        delete();
+      } else if (shard.ring().table() == null || !isStored) {
+        setTimer(shard.settings().retryPauseNanos());
+      } else if (!isDelivering && !shard.ring().isSelfRemoved()) {
+        isDelivering = true;
+        new RecordDelivery(shard, record.attempt().id(), record.decode(), this::onDelivered)
+            .start();
+      }
+    }
+
+    private void onDelivered(boolean isDelivered) {
+      isDelivering = false;
+      hasTried = true;
+      if (isDelivered) {
+        shard.metrics().transactions.recovered.inc();
+        delete();
+      }
+    }
+
+    void delete() {
+      if (isEnded()) {
+        return;
+      }
+      end();
+      records.remove(record.attempt().id());
+      for (StoredChunk chunk : record.chunks()) {
+        storage.stageChunk(chunk.name(), null);
+        if (isBudgeted) {
+          budget.giveBack(chunk.bytes().length);
+        }
+      }
+      if (isOverdue) {
+        overdue.decrementAndGet();
+      }
+    }
+
+    @Override
+    protected void onReachable(NodeName peer) {
+      if (isTakenOver) {
+        takeOver();
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why an attempt has ended before it sent its record.
+ *
+ * @param key that it could not lock or fetch; null if the cause concerns no single key
+ * @param suspect a coordinator that the next attempt should pass over
+ * @param refusal what the members are told if there is no further attempt
+ */
+record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, AttemptResult refusal) {
+  enum Cause {
+    /**
+     * An older attempt wants one of its locks, or a member has rolled back: it runs again at once.
+     */
+    RERUN,
+    /** A node has failed or refused: it runs again for a while. */
+    FAULT,
+    /** It has waited too long for a lock. */
+    LOCKED,
+    /** It needs more memory than one attempt may take. */
+    TOO_LARGE,
+    /** It needs the memory for a large attempt, which another one has. */
+    AWAITS_MEMORY,
+    /** It would store a value, and disks are low on space. */
+    NO_SPACE
+  }
+
+  static Abort of(Cause cause) {
+    return new Abort(cause, null, null, AttemptResult.NOT_SERVING);
+  }
+}

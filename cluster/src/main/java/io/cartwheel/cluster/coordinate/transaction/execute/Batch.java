@@ -1,0 +1,146 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transactions that run and commit together. It makes attempts until one is decided; all have the
+ * batch's age, so that it becomes the oldest in the end and no other can wound it.
+ */
+final class Batch extends Operation implements BatchAttempt.Listener {
+  /** For {@link Listener#onEnded}: the last attempt met no fault. */
+  static final long NO_FAULT = Long.MAX_VALUE;
+
+  /**
+   * A member is given up after so many request timeouts of faults: enough to notice a dead node.
+   */
+  private static final int PATIENCE = 2;
+
+  /** And after so many while no node is missing. */
+  private static final int BUSY_PATIENCE = 8;
+
+  /** The scheduler. */
+  interface Listener {
+    /**
+     * @param deferred members that are to run in a later batch
+     * @param faultNanos since when attempts have failed, by the machine's clock; or {@link
+     *     #NO_FAULT}
+     */
+    void onEnded(List<Member<?>> deferred, long faultNanos);
+  }
+
+  private final ExecutorShard executor;
+  private final List<Member<?>> members;
+  private final List<Member<?>> deferred = new ArrayList<>(0);
+  private final Set<NodeName> suspects = new TreeSet<>();
+  private final Listener listener;
+  private final long age;
+  private long faultNanos;
+
+  /**
+   * @param faultNanos as the batch before it has ended, for which its members have waited
+   */
+  Batch(ExecutorShard executor, List<Member<?>> members, long faultNanos, Listener listener) {
+    super(executor.shard());
+    this.executor = executor;
+    this.members = members;
+    this.faultNanos = faultNanos;
+    this.listener = listener;
+    this.age = shard.hybrid().tick();
+  }
+
+  void start() {
+    attempt(executor.memory().open());
+  }
+
+  private void attempt(ExecutorMemory.Account memory) {
+    new BatchAttempt(
+            executor, new BatchAttempt.Plan(List.copyOf(members), age, suspects), memory, this)
+        .start();
+  }
+
+  @Override
+  public void onDecided() {
+    end();
+    listener.onEnded(deferred, NO_FAULT);
+  }
+
+  @Override
+  public void onAborted(Abort why, @Nullable Member<?> running) {
+    members.removeIf(Member::isAnswered);
+    switch (why.cause()) {
+      case FAULT -> onFault(why, running);
+      case LOCKED -> failConcerned(why, running, member -> true);
+      case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
+      case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
+      case RERUN, AWAITS_MEMORY -> faultNanos = NO_FAULT;
+    }
+    members.removeIf(Member::isAnswered);
+    if (members.isEmpty()) {
+      end();
+      listener.onEnded(deferred, faultNanos);
+    } else if (why.cause() == Abort.Cause.AWAITS_MEMORY) {
+      executor.memory().openLarge(memory -> shard.loop().execute(() -> attempt(memory)));
+    } else if (why.cause() == Abort.Cause.FAULT) {
+      setTimer(shard.settings().retryPauseNanos());
+    } else {
+      start();
+    }
+  }
+
+  private void onFault(Abort why, @Nullable Member<?> running) {
+    shard.metrics().transactions.faults.inc();
+    long now = shard.time().machineNanos();
+    faultNanos = Math.min(faultNanos, now);
+    if (why.suspect() != null && !suspects.add(why.suspect())) {
+      // All have failed: each gets another chance.
+      suspects.clear();
+    }
+    long patienceNanos =
+        shard.settings().requestTimeoutNanos()
+            * (shard.ring().isWhole() ? BUSY_PATIENCE : PATIENCE);
+    failConcerned(
+        why, running, member -> now - Math.max(faultNanos, member.arrivalNanos()) >= patienceNanos);
+  }
+
+  /** The members that do not use the key which has failed go on without those that do. */
+  private void failConcerned(Abort why, @Nullable Member<?> running, Predicate<Member<?>> isOver) {
+    for (Member<?> member : members) {
+      boolean isConcerned =
+          why.key() == null
+              || member.equals(running)
+              || member.request().keys().contains(why.key());
+      if (isConcerned && isOver.test(member)) {
+        member.fail(shard, shard.failureOf(why.refusal(), member.arrivalNanos(), false));
+      }
+    }
+  }
+
+  /** Goes on with the first half; a single member is refused. */
+  private void split(Failure ofOne) {
+    if (members.size() == 1) {
+      members.get(0).fail(shard, ofOne);
+    } else {
+      List<Member<?>> second = members.subList(members.size() / 2, members.size());
+      deferred.addAll(0, second);
+      second.clear();
+    }
+  }
+
+  @Override
+  protected void onTimer() {
+    start();
+  }
+
+  @Override
+  protected void onReachable(NodeName peer) {
+    suspects.remove(peer);
+  }
+}

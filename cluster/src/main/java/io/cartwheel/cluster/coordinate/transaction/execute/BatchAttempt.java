@@ -1,0 +1,304 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.coordinate.transaction.commit.RecordDelivery;
+import io.cartwheel.cluster.coordinate.transaction.commit.RecordSender;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt at a batch, by strict two-phase locking: locks the declared keys, runs the members
+ * one after the other, commits their changes as one record, and delivers it. Until the record is
+ * sent it may abort, and unlock. From then on it may do neither, because a witness may have stored
+ * the record. On its shard's loop only.
+ */
+final class BatchAttempt implements Run.Host {
+  private static final int WITNESSES = 2;
+
+  /** The batch; exactly one of its methods is called. */
+  interface Listener {
+    /**
+     * @param running the member whose run it ended; null if none was running
+     */
+    void onAborted(Abort why, @Nullable Member<?> running);
+
+    /** The members are going to be answered, and the next batch may ask for the locks. */
+    void onDecided();
+  }
+
+  private final ExecutorShard executor;
+  private final RequestShard shard;
+  private final List<Member<?>> members;
+  private final ExecutorMemory.Account memory;
+  private final Listener listener;
+  private final Attempt attempt;
+  private final Workspace workspace;
+  private final KeyRequests.Scope scope;
+
+  /** All keys whose locks have been asked for; without rows. */
+  private final CommitRecord.Builder asked = new CommitRecord.Builder();
+
+  private @Nullable KeyRequests requests;
+  private @Nullable Member<?> running;
+  private int next;
+  private boolean isInRunLoop;
+  private boolean isUnlocked;
+  private boolean isRecordSent;
+
+  /**
+   * @param age as {@link Attempt#age}
+   * @param suspects coordinators that have failed earlier attempts
+   */
+  record Plan(List<Member<?>> members, long age, Set<NodeName> suspects) {}
+
+  BatchAttempt(
+      ExecutorShard executor, Plan plan, ExecutorMemory.Account memory, Listener listener) {
+    this.executor = executor;
+    this.shard = executor.shard();
+    this.members = plan.members;
+    this.memory = memory;
+    this.listener = listener;
+    List<NodeName> peers = witnesses();
+    this.attempt =
+        new Attempt(
+            executor.ids().get(),
+            shard.self(),
+            plan.age,
+            peers.isEmpty() ? List.of(shard.self()) : peers);
+    this.workspace = new Workspace(shard.hybrid(), memory, shard.events().areWanted());
+    this.scope =
+        new KeyRequests.Scope(
+            attempt,
+            workspace,
+            plan.suspects,
+            (key, coordinator) -> asked.add(key, coordinator, key.policy().write(0)));
+  }
+
+  /**
+   * The reachable members that follow this node in a preference list; those about to go come last.
+   */
+  private List<NodeName> witnesses() {
+    Ring ring = shard.ring();
+    List<NodeName> all = ring.owners(0).preferenceList();
+    int own = all.indexOf(shard.self());
+    List<NodeName> chosen = new ArrayList<>(WITNESSES);
+    for (int pass = 0; pass < 2; pass++) {
+      for (int i = 1; i <= all.size() && chosen.size() < WITNESSES; i++) {
+        NodeName node = all.get((own + i) % all.size());
+        boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isDiskLow(node);
+        if (!node.equals(shard.self()) && ring.isReachable(node) && isFit == (pass == 0)) {
+          chosen.add(node);
+        }
+      }
+    }
+    return chosen;
+  }
+
+  void start() {
+    executor.active().put(attempt.id(), this::onWound);
+    members.forEach(member -> workspace.require(member.request().keys()));
+    fetch(this::runMembers);
+  }
+
+  private void onWound() {
+    if (!isRecordSent && workspace.aborted() == null) {
+      shard.metrics().transactions.wounds.inc();
+      workspace.abort(Abort.of(Abort.Cause.RERUN));
+      unlock();
+      if (requests != null) {
+        requests.advance();
+      }
+    }
+  }
+
+  @Override
+  public void fetch(Runnable then) {
+    requests =
+        new KeyRequests(
+            shard,
+            scope,
+            () -> {
+              requests = null;
+              workspace.onNewTurn();
+              if (workspace.aborted() != null) {
+                unlock();
+              }
+              then.run();
+            });
+    requests.start();
+  }
+
+  private void runMembers() {
+    isInRunLoop = true;
+    while (running == null && next < members.size() && workspace.aborted() == null) {
+      running = members.get(next++);
+      new Run<>(executor, workspace, running, this).start();
+    }
+    isInRunLoop = false;
+    if (running == null && workspace.aborted() == null) {
+      commit();
+    }
+    Abort why = workspace.aborted();
+    if (running == null && why != null) {
+      unlock();
+      close();
+      listener.onAborted(why, next == 0 ? null : members.get(next - 1));
+    }
+  }
+
+  @Override
+  public void onEnded() {
+    running = null;
+    if (!isInRunLoop) {
+      runMembers();
+    }
+  }
+
+  private void unlock() {
+    if (!isUnlocked) {
+      isUnlocked = true;
+      RecordDelivery.unlock(shard, attempt.id(), asked.build());
+    }
+  }
+
+  private void close() {
+    executor.active().remove(attempt.id());
+    memory.close();
+  }
+
+  /** Sends the record, or aborts the workspace. */
+  private void commit() {
+    if (workspace.keys().isEmpty()) {
+      onRead();
+      return;
+    }
+    List<KeyReplicas> replicas = new ArrayList<>(workspace.keys().size());
+    CommitRecord.Builder builder = new CommitRecord.Builder();
+    for (Workspace.LockedKey key : workspace.keys()) {
+      Quorum w = quorumOf(key.replicas());
+      AttemptResult noSpace =
+          key.copy().hasNewValue()
+              ? KeyReplicas.noSpace(
+                  shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
+              : null;
+      if (noSpace != null) {
+        workspace.abort(new Abort(Abort.Cause.NO_SPACE, null, null, noSpace));
+        return;
+      }
+      replicas.add(key.replicas());
+      key.copy().forEachChange(builder.add(key.replicas(), key.coordinator(), w));
+    }
+    if (lacksWitnesses()) {
+      workspace.abort(Abort.of(Abort.Cause.FAULT));
+      return;
+    }
+    CommitRecord record = builder.build();
+    isRecordSent = true;
+    boolean toDisk = KeyReplicas.durability(replicas) == Durability.SYNCED;
+    new RecordSender(shard, attempt, record, toDisk, isCommitted -> onSent(record, isCommitted))
+        .start();
+  }
+
+  /** The strictest that a member asks for. */
+  private Quorum quorumOf(KeyReplicas key) {
+    Quorum w = key.policy().write(1);
+    for (Member<?> member : members) {
+      w = w.and(key.policy().write(member.request().w()));
+    }
+    return w;
+  }
+
+  /**
+   * Whether a new attempt would have more: with one witness, one failure could leave it in doubt.
+   */
+  private boolean lacksWitnesses() {
+    long reachable =
+        attempt.witnesses().stream()
+            .filter(node -> !node.equals(shard.self()) && shard.ring().isReachable(node))
+            .count();
+    return reachable < WITNESSES && reachable < witnesses().size();
+  }
+
+  private void onSent(CommitRecord record, boolean isCommitted) {
+    if (isCommitted && record.hasRows()) {
+      workspace.publishEvents(shard.events());
+      shard.metrics().transactions.batchSize.update(members.size());
+      deliver(record);
+      listener.onDecided();
+    } else if (isCommitted) {
+      shard.metrics().transactions.batchSize.update(members.size());
+      onRead();
+    } else if (record.hasRows()) {
+      // The locks are left to recovery, which knows whether a witness has the record.
+      failInDoubt();
+      close();
+      listener.onDecided();
+    } else {
+      unlock();
+      close();
+      listener.onAborted(Abort.of(Abort.Cause.FAULT), null);
+    }
+  }
+
+  /** Nothing has changed. */
+  private void onRead() {
+    unlock();
+    close();
+    workspace.publishEvents(shard.events());
+    members.forEach(member -> member.succeed(shard, Result.NOT_WRITTEN));
+    listener.onDecided();
+  }
+
+  private void deliver(CommitRecord record) {
+    RecordDelivery.Listener onDelivery =
+        new RecordDelivery.Listener() {
+          @Override
+          public void onQuorum(int owners) {
+            members.forEach(member -> member.succeed(shard, owners));
+          }
+
+          @Override
+          public void onEnded(boolean isDelivered) {
+            close();
+            if (isDelivered) {
+              attempt
+                  .witnesses()
+                  .forEach(
+                      witness ->
+                          shard.calls().tell(witness, id -> new ForgetRecord(id, attempt.id())));
+            } else {
+              failInDoubt();
+            }
+          }
+        };
+    new RecordDelivery(shard, attempt.id(), record, onDelivery).start();
+  }
+
+  private void failInDoubt() {
+    shard.metrics().transactions.inDoubt.inc();
+    int needed = quorumOf(workspace.keys().iterator().next().replicas()).size();
+    for (Member<?> member : members) {
+      if (!member.isAnswered()) {
+        member.fail(
+            shard,
+            shard.failureOf(
+                AttemptResult.of(Outcome.NO_QUORUM, 0, needed),
+                member.arrivalNanos(),
+                member.hasChanges()));
+      }
+    }
+  }
+}

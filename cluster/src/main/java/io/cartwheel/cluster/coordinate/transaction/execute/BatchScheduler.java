@@ -1,0 +1,145 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.ring.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forms the batches of a node. A transaction that shares a declared key with a batch under way
+ * would only wait for its lock, so it waits here instead, and runs with the others that do. A hot
+ * key then costs one round of locking and one commit for many transactions. Safe for use by all
+ * threads.
+ */
+public final class BatchScheduler {
+  private static final int MAX_MEMBERS = 64;
+
+  /** A batch takes no more members once it has so many declared keys. */
+  private static final int MAX_KEYS = 1_024;
+
+  /** The batches that follow each other on some keys, on one shard. */
+  private static final class Lane {
+    private final ExecutorShard executor;
+    private final ArrayDeque<Member<?>> waiting = new ArrayDeque<>();
+    private List<Key> keys;
+
+    Lane(ExecutorShard executor, List<Key> keys) {
+      this.executor = executor;
+      this.keys = keys;
+    }
+  }
+
+  private final List<ExecutorShard> shards;
+
+  /** Looked up by key only, never iterated over. */
+  private final Map<Key, Lane> lanes = new HashMap<>();
+
+  private int waiting;
+  private int nextShard;
+
+  /**
+   * @param shards in order of their indices
+   */
+  public BatchScheduler(List<ExecutorShard> shards) {
+    this.shards = List.copyOf(shards);
+  }
+
+  /** Runs a transaction; the node has a partition table. */
+  public <R> void submit(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    RequestShard any = shards.get(0).shard();
+    Member<R> member = new Member<>(request, done, any.time().exactMachineNanos());
+    Lane opened;
+    synchronized (this) {
+      if (waiting >= any.settings().limits().requestsInFlight()) {
+        opened = null;
+      } else {
+        Lane lane = laneOf(request.keys());
+        opened = lane != null ? lane : new Lane(nearestShard(), request.keys());
+        opened.waiting.add(member);
+        waiting++;
+        if (lane != null) {
+          return;
+        }
+        claim(opened);
+      }
+    }
+    if (opened == null) {
+      any.metrics().busy.inc();
+      done.accept(new Result<>(null, new Failure.Busy("too many transactions in flight")));
+    } else {
+      startSoon(opened);
+    }
+  }
+
+  private @Nullable Lane laneOf(List<Key> keys) {
+    for (Key key : keys) {
+      Lane lane = lanes.get(key);
+      if (lane != null) {
+        return lane;
+      }
+    }
+    return null;
+  }
+
+  /** The caller's, if it runs on one. */
+  private ExecutorShard nearestShard() {
+    for (ExecutorShard executor : shards) {
+      if (executor.shard().loop().inLoop()) {
+        return executor;
+      }
+    }
+    nextShard = (nextShard + 1) % shards.size();
+    return shards.get(nextShard);
+  }
+
+  private void claim(Lane lane) {
+    lane.keys.forEach(key -> lanes.put(key, lane));
+  }
+
+  /** At the end of the turn, with all that arrive until then. */
+  private void startSoon(Lane lane) {
+    EventLoop loop = lane.executor.shard().loop();
+    Runnable start = () -> startNext(lane, List.of(), Batch.NO_FAULT);
+    if (loop.inLoop()) {
+      loop.atTurnEnd(EventLoop.Phase.STAMP, start);
+    } else {
+      loop.execute(start);
+    }
+  }
+
+  private void startNext(Lane lane, List<Member<?>> deferred, long faultNanos) {
+    List<Member<?>> members = takeBatch(lane, deferred);
+    if (!members.isEmpty()) {
+      new Batch(lane.executor, members, faultNanos, (rest, fault) -> startNext(lane, rest, fault))
+          .start();
+    }
+  }
+
+  private synchronized List<Member<?>> takeBatch(Lane lane, List<Member<?>> deferred) {
+    lane.keys.forEach(key -> lanes.remove(key, lane));
+    lane.keys = new ArrayList<>();
+    List<Member<?>> members = new ArrayList<>(deferred);
+    deferred.forEach(member -> lane.keys.addAll(member.request().keys()));
+    // What was too much together gets no further company.
+    while (deferred.isEmpty()
+        && !lane.waiting.isEmpty()
+        && members.size() < MAX_MEMBERS
+        && lane.keys.size() < MAX_KEYS) {
+      Member<?> member = lane.waiting.remove();
+      waiting--;
+      members.add(member);
+      lane.keys.addAll(member.request().keys());
+    }
+    claim(lane);
+    return members;
+  }
+}

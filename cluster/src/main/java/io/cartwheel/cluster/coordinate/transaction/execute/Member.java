@@ -1,0 +1,84 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction, from its arrival to its answer. Once it is in a batch, on that batch's loop
+ * only.
+ */
+final class Member<R> {
+  private final TransactionRequest<R> request;
+  private final Consumer<Result<R>> done;
+  private final long arrivalNanos;
+  private @Nullable RequestId id;
+
+  // The outcome of its last run.
+  private @Nullable R result;
+  private boolean hasChanges;
+
+  private boolean isAnswered;
+
+  /**
+   * @param arrivalNanos by the machine's clock
+   */
+  Member(TransactionRequest<R> request, Consumer<Result<R>> done, long arrivalNanos) {
+    this.request = request;
+    this.done = done;
+    this.arrivalNanos = arrivalNanos;
+  }
+
+  TransactionRequest<R> request() {
+    return request;
+  }
+
+  long arrivalNanos() {
+    return arrivalNanos;
+  }
+
+  RequestId id(Supplier<RequestId> ids) {
+    if (id == null) {
+      id = ids.get();
+    }
+    return id;
+  }
+
+  void onRun(R outcome, boolean withChanges) {
+    result = outcome;
+    hasChanges = withChanges;
+  }
+
+  boolean hasChanges() {
+    return hasChanges;
+  }
+
+  boolean isAnswered() {
+    return isAnswered;
+  }
+
+  /**
+   * @param owners that have stored its changes, if it has any
+   */
+  void succeed(RequestShard shard, int owners) {
+    answer(shard, new Result<>(result, null, hasChanges ? owners : Result.NOT_WRITTEN));
+  }
+
+  void fail(RequestShard shard, Failure failure) {
+    answer(shard, new Result<>(null, failure));
+  }
+
+  private void answer(RequestShard shard, Result<R> answer) {
+    if (!isAnswered) {
+      isAnswered = true;
+      shard.onAnswered(
+          shard.metrics().transactions.micros, shard.time().machineNanos() - arrivalNanos);
+      done.accept(answer);
+    }
+  }
+}

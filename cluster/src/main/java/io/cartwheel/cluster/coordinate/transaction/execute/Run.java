@@ -1,0 +1,195 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of a member's body on its attempt's workspace. For one thread at a time. */
+final class Run<R> implements TransactionRun<R> {
+  private static final Logger log = LoggerFactory.getLogger(Run.class);
+
+  /** About what an element takes in a draft. */
+  private static final int ELEMENT_BYTES = 2 * RemoteKey.ROW_OVERHEAD_BYTES;
+
+  /** The attempt; called on its loop. */
+  interface Host {
+    /** Gets what the workspace misses, and then runs the task in a new turn. */
+    void fetch(Runnable then);
+
+    /** The member has committed or rolled back. */
+    void onEnded();
+  }
+
+  /** Removes fields that have expired, where there are too many for a command to pass over. */
+  private static final Update<Boolean> REMOVE_EXPIRED =
+      new LocalUpdate<>(
+          keys -> {
+            keys.drafts().forEach(Draft::removeExpired);
+            return true;
+          });
+
+  private final ExecutorShard executor;
+  private final Workspace workspace;
+  private final Member<R> member;
+  private final Host host;
+  private final RequestId id;
+  private final long nowMillis;
+  private final long changesBefore;
+  private final AtomicBoolean isEnded = new AtomicBoolean();
+  private long commands;
+
+  /** Set once a command was too large for the loop. */
+  private boolean needsWorker;
+
+  Run(ExecutorShard executor, Workspace workspace, Member<R> member, Host host) {
+    this.executor = executor;
+    this.workspace = workspace;
+    this.member = member;
+    this.host = host;
+    this.id = member.id(executor.ids());
+    this.nowMillis = executor.shard().hybrid().expiry().nowMillis();
+    this.changesBefore = workspace.changes();
+  }
+
+  /** On the attempt's loop. */
+  void start() {
+    guard(() -> member.request().body().accept(this));
+  }
+
+  /** A body that throws has touched only its workspace, so it need not stop the node. */
+  private void guard(Runnable body) {
+    try {
+      body.run();
+    } catch (RuntimeException defect) {
+      log.error("a transaction has failed", defect);
+      end(false, () -> member.fail(executor.shard(), new Failure.Defect()));
+    }
+  }
+
+  @Override
+  public RequestId id() {
+    return id;
+  }
+
+  @Override
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  @Override
+  public <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update) {
+    boolean isOnLoop = !needsWorker && loop().inLoop();
+    Result<T> result = null;
+    if (!isAborted() && !(isOnLoop && workspace.isTurnOver()) && workspace.require(keys)) {
+      result = execute(keys, update, isOnLoop);
+    }
+    return isAborted() ? new Result<>(null, new Failure.Aborted()) : result;
+  }
+
+  private <T> @Nullable Result<T> execute(List<Key> keys, Update<T> update, boolean isOnLoop) {
+    long limitBytes = executor.memory().limitBytes();
+    long maxBytes = isOnLoop ? executor.shard().settings().writeLimitBytes() : limitBytes;
+    ExecutionContext context = workspace.newContext(keys, id, nowMillis, maxBytes);
+    context.numberCommand(commands);
+    if (!isOnLoop) {
+      context.limitElements(limitBytes / ELEMENT_BYTES);
+    }
+    try {
+      T result = workspace.execute(keys, update, context);
+      commands++;
+      return new Result<>(result, null);
+    } catch (CacheMiss miss) {
+      if (context.isOverdue()) {
+        execute(workspace.usedKeys(), REMOVE_EXPIRED, isOnLoop);
+      }
+    } catch (StepTooLarge tooMuch) {
+      needsWorker |= isOnLoop;
+      if (!isOnLoop) {
+        workspace.abort(Abort.of(Abort.Cause.TOO_LARGE));
+      }
+    } catch (RuntimeException defect) {
+      log.error("a command of a transaction has failed", defect);
+      return new Result<>(null, new Failure.Defect());
+    }
+    return null;
+  }
+
+  @Override
+  public void fetch(Runnable ready) {
+    Runnable resume = () -> guard(ready);
+    onLoop(() -> host.fetch(needsWorker ? () -> executor.workers().execute(resume) : resume));
+  }
+
+  @Override
+  public void expect(List<Key> keys) {
+    workspace.require(keys);
+  }
+
+  @Override
+  public boolean isAborted() {
+    return workspace.aborted() != null;
+  }
+
+  /** Whether it has changed the workspace. */
+  private boolean hasChanges() {
+    return workspace.changes() != changesBefore;
+  }
+
+  @Override
+  public void commit(R result) {
+    end(true, () -> member.onRun(result, hasChanges()));
+  }
+
+  @Override
+  public void rollback(R result) {
+    // Decided here: a body that has seen the abort only unwinds, and its result means nothing.
+    boolean counts = !isAborted();
+    end(
+        false,
+        () -> {
+          if (counts) {
+            member.onRun(result, false);
+            member.succeed(executor.shard(), Result.NOT_WRITTEN);
+          }
+        });
+  }
+
+  private void end(boolean isCommit, Runnable outcome) {
+    if (isEnded.compareAndSet(false, true)) {
+      onLoop(
+          () -> {
+            outcome.run();
+            if (!isCommit && hasChanges()) {
+              workspace.abort(Abort.of(Abort.Cause.RERUN));
+            }
+            host.onEnded();
+          });
+    }
+  }
+
+  private EventLoop loop() {
+    return executor.shard().loop();
+  }
+
+  private void onLoop(Runnable task) {
+    if (loop().inLoop()) {
+      task.run();
+    } else {
+      loop().execute(task);
+    }
+  }
+}

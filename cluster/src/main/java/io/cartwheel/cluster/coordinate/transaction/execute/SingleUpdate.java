@@ -1,0 +1,59 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A write or a query that needs a transaction, as the body of one. */
+public final class SingleUpdate<R> {
+  private final List<Key> keys;
+  private final Update<R> update;
+  private final boolean isQuery;
+  private boolean isNamed;
+
+  /**
+   * @param isQuery whether what it changes is dropped
+   */
+  public SingleUpdate(List<Key> keys, Update<R> update, boolean isQuery) {
+    this.keys = keys;
+    this.update = update;
+    this.isQuery = isQuery;
+  }
+
+  public void submit(BatchScheduler scheduler, int w, Consumer<Result<R>> done) {
+    scheduler.submit(
+        new TransactionRequest<Result<R>>(keys, w, this::run),
+        outcome ->
+            done.accept(
+                outcome.failure() != null
+                    ? new Result<>(null, outcome.failure())
+                    : new Result<>(
+                        outcome.value().value(), outcome.value().failure(), outcome.owners())));
+  }
+
+  private void run(TransactionRun<Result<R>> run) {
+    if (!isNamed) {
+      isNamed = true;
+      update.onNamed(run.id());
+    }
+    Result<R> result = run.tryExecute(keys, isQuery ? new LocalUpdate<>(this::query) : update);
+    if (result == null) {
+      run.fetch(() -> run(run));
+    } else if (result.failure() == null) {
+      run.commit(result);
+    } else {
+      run.rollback(result);
+    }
+  }
+
+  private R query(WorkingSet drafts) {
+    R result = update.execute(drafts);
+    drafts.drafts().get(0).execution().abandon();
+    return result;
+  }
+}

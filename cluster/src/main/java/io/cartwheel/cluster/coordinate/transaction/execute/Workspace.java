@@ -1,0 +1,233 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that an attempt has locked, with its changes to them. It belongs to the thread that runs
+ * a member's commands, and between them to the attempt's loop. Only {@link #abort} and {@link
+ * #aborted} are for any thread.
+ */
+final class Workspace {
+  /** After so many elements and commands, the loop's other work has its turn. */
+  private static final int TURN_WORK = 16_384;
+
+  /** A command on a key costs about as much as so many elements. */
+  private static final int KEY_WORK = 8;
+
+  private static final int EVENT_BYTES = 32;
+
+  /** A key, as it was when its lock was granted. */
+  record LockedKey(RemoteKey copy, KeyReplicas replicas, NodeName coordinator) {}
+
+  private final HybridClock clock;
+  private final ExecutorMemory.Account memory;
+  private final boolean wantsEvents;
+  private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
+  private final Map<Key, LockedKey> keys = new LinkedHashMap<>();
+  private final Set<Key> toLock = new LinkedHashSet<>();
+  private final List<LockedKey> toFetch = new ArrayList<>(0);
+  private final List<Key> eventKeys = new ArrayList<>(0);
+  private final List<Update.Event> events = new ArrayList<>(0);
+
+  /** The keys of the last command: its own in their order, then the undeclared ones. */
+  private final List<LockedKey> used = new ArrayList<>();
+
+  private long changes;
+  private long work;
+
+  Workspace(HybridClock clock, ExecutorMemory.Account memory, boolean wantsEvents) {
+    this.clock = clock;
+    this.memory = memory;
+    this.wantsEvents = wantsEvents;
+  }
+
+  /** The first cause counts. */
+  void abort(Abort why) {
+    aborted.compareAndSet(null, why);
+  }
+
+  /** Null while it may commit. */
+  @Nullable Abort aborted() {
+    return aborted.get();
+  }
+
+  private void count(long bytes) {
+    Abort.Cause cause = memory.add(bytes);
+    if (cause != null) {
+      abort(Abort.of(cause));
+    }
+  }
+
+  /** Notes those of the keys that are not locked yet; returns whether all are. */
+  boolean require(List<Key> wanted) {
+    boolean areLocked = true;
+    for (Key key : wanted) {
+      if (!keys.containsKey(key)) {
+        areLocked = false;
+        toLock.add(key);
+      }
+    }
+    return areLocked;
+  }
+
+  List<Key> takeKeysToLock() {
+    List<Key> taken = List.copyOf(toLock);
+    toLock.clear();
+    return taken;
+  }
+
+  List<LockedKey> takeKeysToFetch() {
+    List<LockedKey> taken = List.copyOf(toFetch);
+    toFetch.clear();
+    return taken;
+  }
+
+  void onGranted(KeyReplicas replicas, NodeName coordinator, TransactionMessages.Granted grant) {
+    Key key = Key.of(replicas.entry());
+    RemoteKey copy = new RemoteKey(key, grant.head(), grant.dot(), grant.spent(), grant.index());
+    copy.add(grant.excerpt());
+    keys.put(key, new LockedKey(copy, replicas, coordinator));
+    count(copy.sizeBytes());
+  }
+
+  Excerpt.Request wanted(LockedKey key) {
+    return key.copy.wanted(memory.isAmple());
+  }
+
+  void onFetched(LockedKey key, Excerpt excerpt) {
+    long before = key.copy.sizeBytes();
+    key.copy.add(excerpt);
+    count(key.copy.sizeBytes() - before);
+  }
+
+  /** Whether it has kept its loop busy for long enough. */
+  boolean isTurnOver() {
+    return work >= TURN_WORK;
+  }
+
+  void onNewTurn() {
+    work = 0;
+  }
+
+  /** A context for one command, whose keys are locked. */
+  ExecutionContext newContext(List<Key> of, RequestId request, long nowMillis, long maxBytes) {
+    LockedKey first = Objects.requireNonNull(keys.get(of.get(0)));
+    int place = Math.max(0, first.replicas.owners().preferenceList().indexOf(first.coordinator));
+    return new ExecutionContext(
+        new ExecutionContext.Coordinator(RemoteKey.DOTS, clock, place, maxBytes),
+        request,
+        nowMillis);
+  }
+
+  /**
+   * Executes a command on keys that are locked, and keeps its changes unless it throws.
+   *
+   * @throws CacheMiss having noted what is to be locked or fetched
+   */
+  <T> T execute(List<Key> of, Update<T> update, ExecutionContext context) {
+    used.clear();
+    try {
+      List<Draft> drafts = drafts(of, context);
+      WorkingSet set =
+          WorkingSet.ofTransaction(
+              drafts, context.nowMillis(), wantsEvents, more -> drafts(more, context));
+      set.addExpiryEvents();
+      T result = update.execute(set);
+      List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
+      drafts.forEach(draft -> made.add(draft.finish()));
+      for (int k = 0; k < made.size(); k++) {
+        apply(used.get(k).copy, made.get(k));
+      }
+      if (set.events() != null && !context.isAbandoned()) {
+        set.events().forEach(event -> addEvent(of.get(event.key()), event.number()));
+      }
+      return result;
+    } catch (CacheMiss miss) {
+      used.stream().distinct().filter(key -> key.copy.missing() > 0).forEach(toFetch::add);
+      throw miss;
+    } finally {
+      work += context.work() + (long) KEY_WORK * used.size();
+    }
+  }
+
+  /** The keys of the last command, the undeclared ones included. */
+  List<Key> usedKeys() {
+    return used.stream().map(key -> key.copy.key()).distinct().toList();
+  }
+
+  /** Throws only after all have been tried, so that what they miss is fetched together. */
+  private List<Draft> drafts(List<Key> of, ExecutionContext context) {
+    if (!require(of)) {
+      throw new CacheMiss();
+    }
+    List<Draft> drafts = new ArrayList<>(of.size());
+    CacheMiss miss = null;
+    for (Key key : of) {
+      LockedKey locked = Objects.requireNonNull(keys.get(key));
+      used.add(locked);
+      try {
+        drafts.add(new Draft(locked.copy, locked.replicas.keyspace(), context));
+      } catch (CacheMiss one) {
+        miss = one;
+      }
+    }
+    if (miss != null) {
+      throw miss;
+    }
+    return drafts;
+  }
+
+  private void apply(RemoteKey key, List<Draft.Made> made) {
+    if (!made.isEmpty()) {
+      changes++;
+      long before = key.sizeBytes();
+      key.apply(made);
+      count(key.sizeBytes() - before);
+    }
+  }
+
+  private void addEvent(Key key, int number) {
+    events.add(new Update.Event(eventKeys.size(), number));
+    eventKeys.add(key);
+    count(EVENT_BYTES);
+  }
+
+  /** Grows with every command that changes a key or raises an event. */
+  long changes() {
+    return changes + events.size();
+  }
+
+  Collection<LockedKey> keys() {
+    return keys.values();
+  }
+
+  /** The attempt has committed: a client that hears of an event and reads waits for the locks. */
+  void publishEvents(RequestEvents listeners) {
+    if (!events.isEmpty()) {
+      listeners.onStamped(eventKeys, events).run();
+    }
+  }
+}

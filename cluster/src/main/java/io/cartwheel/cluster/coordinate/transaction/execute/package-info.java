@@ -1,0 +1,13 @@
+/**
+ * Runs transactions at their clients' node, the <em>executor</em>. {@link
+ * io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler} joins those that share keys
+ * into a {@code Batch}, which makes a {@code BatchAttempt} until one commits. An attempt gets locks
+ * and rows through {@code KeyRequests}, and its members execute their commands through a {@code
+ * Run} on the attempt's {@code Workspace}.
+ *
+ * <p>May import {@code commit} and {@code operation}. Start with {@code BatchAttempt}.
+ */
+@NullMarked
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import org.jspecify.annotations.NullMarked;

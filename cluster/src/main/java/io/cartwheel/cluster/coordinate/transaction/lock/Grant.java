@@ -1,0 +1,235 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.collection.ExcerptReader;
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.StoredKey;
+import io.cartwheel.cluster.collection.tree.CacheMiss;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.CollectionReadCheck;
+import io.cartwheel.cluster.coordinate.read.PinnedKeys;
+import io.cartwheel.cluster.coordinate.read.ReadCheck;
+import io.cartwheel.cluster.coordinate.write.execute.FailbackGuard;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages.Fetch;
+import io.cartwheel.cluster.message.TransactionMessages.Fetched;
+import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock at its key's coordinator. It locks a quorum of replicas with the key's read-check, then
+ * takes a snapshot, and lends the key's actor to the transaction. On the shard's loop only.
+ */
+final class Grant {
+  private final RequestShard shard;
+  private final LocalElements.Held key;
+
+  /** The request that awaits the read-check under way; null if none is. */
+  private @Nullable Lock checking;
+
+  /** The first dot that the transaction may use; null until the snapshot is taken. */
+  private @Nullable Dot dot;
+
+  private long process;
+  private long snapshot;
+  private @Nullable Sibling lastWrite;
+  private boolean hasRemoved;
+  private boolean isClosed;
+
+  Grant(RequestShard shard, Key key) {
+    this.shard = shard;
+    this.key = shard.elements().hold(key);
+  }
+
+  /** The executor asks for the lock, for the first time or again. */
+  void onLock(NodeName from, Lock asked) {
+    boolean isChecking = checking != null;
+    checking = asked;
+    if (isChecking) {
+      return;
+    }
+    List<KeyReplicas> replicas = List.of(KeyReplicas.of(shard.ring(), key.key()));
+    PinnedKeys pinned = new PinnedKeys(shard.elements(), replicas);
+    boolean isReturning = FailbackGuard.isReturning(shard, asked.partition());
+    CollectionReadCheck[] check = new CollectionReadCheck[1];
+    check[0] =
+        new CollectionReadCheck(
+            shard,
+            pinned,
+            isReturning ? ReadCheck.Purpose.READ_ALL_OWNERS : ReadCheck.Purpose.READ,
+            shard.time().nanos() + shard.settings().requestTimeoutNanos(),
+            asked.attempt(),
+            refusal -> {
+              pinned.release();
+              boolean missesStandIn = isReturning && !check[0].hasHeardAllOwners();
+              onChecked(
+                  from, replicas, refusal == null && missesStandIn ? AttemptResult.BUSY : refusal);
+            });
+    check[0].start();
+  }
+
+  private void onChecked(
+      NodeName from, List<KeyReplicas> replicas, @Nullable AttemptResult unchecked) {
+    Lock asked = Objects.requireNonNull(checking);
+    checking = null;
+    if (isClosed) {
+      return;
+    }
+    if (unchecked != null) {
+      shard.send(from, unchecked.toRefusal(asked.id()));
+    } else if (replicas.get(0).owners().epoch() != shard.ring().epochOf(asked.partition())) {
+      shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+    } else {
+      // The snapshot may show staged rows, and nobody may see what a crash could still undo.
+      answer(
+          asked.id(),
+          () -> granted(asked, replicas.get(0)),
+          reply ->
+              key.whenStored(
+                  List.of(key.key()),
+                  KeyReplicas.durability(replicas),
+                  () -> shard.send(from, reply)));
+    }
+  }
+
+  private Message.Reply granted(Lock asked, KeyReplicas replicas) {
+    if (dot == null) {
+      takeSnapshot(asked, replicas);
+    }
+    StoredKey kept = key.snapshot(snapshot);
+    if (kept == null) {
+      return AttemptResult.NOT_SERVING.toRefusal(asked.id());
+    }
+    Excerpt excerpt = ExcerptReader.first(kept);
+    ByteWriter index = new ByteWriter();
+    kept.index().write(index);
+    Row head = Objects.requireNonNull(kept.find(key.key(), StoredKey.Use.READ)).row();
+    return new Granted(
+        asked.id(), head, Objects.requireNonNull(dot), key.spent(), index.finish(), excerpt);
+  }
+
+  private void takeSnapshot(Lock asked, KeyReplicas replicas) {
+    ExecutionContext context =
+        new ExecutionContext(
+            new ExecutionContext.Coordinator(shard.minter(), shard.hybrid(), 0, Long.MAX_VALUE),
+            asked.attempt().id(),
+            shard.hybrid().expiry().nowMillis());
+    StoredRow.Mint mint = new Draft(key, replicas.keyspace(), context).mint();
+    snapshot = key.snapshot(Objects.requireNonNull(key.find(key.key(), StoredKey.Use.READ)));
+    dot = new Dot(mint.actor(), mint.counter());
+    process = mint.process();
+  }
+
+  /** The executor asks for more of the snapshot. */
+  void onFetch(NodeName from, Fetch asked) {
+    key.ageFetched();
+    answer(
+        asked.id(),
+        () -> {
+          StoredKey kept = key.snapshot(snapshot);
+          return kept == null
+              ? AttemptResult.NOT_SERVING.toRefusal(asked.id())
+              : new Fetched(asked.id(), ExcerptReader.read(kept, asked.wanted()));
+        },
+        reply -> shard.send(from, reply));
+  }
+
+  /** Makes a reply, again after each cache miss. */
+  private void answer(long id, Supplier<Message.Reply> make, Consumer<Message.Reply> send) {
+    if (isClosed) {
+      return;
+    }
+    Message.Reply reply;
+    try {
+      reply = make.get();
+    } catch (CacheMiss miss) {
+      if (!key.isCrowded()) {
+        key.whenResident(() -> answer(id, make, send));
+        return;
+      }
+      key.ageFetched();
+      reply = AttemptResult.BUSY.toRefusal(id);
+    }
+    send.accept(reply);
+  }
+
+  /** The transaction has committed: its rows need not be kept apart from the snapshot. */
+  void dropSnapshot() {
+    key.dropSnapshot(snapshot);
+  }
+
+  /**
+   * One of the transaction's rows is merged. This node continues the actor that it has lent, so
+   * that the key's context does not grow with each transaction.
+   *
+   * @return what is to be stored
+   */
+  StoredRow adopt(KeyedRow theirs, StoredRow merged) {
+    if (!(theirs.entry() instanceof Key)) {
+      hasRemoved |= !Element.isIn(theirs.row());
+      return merged;
+    }
+    for (Sibling sibling : theirs.row().siblings()) {
+      if (dot != null
+          && !isClosed
+          && sibling.actor() == dot.actor()
+          && sibling.counter() >= dot.counter()) {
+        lastWrite = sibling.versionOnly();
+        return new StoredRow(
+            merged.row(), new StoredRow.Mint(sibling.actor(), sibling.counter(), process));
+      }
+    }
+    return merged;
+  }
+
+  /** The lock ends: all of the transaction's rows are here, or it has none. */
+  void release() {
+    if (!isClosed && lastWrite != null) {
+      key.adopt(lastWrite, hasRemoved);
+    }
+    close();
+  }
+
+  /**
+   * The lock is broken. The transaction may yet turn out to have committed, and the actor's next
+   * dot would cover its rows unseen: so the key's next write begins another actor.
+   */
+  void retireActor(Runnable retired) {
+    key.disown();
+    close();
+    shard
+        .rows()
+        .update(
+            List.of(key.key()),
+            rows -> List.of(new StoredRow(rows.get(0).row(), null)),
+            Durability.BUFFERED,
+            retired);
+  }
+
+  private void close() {
+    if (!isClosed) {
+      isClosed = true;
+      dropSnapshot();
+      key.release();
+    }
+  }
+}

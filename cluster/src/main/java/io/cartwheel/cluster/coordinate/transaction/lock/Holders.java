@@ -1,0 +1,187 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.KeyLocks;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The attempts that hold locks at one shard, and which locks. On the shard's loop only. */
+final class Holders {
+  /** What a lock takes in memory besides its key. */
+  private static final int LOCK_BYTES = 384;
+
+  /** And a grant, with the key's open index and its snapshot. */
+  private static final int GRANT_BYTES = 2_048;
+
+  /** So many ended attempts are remembered; a later request for a lock is left to recovery. */
+  private static final int ENDED = 4_096;
+
+  /** A lock, with its grant if this node is the key's coordinator. */
+  private static final class Held {
+    private final Key key;
+    private final KeyLocks.Lock lock;
+    private final long bytes;
+    private @Nullable Grant grant;
+
+    private Held(Key key, KeyLocks.Lock lock, long bytes) {
+      this.key = key;
+      this.lock = lock;
+      this.bytes = bytes;
+    }
+  }
+
+  private static final class Holder {
+    private final Map<Integer, Map<Key, Held>> byPartition = new LinkedHashMap<>(4);
+    private final LockRecovery recovery;
+
+    Holder(LockRecovery recovery) {
+      this.recovery = recovery;
+    }
+  }
+
+  private final RequestShard shard;
+  private final ByteBudget budget;
+  private final Map<RequestId, Holder> holders = new LinkedHashMap<>();
+  private final Set<RequestId> ended = new LinkedHashSet<>();
+
+  Holders(RequestShard shard, ByteBudget budget) {
+    this.shard = shard;
+    this.budget = budget;
+  }
+
+  /** Locks a free key; returns false if there is no memory for that. */
+  boolean tryLock(Attempt attempt, int partition, Key key, boolean isCoordinator) {
+    long bytes = (long) LOCK_BYTES + key.bytes().length + (isCoordinator ? GRANT_BYTES : 0);
+    if (!budget.take(bytes)) {
+      return false;
+    }
+    holders
+        .computeIfAbsent(
+            attempt.id(), id -> new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id))))
+        .byPartition
+        .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
+        .put(key, new Held(key, shard.locks().lock(key, attempt), bytes));
+    return true;
+  }
+
+  private Map<Key, Held> heldIn(RequestId attempt, int partition) {
+    Holder holder = holders.get(attempt);
+    return holder == null ? Map.of() : holder.byPartition.getOrDefault(partition, Map.of());
+  }
+
+  boolean holdsAny(RequestId attempt, int partition) {
+    return !heldIn(attempt, partition).isEmpty();
+  }
+
+  /** Makes this node the coordinator of a key that the attempt holds. */
+  Grant grant(RequestId attempt, int partition, Key key) {
+    Held held = Objects.requireNonNull(heldIn(attempt, partition).get(key));
+    if (held.grant == null) {
+      held.grant = new Grant(shard, key);
+    }
+    return held.grant;
+  }
+
+  /** Null unless the attempt holds the key, with this node as its coordinator. */
+  @Nullable Grant findGrant(RequestId attempt, int partition, Key key) {
+    Held held = heldIn(attempt, partition).get(key);
+    return held == null ? null : held.grant;
+  }
+
+  /** The attempt has committed or aborted, and gets no more locks. */
+  void onEnded(RequestId attempt) {
+    if (ended.add(attempt) && ended.size() > ENDED) {
+      ended.remove(ended.iterator().next());
+    }
+  }
+
+  boolean hasEnded(RequestId attempt) {
+    return ended.contains(attempt);
+  }
+
+  /** The attempt's locks in a partition on keys with so many copies. */
+  private List<Held> share(RequestId attempt, int partition, int copies) {
+    List<Held> share = new ArrayList<>(heldIn(attempt, partition).values());
+    share.removeIf(held -> shard.ring().keyspaces().of(held.key).n() != copies);
+    return share;
+  }
+
+  /** Rows for these locks are about to be merged. */
+  void beforeMerge(RequestId attempt, int partition, int copies, boolean isLast) {
+    for (Held held : share(attempt, partition, copies)) {
+      if (held.grant != null) {
+        held.grant.dropSnapshot();
+      }
+      if (!isLast) {
+        held.lock.onPartlyMerged();
+      }
+    }
+  }
+
+  /** Ends the attempt's locks in a partition on keys with so many copies. */
+  void unlock(RequestId attempt, int partition, int copies) {
+    List<Held> share = share(attempt, partition, copies);
+    if (share.isEmpty()) {
+      return;
+    }
+    Holder holder = Objects.requireNonNull(holders.get(attempt));
+    Map<Key, Held> inPartition = heldIn(attempt, partition);
+    for (Held held : share) {
+      inPartition.remove(held.key);
+      if (held.grant != null) {
+        held.grant.release();
+      }
+    }
+    if (inPartition.isEmpty()) {
+      holder.byPartition.remove(partition);
+    }
+    if (holder.byPartition.isEmpty()) {
+      holders.remove(attempt);
+      holder.recovery.stop();
+    }
+    free(share);
+  }
+
+  /** Ends all the attempt's locks without its rows, which may exist. */
+  void breakLocks(RequestId attempt) {
+    Holder holder = holders.remove(attempt);
+    if (holder == null) {
+      return;
+    }
+    holder.recovery.stop();
+    onEnded(attempt);
+    holder.byPartition.forEach(
+        (partition, locks) -> {
+          shard.freshness().onMissed(partition);
+          shard.metrics().transactions.brokenLocks.inc(locks.size());
+          locks.values().forEach(this::breakLock);
+        });
+  }
+
+  private void breakLock(Held held) {
+    if (held.grant == null) {
+      free(List.of(held));
+    } else {
+      held.grant.retireActor(() -> free(List.of(held)));
+    }
+  }
+
+  private void free(List<Held> locks) {
+    List<Key> keys = new ArrayList<>(locks.size());
+    for (Held held : locks) {
+      budget.giveBack(held.bytes);
+      keys.add(held.key);
+    }
+    shard.locks().unlock(keys);
+  }
+}

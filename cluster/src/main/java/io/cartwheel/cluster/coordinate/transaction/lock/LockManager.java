@@ -1,0 +1,142 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.Fetch;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.KeyLocks;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles what transactions ask of one shard's keys. Conflicts are settled by wound-wait
+ * (Rosenkrantz, Stearns and Lewis, 1978): an attempt waits for any holder, but tells a younger one
+ * to give way. A free lock goes to the oldest that waits. On the shard's loop only.
+ */
+public final class LockManager {
+  private final RequestShard shard;
+  private final WritePipeline writes;
+  private final ShardService replica;
+  private final TransactionStorage storage;
+  private final Holders holders;
+  private final SliceMerger merger;
+
+  /**
+   * @param replica answers reads
+   * @param budget for the locks of all shards
+   */
+  public LockManager(
+      RequestShard shard,
+      WritePipeline writes,
+      ShardService replica,
+      TransactionStorage storage,
+      ByteBudget budget) {
+    this.shard = shard;
+    this.writes = writes;
+    this.replica = replica;
+    this.storage = storage;
+    this.holders = new Holders(shard, budget);
+    this.merger = new SliceMerger(shard, storage, holders);
+  }
+
+  public void onRequest(NodeName from, Message.TransactionRequest request) {
+    if (request instanceof Lock asked) {
+      contend(from, asked, shard.time().machineNanos());
+    } else if (request instanceof Fetch asked) {
+      Grant grant = holders.findGrant(asked.attemptId(), asked.partition(), asked.key());
+      if (grant == null) {
+        shard.send(from, AttemptResult.NOT_SERVING.toRefusal(asked.id()));
+      } else {
+        grant.onFetch(from, asked);
+      }
+    } else {
+      merger.onApply(from, (Apply) request);
+    }
+  }
+
+  /** Locks a key for an attempt whose record this node has found on its disk. */
+  public void restore(Attempt attempt, int partition, Key key) {
+    holders.tryLock(attempt, partition, key, false);
+  }
+
+  /** A free lock is taken between two writes of the key, after those that came before. */
+  private void contend(NodeName from, Lock asked, long arrivalNanos) {
+    if (shard.locks().get(asked.key()) == null) {
+      writes.runInTurn(asked.key(), () -> take(from, asked, arrivalNanos));
+    } else {
+      take(from, asked, arrivalNanos);
+    }
+  }
+
+  private void take(NodeName from, Lock asked, long arrivalNanos) {
+    Message refusal = refusal(from, asked);
+    KeyLocks.Lock lock = shard.locks().get(asked.key());
+    Attempt attempt = asked.attempt();
+    if (refusal != null) {
+      shard.send(from, refusal);
+    } else if (lock != null && !lock.holder().id().equals(attempt.id())) {
+      await(from, asked, lock.holder(), arrivalNanos);
+    } else if (lock == null
+        && !holders.tryLock(attempt, asked.partition(), asked.key(), !asked.isForReplica())) {
+      shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+    } else if (asked.isForReplica()) {
+      replica.onMessage(
+          from,
+          new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key()));
+    } else {
+      holders.grant(attempt.id(), asked.partition(), asked.key()).onLock(from, asked);
+    }
+  }
+
+  private @Nullable Message refusal(NodeName from, Lock asked) {
+    Message stale = shard.ring().refusal(from, asked);
+    if (stale != null) {
+      return stale;
+    }
+    RequestId attempt = asked.attempt().id();
+    AttemptResult refusal = null;
+    if (shard.isStopped()
+        || holders.hasEnded(attempt)
+        || !KeyReplicas.areValid(shard.ring(), List.of(asked.key()), asked.partition())) {
+      refusal = AttemptResult.NOT_SERVING;
+    } else if (storage.isHandingOver(asked.partition())
+        && !holders.holdsAny(attempt, asked.partition())) {
+      refusal = AttemptResult.BUSY;
+    } else if (shard.rows().isStalled()) {
+      refusal = AttemptResult.refused(Outcome.STALLED);
+    } else if (!asked.isForReplica()) {
+      refusal =
+          KeyReplicas.refusal(
+              shard, List.of(KeyReplicas.of(shard.ring(), asked.key())), asked.epoch());
+    }
+    return refusal == null ? null : refusal.toRefusal(asked.id());
+  }
+
+  private void await(NodeName from, Lock asked, Attempt holder, long arrivalNanos) {
+    if (asked.attempt().isOlderThan(holder) && !holders.hasEnded(holder.id())) {
+      shard.calls().tell(holder.executor(), id -> new Wound(id, holder.id()));
+    }
+    long leftMillis = shard.settings().lockPollMillis() - shard.time().waitedMillis(arrivalNanos);
+    shard
+        .locks()
+        .await(
+            asked.key(),
+            asked.attempt().age(),
+            Math.max(1, leftMillis),
+            () -> contend(from, asked, arrivalNanos),
+            () -> shard.send(from, new Message.Locked(asked.id())));
+  }
+}

@@ -1,0 +1,111 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Inquire;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Watches over the locks that one attempt holds at a shard. They last for as long as its executor
+ * is at work on it. After that the witnesses decide: one that has the record delivers it, and one
+ * that has not fences the attempt. If no witness can deliver it any more, the locks are orphans.
+ */
+final class LockRecovery extends Operation {
+  /** An executor or a witness may be silent for so many request timeouts. */
+  private static final int PATIENCE = 3;
+
+  private final Attempt attempt;
+  private final Runnable onOrphaned;
+  private final List<NodeName> denied = new ArrayList<>(0);
+
+  private boolean asksWitnesses;
+
+  /** When somebody was last at work on the attempt, or the witnesses were first asked. */
+  private long heardNanos;
+
+  LockRecovery(RequestShard shard, Attempt attempt, Runnable onOrphaned) {
+    super(shard);
+    this.attempt = attempt;
+    this.onOrphaned = onOrphaned;
+    this.heardNanos = shard.time().nanos();
+    setTimer(heardNanos, shard.settings().replicaTimeoutNanos());
+  }
+
+  /** The attempt holds no more locks here. */
+  void stop() {
+    end();
+  }
+
+  @Override
+  protected void onTimer() {
+    long patienceNanos = PATIENCE * shard.settings().requestTimeoutNanos();
+    boolean isSilent = shard.time().nanos() - heardNanos >= patienceNanos;
+    setTimer(shard.settings().replicaTimeoutNanos());
+    if (asksWitnesses && isSilent) {
+      giveUp();
+    } else if (asksWitnesses) {
+      askWitnesses();
+    } else if (isSilent || !shard.ring().isReachable(attempt.executor())) {
+      turnToWitnesses();
+    } else {
+      call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));
+    }
+  }
+
+  private void onExecutor(NodeName from, Message.Reply reply) {
+    closeCall(reply.id());
+    if (!asksWitnesses && reply instanceof Verdict isAtWork) {
+      heardNanos = shard.time().nanos();
+      if (!isAtWork.yes()) {
+        turnToWitnesses();
+      }
+    }
+  }
+
+  private void turnToWitnesses() {
+    asksWitnesses = true;
+    heardNanos = shard.time().nanos();
+    // An executor that was only held up starts again, instead of sending its record to a fence.
+    shard.calls().tell(attempt.executor(), id -> new Wound(id, attempt.id()));
+    askWitnesses();
+  }
+
+  private void askWitnesses() {
+    for (NodeName witness : attempt.witnesses()) {
+      if (!denied.contains(witness)) {
+        call(witness, this::onWitness, id -> new Inquire(id, attempt, true));
+      }
+    }
+  }
+
+  private void onWitness(NodeName from, Message.Reply reply) {
+    closeCall(reply.id());
+    if (!(reply instanceof Verdict delivers)) {
+      return;
+    }
+    if (delivers.yes()) {
+      heardNanos = shard.time().nanos();
+    } else {
+      denied.add(from);
+      if (denied.containsAll(attempt.witnesses())) {
+        giveUp();
+      }
+    }
+  }
+
+  private void giveUp() {
+    end();
+    onOrphaned.run();
+  }
+
+  @Override
+  protected void onReachable(NodeName peer) {
+    // The next question is at most a replica timeout away.
+  }
+}

@@ -1,0 +1,50 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.ShardService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back other nodes' reads of locked keys. A lock is set at a write quorum, so every read
+ * quorum meets it until the transaction's rows are there. On the shard's loop only.
+ */
+public final class ReadGate implements ShardService {
+  private final RequestShard shard;
+  private final ShardService replica;
+
+  /**
+   * @param replica answers the reads
+   */
+  public ReadGate(RequestShard shard, ShardService replica) {
+    this.shard = shard;
+    this.replica = replica;
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    EntryId key = shard.locks().isEmpty() ? null : keyReadBy(message);
+    if (key == null || shard.locks().get(key) == null) {
+      return false;
+    }
+    long id = ((Message.Request) message).id();
+    shard.awaitUnlock(
+        key,
+        () -> replica.onMessage(from, message),
+        () -> shard.send(from, new Message.Locked(id)));
+    return true;
+  }
+
+  private static @Nullable EntryId keyReadBy(Message message) {
+    if (message instanceof Message.CheckRow check) {
+      return check.entry();
+    } else if (message instanceof Message.ReadRow read && !read.ignoresLocks()) {
+      return read.entry();
+    } else if (message instanceof Message.CheckElements check && !check.ignoresLocks()) {
+      return check.key();
+    }
+    return null;
+  }
+}

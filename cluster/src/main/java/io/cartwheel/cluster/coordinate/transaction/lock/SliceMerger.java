@@ -1,0 +1,125 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.Durability;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Merges the rows of committed transactions, and ends their locks with the last slice. On the
+ * shard's loop only.
+ */
+final class SliceMerger {
+  private final RequestShard shard;
+  private final TransactionStorage storage;
+  private final Holders holders;
+
+  SliceMerger(RequestShard shard, TransactionStorage storage, Holders holders) {
+    this.shard = shard;
+    this.storage = storage;
+    this.holders = holders;
+  }
+
+  void onApply(NodeName from, Apply asked) {
+    holders.onEnded(asked.attemptId());
+    Slice slice = asked.slice();
+    if (slice.rows().isEmpty()) {
+      holders.unlock(asked.attemptId(), asked.partition(), slice.copies());
+      return;
+    }
+    Message refusal = shard.ring().refusal(from, asked);
+    if (refusal != null) {
+      shard.send(from, refusal);
+    } else if (!admits(asked) || !new Merging(from, asked).begin()) {
+      shard.send(from, new Message.Overloaded(asked.id()));
+    }
+  }
+
+  /**
+   * The same rules as for any merge: no rows that may have been purged since, nor any that could
+   * not be handed on.
+   */
+  private boolean admits(Apply asked) {
+    Ring ring = shard.ring();
+    boolean isForeign = !ring.owners(asked.partition(), asked.slice().copies()).isSelfKeeper();
+    return shard.isRecent(asked.sentTime())
+        && (!isForeign || (shard.rows().hasSpaceForOthers() && !ring.isToGo(shard.self())));
+  }
+
+  private final class Merging {
+    private final NodeName from;
+    private final Apply asked;
+    private final Slice slice;
+    private boolean lacksSpace;
+
+    Merging(NodeName from, Apply asked) {
+      this.from = from;
+      this.asked = asked;
+      this.slice = asked.slice();
+    }
+
+    boolean begin() {
+      if (slice.coordinator() != null) {
+        shard.freshness().onPassedOver(slice.coordinator(), asked.partition());
+      }
+      holders.beforeMerge(asked.attemptId(), asked.partition(), slice.copies(), slice.isLast());
+      return storage.tryMerge(slice.rows(), this::merge, this::onStored);
+    }
+
+    private List<StoredRow> merge(List<StoredRow> ours) {
+      List<StoredRow> merged = new ArrayList<>(ours.size());
+      boolean isDiskLow = shard.ring().isDiskLow(shard.self());
+      for (int i = 0; i < ours.size(); i++) {
+        merged.add(ours.get(i).merge(slice.rows().get(i).row()));
+        lacksSpace |= isDiskLow && merged.get(i).row().hasValueBeside(ours.get(i).row());
+      }
+      if (lacksSpace) {
+        return ours;
+      }
+      boolean isSynced = false;
+      for (int i = 0; i < ours.size(); i++) {
+        KeyedRow theirs = slice.rows().get(i);
+        Grant grant =
+            holders.findGrant(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
+        if (grant != null) {
+          merged.set(i, grant.adopt(theirs, merged.get(i)));
+        }
+        if (asked.hintFor() != null) {
+          shard.rows().keepFor(asked.hintFor(), theirs.entry(), theirs.row());
+        }
+        isSynced |= shard.ring().keyspaces().of(theirs.entry()).fsync() == Keyspace.Fsync.ONE;
+      }
+      if (isSynced) {
+        // The record is on one disk, and is deleted once the owners have answered.
+        shard.rows().whenStored(Durability.SYNCED, () -> {});
+      }
+      return merged;
+    }
+
+    private void onStored() {
+      if (lacksSpace) {
+        holders.breakLocks(asked.attemptId());
+        shard.send(from, new Verdict(asked.id(), false));
+        return;
+      }
+      if (slice.coordinator() != null) {
+        shard.freshness().onPassedOverStored(slice.coordinator(), asked.partition());
+      }
+      shard.send(from, new Verdict(asked.id(), true));
+      if (slice.isLast()) {
+        holders.unlock(asked.attemptId(), asked.partition(), slice.copies());
+      }
+    }
+  }
+}

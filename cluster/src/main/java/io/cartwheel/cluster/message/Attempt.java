@@ -1,0 +1,25 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.List;
+
+/**
+ * One attempt at a batch of transactions, as the holder of locks.
+ *
+ * @param id new for each attempt; its low bits name the executor's shard
+ * @param executor the node that runs it
+ * @param age hybrid time at which the batch was formed; the same for all its attempts
+ * @param witnesses the nodes at which it commits
+ */
+public record Attempt(RequestId id, NodeName executor, long age, List<NodeName> witnesses) {
+  /** Whether this one has priority in a conflict. */
+  public boolean isOlderThan(Attempt other) {
+    return age != other.age ? age < other.age : id.process() < other.id.process();
+  }
+
+  /** About how many bytes it takes in a message. */
+  long sizeBytes() {
+    return 32L + (long) (1 + witnesses.size()) * executor.value().length();
+  }
+}

@@ -1,0 +1,209 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.Fetch;
+import io.cartwheel.cluster.message.TransactionMessages.Fetched;
+import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.message.TransactionMessages.Inquire;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.Slice;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.RowCodec;
+import java.util.List;
+
+/**
+ * The binary forms of {@link TransactionMessages}, and of the parts that commit records share with
+ * them.
+ */
+public final class TransactionFormats {
+  /** Tags do not change within a version of the protocol. */
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+              140,
+              Message.Locked.class,
+              (out, m) -> out.writeLong(m.id()),
+              in -> new Message.Locked(in.readLong())),
+          new Format<>(
+              141,
+              Lock.class,
+              (out, m) -> {
+                Fields.request(out, m);
+                writeAttempt(Fields.entry(out, m.key()), m.attempt())
+                    .writeBoolean(m.isForReplica());
+              },
+              in ->
+                  new Lock(
+                      in.readLong(),
+                      Fields.partition(in),
+                      in.readVarint(),
+                      Fields.key(in),
+                      readAttempt(in),
+                      in.readBoolean())),
+          new Format<>(
+              142, Granted.class, TransactionFormats::granted, TransactionFormats::readGranted),
+          new Format<>(143, Fetch.class, TransactionFormats::fetch, TransactionFormats::readFetch),
+          new Format<>(
+              144,
+              Fetched.class,
+              (out, m) -> excerpt(out.writeLong(m.id()), m.excerpt()),
+              in -> new Fetched(in.readLong(), readExcerpt(in))),
+          new Format<>(
+              145,
+              Apply.class,
+              (out, m) -> {
+                Fields.request(out, m);
+                writeSlice(id(out, m.attemptId()), m.slice());
+                Fields.nullableName(out.writeLong(m.sentTime()), m.hintFor());
+              },
+              in ->
+                  new Apply(
+                      in.readLong(),
+                      Fields.partition(in),
+                      in.readVarint(),
+                      readId(in),
+                      readSlice(in),
+                      in.readLong(),
+                      Fields.nullableName(in))),
+          new Format<>(
+              146,
+              Wound.class,
+              (out, m) -> id(out.writeLong(m.id()), m.attemptId()),
+              in -> new Wound(in.readLong(), readId(in))),
+          new Format<>(
+              147,
+              Inquire.class,
+              (out, m) -> writeAttempt(out.writeLong(m.id()), m.attempt()).writeBoolean(m.fences()),
+              in -> new Inquire(in.readLong(), readAttempt(in), in.readBoolean())),
+          new Format<>(
+              148,
+              StoreRecord.class,
+              (out, m) ->
+                  writeAttempt(out.writeLong(m.id()), m.attempt())
+                      .writeVarint(m.index())
+                      .writeVarint(m.count())
+                      .writeBytes(m.chunk())
+                      .writeLong(m.sentTime())
+                      .writeBoolean(m.toDisk()),
+              in ->
+                  new StoreRecord(
+                      in.readLong(),
+                      readAttempt(in),
+                      count(in),
+                      count(in),
+                      in.readBytes(),
+                      in.readLong(),
+                      in.readBoolean())),
+          new Format<>(
+              149,
+              ForgetRecord.class,
+              (out, m) -> id(out.writeLong(m.id()), m.attemptId()),
+              in -> new ForgetRecord(in.readLong(), readId(in))),
+          new Format<>(
+              150,
+              Verdict.class,
+              (out, m) -> out.writeLong(m.id()).writeBoolean(m.yes()),
+              in -> new Verdict(in.readLong(), in.readBoolean())));
+
+  private TransactionFormats() {}
+
+  /** Witnesses store this form, so a change to it is a change to the stored format. */
+  public static ByteWriter writeAttempt(ByteWriter out, Attempt attempt) {
+    RingCodec.writeName(id(out, attempt.id()), attempt.executor());
+    Fields.names(out.writeLong(attempt.age()), attempt.witnesses());
+    return out;
+  }
+
+  public static Attempt readAttempt(ByteReader in) {
+    return new Attempt(readId(in), RingCodec.readName(in), in.readLong(), Fields.names(in));
+  }
+
+  /** Witnesses store this form, so a change to it is a change to the stored format. */
+  public static void writeSlice(ByteWriter out, Slice slice) {
+    Fields.nullableName(out.writeVarint(slice.copies()), slice.coordinator());
+    Fields.rows(out, slice.rows());
+    out.writeBoolean(slice.isLast());
+  }
+
+  public static Slice readSlice(ByteReader in) {
+    return new Slice(count(in), Fields.nullableName(in), Fields.rows(in), in.readBoolean());
+  }
+
+  private static ByteWriter id(ByteWriter out, RequestId id) {
+    return out.writeLong(id.process()).writeVarint(id.sequence());
+  }
+
+  private static RequestId readId(ByteReader in) {
+    return new RequestId(in.readLong(), in.readVarint());
+  }
+
+  private static int count(ByteReader in) {
+    return in.readVarint(Integer.MAX_VALUE);
+  }
+
+  private static void granted(ByteWriter out, Granted m) {
+    RowCodec.write(out.writeLong(m.id()), m.head());
+    m.spent().write(out.writeLong(m.dot().actor()).writeVarint(m.dot().counter()));
+    excerpt(out.writeBytes(m.index()), m.excerpt());
+  }
+
+  private static Granted readGranted(ByteReader in) {
+    return new Granted(
+        in.readLong(),
+        RowCodec.read(in),
+        readDot(in),
+        Frontier.read(in),
+        in.readBytes(),
+        readExcerpt(in));
+  }
+
+  private static Dot readDot(ByteReader in) {
+    long actor = in.readLong();
+    long counter = in.readVarint();
+    if (counter == 0) {
+      throw new MalformedException("a dot with the counter 0");
+    }
+    return new Dot(actor, counter);
+  }
+
+  private static void fetch(ByteWriter out, Fetch m) {
+    Fields.request(out, m);
+    Fields.longs(id(Fields.entry(out, m.key()), m.attemptId()), m.wanted().pages());
+    out.writeList(m.wanted().elements(), ByteWriter::writeBytes).writeVarint(m.wanted().fromRank());
+  }
+
+  private static Fetch readFetch(ByteReader in) {
+    return new Fetch(
+        in.readLong(),
+        Fields.partition(in),
+        in.readVarint(),
+        Fields.key(in),
+        readId(in),
+        new Excerpt.Request(Fields.longs(in), in.readList(ByteReader::readBytes), count(in)));
+  }
+
+  private static void excerpt(ByteWriter out, Excerpt excerpt) {
+    out.writeList(
+            excerpt.pages(), (to, page) -> to.writeLong(page.number()).writeBytes(page.bytes()))
+        .writeList(
+            excerpt.rows(), (to, row) -> RowCodec.write(to.writeBytes(row.element()), row.row()))
+        .writeVarint(excerpt.nextRank());
+  }
+
+  private static Excerpt readExcerpt(ByteReader in) {
+    return new Excerpt(
+        in.readList(page -> new Excerpt.StoredPage(page.readLong(), page.readBytes())),
+        in.readList(row -> new Excerpt.ElementRow(row.readBytes(), RowCodec.read(row))),
+        count(in));
+  }
+}

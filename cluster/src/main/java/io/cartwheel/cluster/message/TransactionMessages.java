@@ -1,0 +1,146 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.collection.Excerpt;
+import io.cartwheel.cluster.message.Message.AboutAttempt;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.Message.TransactionReply;
+import io.cartwheel.cluster.message.Message.TransactionRequest;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What executors, owners and witnesses of transactions say to each other. */
+public final class TransactionMessages {
+  private TransactionMessages() {}
+
+  /**
+   * Asks for a key's lock. A coordinator locks a quorum of replicas too, and answers {@link
+   * Granted}; a replica answers {@link Message.ElementsChecked}. Either may answer {@link
+   * Message.Locked}, or refuse with a {@link Message.Forwarded}.
+   *
+   * @param isForReplica whether the key's coordinator asks, not the executor
+   */
+  public record Lock(
+      long id, int partition, long epoch, Key key, Attempt attempt, boolean isForReplica)
+      implements TransactionRequest {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + key.bytes().length + attempt.sizeBytes();
+    }
+  }
+
+  /**
+   * The lock is set, and the coordinator keeps a snapshot of the key.
+   *
+   * @param dot the key's next; the attempt may use it and those that follow
+   * @param spent the writes that the key's floor may pass
+   * @param index all of the key's index that is not in its pages
+   */
+  public record Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt)
+      implements TransactionReply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + head.sizeBytes() + index.length + excerpt.sizeBytes();
+    }
+  }
+
+  /** Asks the coordinator that has granted a lock for more of its snapshot. */
+  public record Fetch(
+      long id, int partition, long epoch, Key key, RequestId attemptId, Excerpt.Request wanted)
+      implements TransactionRequest {}
+
+  public record Fetched(long id, Excerpt excerpt) implements TransactionReply {}
+
+  /**
+   * Some of a transaction's rows that have the same owners.
+   *
+   * @param copies that their keyspaces keep
+   * @param coordinator of one of their locks, if that was not the first owner; else null
+   * @param isLast whether the locks on the keys with these owners end with it
+   */
+  public record Slice(
+      int copies, @Nullable NodeName coordinator, List<KeyedRow> rows, boolean isLast) {
+    public long sizeBytes() {
+      long bytes = 0;
+      for (int i = 0; i < rows.size(); i++) {
+        bytes += rows.get(i).sizeBytes();
+      }
+      return bytes;
+    }
+  }
+
+  /**
+   * Asks to merge a slice of a committed transaction, and gets a {@link Verdict} when that is
+   * stored. Without rows it only ends locks, also those of an aborted attempt, and gets no answer.
+   *
+   * @param sentTime hybrid time
+   * @param hintFor as in {@link Message.Merge}
+   */
+  public record Apply(
+      long id,
+      int partition,
+      long epoch,
+      RequestId attemptId,
+      Slice slice,
+      long sentTime,
+      @Nullable NodeName hintFor)
+      implements TransactionRequest {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + slice.sizeBytes();
+    }
+  }
+
+  /** Tells an executor that an older attempt waits for one of its locks. There is no answer. */
+  public record Wound(long id, RequestId attemptId) implements AboutAttempt {}
+
+  /**
+   * Asks whether the receiver is at work on an attempt: running it, or delivering its record.
+   *
+   * @param fences whether it is asked as a witness, and is to refuse the record unless it has it
+   */
+  public record Inquire(long id, Attempt attempt, boolean fences) implements AboutAttempt {
+    @Override
+    public RequestId attemptId() {
+      return attempt.id();
+    }
+  }
+
+  /**
+   * Asks a witness to store a chunk of a commit record. Its {@link Verdict} on the last one commits
+   * the attempt.
+   *
+   * @param count of the chunks; 0 to ask for consent to an attempt that has changed nothing
+   * @param sentTime hybrid time
+   * @param toDisk whether to answer only once the chunk is on the disk
+   */
+  public record StoreRecord(
+      long id, Attempt attempt, int index, int count, byte[] chunk, long sentTime, boolean toDisk)
+      implements AboutAttempt {
+    @Override
+    public RequestId attemptId() {
+      return attempt.id();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + attempt.sizeBytes() + chunk.length;
+    }
+  }
+
+  /** Tells a witness that a record has been delivered. There is no answer. */
+  public record ForgetRecord(long id, RequestId attemptId) implements AboutAttempt {}
+
+  /** Yes or no. */
+  public record Verdict(long id, boolean yes) implements TransactionReply {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES;
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.cartwheel.cluster.replica;
+
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.replica.hints.Hints;
+import io.cartwheel.cluster.replica.rows.PeerUpdates;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.shard.TransactionStorage;
+import io.cartwheel.cluster.version.StoredRow;
+import io.cartwheel.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A shard's storage as transactions use it. On the shard's loop only. */
+final class TransactionRows implements TransactionStorage, SecondaryIndex {
+  private record Chunk(byte[] name, byte @Nullable [] value) {}
+
+  private final RowStore rows;
+  private final PeerUpdates updates;
+  private final Hints hints;
+  private final List<Chunk> staged = new ArrayList<>();
+
+  TransactionRows(RowStore rows, Hints hints) {
+    this.rows = rows;
+    this.updates = new PeerUpdates(rows);
+    this.hints = hints;
+  }
+
+  @Override
+  public boolean tryMerge(
+      List<KeyedRow> theirs, UnaryOperator<List<StoredRow>> merge, Runnable stored) {
+    return updates.tryMerge(
+        theirs,
+        merge,
+        () -> hints.whenTaken(theirs.stream().map(KeyedRow::entry).toList(), stored));
+  }
+
+  @Override
+  public boolean isHandingOver(int partition) {
+    return hints.isClosing(partition);
+  }
+
+  @Override
+  public void stageChunk(byte[] name, byte @Nullable [] value) {
+    staged.add(new Chunk(name, value));
+    rows.onIndexChanged();
+  }
+
+  @Override
+  public boolean hasChanged() {
+    return !staged.isEmpty();
+  }
+
+  @Override
+  public void addChangesTo(WriteBatch batch) {
+    for (Chunk chunk : staged) {
+      if (chunk.value == null) {
+        batch.delete(NodeStore.RECORDS, chunk.name);
+      } else {
+        batch.put(NodeStore.RECORDS, chunk.name, chunk.value);
+      }
+    }
+  }
+
+  @Override
+  public void onCommitted() {
+    staged.clear();
+  }
+}

@@ -1,0 +1,33 @@
+package io.cartwheel.cluster.shard;
+
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What transactions need of a shard's storage besides {@link LocalRows}. On the shard's loop only.
+ */
+public interface TransactionStorage {
+  /**
+   * Merges rows in one step, as {@link LocalRows#update} would, and as durably as their keyspaces
+   * ask of a peer's rows.
+   *
+   * @param merge gets a row without its values only if the new row replaces it
+   * @return false if too much is waiting already; nothing is called then
+   */
+  boolean tryMerge(List<KeyedRow> rows, UnaryOperator<List<StoredRow>> merge, Runnable stored);
+
+  /**
+   * Whether this node is about to give the partition to another, and waits for its locks to end.
+   */
+  boolean isHandingOver(int partition);
+
+  /**
+   * Stages a chunk of a commit record for this turn's commit.
+   *
+   * @param value null to delete it
+   */
+  void stageChunk(byte[] name, byte @Nullable [] value);
+}

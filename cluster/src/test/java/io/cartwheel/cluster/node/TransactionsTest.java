@@ -1,0 +1,271 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.kit.TestLists;
+import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.version.Reading;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions in a cluster without faults. */
+class TransactionsTest extends TransactionCluster {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 5})
+  void commands_seeThoseBeforeThem_andTakeEffectTogether(int nodes) {
+    start(nodes);
+
+    assertEquals(
+        List.of("", "x", "y", "x"),
+        run(0, push("a", "x", "y"), move("a", "b"), read("a"), read("b")));
+    assertEquals("y", TestUpdates.text(valueOf(beginWrite(nodes - 1, move("a", "b")))));
+    run(nodes / 2, set("c", "1"), set("d", "2"));
+
+    assertEquals("", list(nodes - 1, "a"));
+    assertEquals("x y", list(0, "b"));
+    assertEquals(List.of("1"), cluster.values(0, "c"));
+    assertEquals(List.of("2"), cluster.values(0, "d"));
+    awaitQuiet();
+    assertEquals(0, count("transaction.broken-locks") + count("transaction.recovered"));
+  }
+
+  @Test
+  void queryOnSeveralSlots_storesNothing() {
+    start(3);
+    run(0, push("a", "x"));
+
+    Result<byte[]> result = await(beginQuery(1, move("a", "b")));
+
+    assertEquals("x", TestUpdates.text(result.value()));
+    assertEquals(Result.NOT_WRITTEN, result.owners());
+    assertEquals(List.of("x", ""), run(2, read("a"), read("b")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 5})
+  void hotKeys_lockedInOppositeOrders_allWaitAndNoneFails(int nodes) {
+    start(nodes);
+    List<List<Result<List<String>>>> answers = new ArrayList<>();
+    List<List<Result<byte[]>>> plain = new ArrayList<>();
+
+    for (int i = 0; i < 90; i++) {
+      List<Step> steps =
+          i % 2 == 0
+              ? List.of(push("a", "t" + i), push("b", "t" + i))
+              : List.of(push("b", "t" + i), push("a", "t" + i));
+      answers.add(begin(i % nodes, TestLists.transaction(steps.get(0).keys(), steps)));
+      plain.add(beginWrite(i % nodes, push("a", "p")));
+      cluster.time.advanceMillis(i % 3 / 2);
+    }
+    answers.forEach(this::valueOf);
+    plain.forEach(this::valueOf);
+
+    List<String> inA = new ArrayList<>(List.of(list(0, "a").split(" ")));
+    assertEquals(180, inA.size());
+    inA.removeIf("p"::equals);
+    assertEquals(List.of(list(0, "b").split(" ")), inA, "both lists have one serial order");
+    assertTrue(nodes == 1 || count("transaction.wounds") > 0);
+    assertEquals(
+        1,
+        cluster.preferenceList("a").get(0).row("a").context().size(),
+        "all writes share the coordinator's actor");
+    awaitQuiet();
+  }
+
+  @Test
+  void transactionsOnOneKey_shareALockAndARecord() {
+    start(3);
+    List<Message> records = new ArrayList<>();
+    cluster.onMessage =
+        message -> {
+          if (message instanceof TransactionMessages.StoreRecord) {
+            records.add(message);
+          }
+        };
+
+    IntStream.range(0, 64)
+        .mapToObj(i -> begin(0, multi(push("a", "x"), push("b" + i, "x"))))
+        .toList()
+        .forEach(this::valueOf);
+
+    assertEquals(2, records.size(), "one record for each witness");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 5})
+  void plainCommands_waitForALongTransaction_andThenSeeAllOfIt(int nodes) {
+    start(nodes);
+    List<TransactionRun<List<String>>> runs = new ArrayList<>();
+    List<Result<List<String>>> held = beginAndHold(0, runs, push("a", "t"), set("s", "t"));
+    List<List<Result<Reading>>> gets =
+        IntStream.range(0, nodes).mapToObj(at -> beginGet(at, "s")).toList();
+    List<List<Result<byte[]>>> queries =
+        IntStream.range(0, nodes).mapToObj(at -> beginQuery(at, read("a"))).toList();
+    List<Result<byte[]>> write = beginWrite(nodes - 1, push("a", "p"));
+
+    cluster.time.advanceMillis(10_000);
+    assertTrue(
+        write.isEmpty()
+            && gets.stream().allMatch(List::isEmpty)
+            && queries.stream().allMatch(List::isEmpty));
+    runs.get(0).commit(List.of());
+
+    valueOf(held);
+    valueOf(write);
+    gets.forEach(get -> assertEquals("t", TestUpdates.text(valueOf(get).live().get(0).value())));
+    queries.forEach(query -> assertTrue(TestUpdates.text(valueOf(query)).startsWith("t")));
+    assertEquals("t p", list(0, "a"));
+    assertEquals(1, runs.size());
+  }
+
+  @Test
+  void rollback_leavesNothing_andTheRestOfItsBatchCommits() {
+    start(3);
+    List<Result<List<String>>> first = begin(0, multi(push("a", "1")));
+    List<Result<List<String>>> second =
+        begin(
+            0,
+            new TransactionRequest<>(
+                keys("a"),
+                0,
+                run ->
+                    TestLists.execute(
+                        run,
+                        List.of(push("a", "2"), push("b", "2")),
+                        new ArrayList<>(),
+                        results -> run.rollback(List.of("killed")))));
+    List<Result<List<String>>> third = begin(0, multi(push("a", "3")));
+
+    valueOf(first);
+    assertEquals(List.of("killed"), valueOf(second));
+    valueOf(third);
+    assertEquals(List.of("1 3", ""), run(1, read("a"), read("b")));
+  }
+
+  @Test
+  void commandThatMissesARow_leavesNoTraceBeforeItRunsAgain() {
+    start(3);
+    valueOf(beginWrite(0, push("long", numbers(2_000))));
+
+    List<String> results =
+        run(
+            1,
+            new Step(
+                keys("a", "long"),
+                drafts -> {
+                  TestLists.push(drafts.get(0), List.of("once"));
+                  return TestUpdates.text(
+                      drafts.get(1).elements(ElementKind.ITEM).byName().at(1_000).value());
+                }));
+
+    assertEquals(List.of("1000"), results);
+    assertEquals("once", list(0, "a"));
+    assertTrue(count("transaction.fetches") > 0);
+  }
+
+  @Test
+  void drainingALongList_takesFewRoundTrips_andTravelsInChunks() {
+    start(5);
+    String[] items = numbers(3_000);
+    valueOf(beginWrite(0, push("a", items)));
+    List<Integer> chunks = new ArrayList<>();
+    cluster.onMessage =
+        message -> {
+          if (message instanceof TransactionMessages.StoreRecord chunk) {
+            chunks.add(chunk.index());
+          }
+        };
+
+    assertEquals(
+        List.of(items),
+        run(1, Collections.nCopies(items.length, move("a", "b")).toArray(Step[]::new)));
+
+    assertEquals("", list(2, "a"));
+    assertEquals(String.join(" ", items), list(3, "b"));
+    assertTrue(count("transaction.fetches") < 100, count("transaction.fetches") + " fetches");
+    assertTrue(chunks.contains(1));
+    awaitQuiet();
+  }
+
+  @Test
+  void transactionBeyondTheMemoryLimit_isRefusedAlone() {
+    SimulatedCluster small = new SimulatedCluster(directory, 1, 3, 1);
+    small.limits =
+        new NodeSettings.Limits(
+            1 << 20, 10, 100, 86_400_000L, 5_000, 1 << 20, 0, 64 << 20, 400_000);
+    start(small);
+
+    List<Result<List<String>>> before = begin(0, multi(push("a", "1")));
+    List<Result<List<String>>> huge = begin(0, multi(push("a", "2"), push("b", numbers(1_000))));
+    List<List<Result<List<String>>>> large =
+        Stream.of("c", "d", "e").map(list -> begin(0, multi(push(list, numbers(400))))).toList();
+    List<Result<List<String>>> after = begin(0, multi(push("a", "3")));
+
+    assertEquals(new Failure.TransactionTooLarge(400_000), await(huge).failure());
+    valueOf(before);
+    valueOf(after);
+    large.forEach(this::valueOf);
+    assertEquals(List.of("1 3", ""), run(1, read("a"), read("b")));
+    awaitQuiet();
+  }
+
+  @Test
+  void queueThatOnlyTransactionsUse_leavesNoTombstonesBehind() {
+    start(3);
+    run(0, push("a", "0"));
+
+    for (int i = 0; i < 30; i++) {
+      run(i % 3, push("a", "x"), move("a", "b"));
+      cluster.time.advanceMillis(50);
+    }
+
+    assertFalse(cluster.machine(0).row("a").elements().floor().isEmpty());
+    assertEquals("x", list(0, "a"));
+    assertEquals(30, list(0, "b").split(" ").length);
+  }
+
+  @Test
+  void deletedAndRefilledInOneTransaction_hasOnlyTheNewItems() {
+    start(3);
+    valueOf(beginWrite(0, push("a", numbers(500))));
+    Step delete =
+        new Step(
+            keys("a"),
+            drafts -> {
+              drafts.get(0).delete();
+              return "";
+            });
+
+    assertEquals("new", run(1, push("a", "gone"), delete, push("a", "new"), read("a")).get(3));
+
+    assertEquals("new", list(2, "a"));
+  }
+
+  @Test
+  void transactionWithoutKeys_sendsNothing() {
+    start(3);
+    cluster.onMessage = message -> assertFalse(message instanceof Message.AboutAttempt);
+
+    assertEquals(List.of(), run(0));
+  }
+
+  static String[] numbers(int count) {
+    return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
+  }
+}
