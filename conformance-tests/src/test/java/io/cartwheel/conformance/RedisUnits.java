@@ -20,11 +20,13 @@ final class RedisUnits {
   /** Where {@code deploy/bin/test --only compatibility} puts it. */
   static final Path ARCHIVE = LocalCluster.CHECKOUT.resolve(".cartwheel/redis_7.0.15.orig.tar.gz");
 
-  private static final String OPTIONS =
-      "--host 127.0.0.1 --singledb --cluster-mode --durable --timeout 900";
+  private static final String OPTIONS = "--host 127.0.0.1 --durable --timeout 900";
 
-  /** Redis's tags for tests that use DEBUG, or read the stream that it sends to its replicas. */
-  private static final String DENIED_TAGS = "-needs:debug -needs:repl";
+  /**
+   * Redis's tags for tests that use DEBUG, read the stream that it sends to its replicas, or need a
+   * standalone server.
+   */
+  private static final String DENIED_TAGS = "-needs:debug -needs:repl -cluster:skip";
 
   private final Path directory;
 
@@ -51,13 +53,12 @@ final class RedisUnits {
   }
 
   /**
-   * Runs one of {@code tests/unit/type}. It deletes all keys and changes settings.
+   * Runs one of {@code tests/unit}, mostly in database 9. It deletes all keys and changes settings.
    *
    * @throws AssertionError if the unit does not come to its end
    */
   Outcome run(String unit, int port, int seed, Path log) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of("sh", "runtest", "--single", "unit/type/" + unit));
+    List<String> command = new ArrayList<>(List.of("sh", "runtest", "--single", "unit/" + unit));
     command.addAll(List.of("--port", Integer.toString(port), "--tags", DENIED_TAGS));
     command.addAll(List.of(OPTIONS.split(" ")));
     // Skipped, not forgiven: a test that fails leaves blocked clients to the next ones.

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Redis 7.0's own tests of its types, against one node and against three. All must pass but those
- * of {@code redis-units-differences.txt}. What they print is in {@code target/redis-units}; {@code
- * -Dseed} gives them other random numbers, and {@code -Dunits} is a pattern that chooses among
- * them.
+ * Redis 7.0's own tests of its types and of keys, against one node and against three. All must pass
+ * but those of {@code redis-units-differences.txt}. What they print is in {@code
+ * target/redis-units}; {@code -Dseed} gives them other random numbers, and {@code -Dunits} is a
+ * pattern that chooses among them.
  */
 @ParameterizedClass(name = "{0} nodes")
 @ValueSource(ints = {3, 1})
@@ -66,22 +66,23 @@ class RedisUnitsTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "incr, 23, 0, 2",
-    "stream-cgroups, 48, 0, 6",
-    "list, 216, 3, 27",
-    "hash, 72, 0, 1",
-    "stream, 63, 0, 8",
-    "zset, 303, 4, 5",
-    "set, 94, 1, 5",
-    "list-2, 2, 0, 0",
-    "list-3, 11, 0, 0"
+    "keyspace, 51, 0, 2",
+    "type/incr, 23, 0, 2",
+    "type/stream-cgroups, 48, 0, 6",
+    "type/list, 216, 4, 26",
+    "type/hash, 72, 0, 1",
+    "type/stream, 63, 0, 8",
+    "type/zset, 303, 4, 5",
+    "type/set, 94, 1, 5",
+    "type/list-2, 2, 0, 0",
+    "type/list-3, 11, 0, 0"
   })
   void unit_passes_butForTheIntendedDifferences(String unit, int passed, int different, int leftOut)
       throws Exception {
     assumeTrue(unit.matches(System.getProperty("units", ".*")));
     Path log =
         Files.createDirectories(Path.of("target/redis-units"))
-            .resolve(unit + "-on-" + nodeCount + ".log");
+            .resolve(unit.replace('/', '-') + "-on-" + nodeCount + ".log");
 
     assertEquals(
         new RedisUnits.Outcome(List.of(), passed, different, leftOut),
