@@ -159,7 +159,7 @@ final class EngineChoice {
     String engine =
         entry == null || entry.database() == Database.SYSTEM
             ? null
-            : byPrefix.get(keyspaces.of(entry).prefix());
+            : byPrefix.get(keyspaces.inAllDatabases(entry.key()).prefix());
     return engine == null ? 0 : names.indexOf(engine);
   }
 

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.support.UserError;
@@ -17,19 +18,66 @@ final class KeyspaceTexts {
 
   private KeyspaceTexts() {}
 
-  /** The keyspaces; what one does not set is taken from the default. */
-  static Keyspaces parse(Map<String, Map<String, String>> byKeyspace) {
+  /** Whether a path is like {@code keyspaces.db1."cache:".n}. */
+  static boolean isOfOneDatabase(List<String> path) {
+    return path.size() == 4
+        && path.get(0).equals("keyspaces")
+        && path.get(1).matches("db(0|[1-9][0-9]{0,8})")
+        && SettingTable.KEYSPACE.stream().anyMatch(setting -> setting.name().equals(path.get(3)));
+  }
+
+  /**
+   * The keyspaces; what one does not set is taken from its database's default, and then from the
+   * default.
+   *
+   * @param ofDatabases those of one database, by {@code dbN} and prefix
+   * @param databases how many there are
+   */
+  static Keyspaces parse(
+      Map<String, Map<String, String>> byKeyspace,
+      Map<List<String>, Map<String, String>> ofDatabases,
+      int databases) {
     Map<String, String> defaults = byKeyspace.get(DEFAULT);
     List<Keyspace> all = new ArrayList<>();
     for (Map.Entry<String, Map<String, String>> entry : byKeyspace.entrySet()) {
       Map<String, String> own = new TreeMap<>(defaults);
       own.putAll(entry.getValue());
-      all.add(keyspace(entry.getKey(), own));
+      all.add(keyspace(Database.ALL, entry.getKey(), own));
+    }
+    for (Map.Entry<List<String>, Map<String, String>> entry : ofDatabases.entrySet()) {
+      String scope = entry.getKey().get(0);
+      String name = entry.getKey().get(1);
+      int database = Integer.parseInt(scope.substring("db".length()));
+      if (database >= databases) {
+        throw UserError.usage(
+            "setting "
+                + path(database, name)
+                + " names no database; allowed: db0 to db"
+                + (databases - 1)
+                + ", or raise cartwheel.databases");
+      } else if (entry.getValue().containsKey(EngineChoice.SETTING)) {
+        throw UserError.usage(
+            "setting "
+                + path(database, name)
+                + ".engine is not allowed; a prefix has the same engine in all databases");
+      }
+      Map<String, String> own = new TreeMap<>(defaults);
+      own.putAll(ofDatabases.getOrDefault(List.of(scope, DEFAULT), Map.of()));
+      own.putAll(entry.getValue());
+      all.add(keyspace(database, name, own));
     }
     return new Keyspaces(all);
   }
 
-  private static Keyspace keyspace(String name, Map<String, String> texts) {
+  private static String path(int database, String name) {
+    return "cartwheel.keyspaces."
+        + (database == Database.ALL ? "" : "db" + database + ".")
+        + '"'
+        + name
+        + '"';
+  }
+
+  private static Keyspace keyspace(int database, String name, Map<String, String> texts) {
     Map<String, Object> parsed = new HashMap<>();
     for (Setting setting : SettingTable.KEYSPACE) {
       String text = texts.getOrDefault(setting.name(), setting.defaultText());
@@ -37,9 +85,9 @@ final class KeyspaceTexts {
         parsed.put(setting.name(), setting.parse(text));
       } catch (UserError e) {
         throw UserError.usage(
-            "setting cartwheel.keyspaces.\""
-                + name
-                + "\"."
+            "setting "
+                + path(database, name)
+                + "."
                 + setting.name()
                 + " is '"
                 + text
@@ -52,9 +100,9 @@ final class KeyspaceTexts {
       long value = (Long) Setting.value(parsed, quorum);
       if (value > n) {
         throw UserError.usage(
-            "setting cartwheel.keyspaces.\""
-                + name
-                + "\"."
+            "setting "
+                + path(database, name)
+                + "."
                 + quorum
                 + " is '"
                 + value
@@ -63,6 +111,7 @@ final class KeyspaceTexts {
       }
     }
     return new Keyspace(
+        database,
         name.equals(DEFAULT) ? "" : name,
         n,
         Math.toIntExact((Long) Setting.value(parsed, "r")),

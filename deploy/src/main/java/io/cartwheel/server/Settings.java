@@ -37,6 +37,7 @@ final class Settings {
     }
     Map<String, Map<String, String>> byKeyspace = new TreeMap<>();
     byKeyspace.put(KeyspaceTexts.DEFAULT, new TreeMap<>());
+    Map<List<String>, Map<String, String>> ofDatabases = new HashMap<>();
     Map<String, String> engineSettings = new TreeMap<>();
     for (Map.Entry<String, String> entry : texts.entrySet()) {
       List<String> path = ConfigUtil.splitPath(entry.getKey());
@@ -49,6 +50,10 @@ final class Settings {
         byKeyspace
             .computeIfAbsent(path.get(1), prefix -> new TreeMap<>())
             .put(path.get(2), entry.getValue());
+      } else if (KeyspaceTexts.isOfOneDatabase(path)) {
+        ofDatabases
+            .computeIfAbsent(path.subList(1, 3), scoped -> new TreeMap<>())
+            .put(path.get(3), entry.getValue());
       } else if (path.size() == 3 && path.get(0).equals("storage")) {
         engineSettings.put(path.get(1) + "." + path.get(2), entry.getValue());
       } else {
@@ -57,7 +62,7 @@ final class Settings {
     }
     engines =
         new EngineChoice(text("storage.engine"), KeyspaceTexts.engines(byKeyspace), engineSettings);
-    keyspaces = KeyspaceTexts.parse(byKeyspace);
+    keyspaces = KeyspaceTexts.parse(byKeyspace, ofDatabases, number("databases"));
     checkTogether();
   }
 
@@ -226,7 +231,7 @@ final class Settings {
     shown.put("peer.port", Integer.toString(peerPort()));
     for (Keyspace k : keyspaces.all()) {
       shown.put(
-          "keyspaces." + (k.prefix().isEmpty() ? KeyspaceTexts.DEFAULT : '"' + k.prefix() + '"'),
+          k.path(),
           String.format(
               Locale.ROOT,
               "n=%d r=%d w=%d conflicts=%s default-ttl=%dms fsync=%s",

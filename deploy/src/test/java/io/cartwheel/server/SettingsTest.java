@@ -124,6 +124,27 @@ class SettingsTest {
   }
 
   @Test
+  void keyspacesOfOneDatabase_inheritFromItsDefault() {
+    Settings settings =
+        overrides(
+            "keyspaces.default.w=3",
+            "keyspaces.db1.default.default-ttl=1s",
+            "keyspaces.db1.\"c:\".r=1");
+
+    assertEquals(
+        new Keyspace(1, "c:", 3, 1, 3, Keyspace.Conflicts.SIBLINGS, 1_000, Keyspace.Fsync.EVERYSEC),
+        settings.keyspaces().of(new Key(1, new byte[] {'c', ':'})));
+    assertEquals(0, settings.keyspaces().of(new Key(2, new byte[] {'c', ':'})).defaultTtlMillis());
+    assertTrue(settings.shown().get("keyspaces.db1.default").contains("default-ttl=1000ms"));
+    for (String wrong :
+        List.of(
+            "db16.default.n=3", "db1.default.engine=bdb", "db1.default.r=4", "db01.default.n=3")) {
+      UserError error = assertThrows(UserError.class, () -> overrides("keyspaces." + wrong));
+      assertTrue(error.getMessage().contains("keyspaces.db"), error.getMessage());
+    }
+  }
+
+  @Test
   void durableReplicas_changeOnlyWhatWaitsForDisks() {
     Settings settings =
         overrides(

@@ -216,9 +216,7 @@ public final class NettyNode implements AutoCloseable {
     for (Keyspace keyspace : settings.keyspaces().clusterWide()) {
       shared.add(
           new ClusterFacts.Setting(
-              keyspace.prefix().isEmpty()
-                  ? "keyspaces.default"
-                  : "keyspaces.\"" + keyspace.prefix() + "\"",
+              keyspace.path(),
               "n="
                   + keyspace.n()
                   + " r="

@@ -27,9 +27,9 @@ final class QuorumCheck {
         long reached = owners.preferenceList().stream().filter(isReachable).limit(needed).count();
         if (reached < needed) {
           return "no quorum: "
-              + (keyspace.prefix().isEmpty()
+              + (keyspace.path().equals("keyspaces.default")
                   ? "the default keyspace"
-                  : "keyspace '" + keyspace.prefix() + "'")
+                  : "keyspace '" + keyspace.name() + "'")
               + " needs "
               + needed
               + " nodes and this node reaches "

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.ring;
 /**
  * How the keys with one prefix are kept; the same on all nodes, except for {@code fsync}.
  *
+ * @param database in which it applies, or {@link Database#ALL}
  * @param prefix of the keys, empty for the default keyspace
  * @param n how many copies are kept
  * @param r how many replicas a read asks
@@ -12,13 +13,40 @@ package io.cartwheel.cluster.ring;
  * @param fsync when a write is on the disk
  */
 public record Keyspace(
-    String prefix, int n, int r, int w, Conflicts conflicts, long defaultTtlMillis, Fsync fsync) {
+    int database,
+    String prefix,
+    int n,
+    int r,
+    int w,
+    Conflicts conflicts,
+    long defaultTtlMillis,
+    Fsync fsync) {
 
   public Keyspace {
     if (n < 1 || r < 1 || r > n || w < 1 || w > n || defaultTtlMillis < 0) {
       throw new IllegalArgumentException(
           "keyspace '" + prefix + "': n " + n + ", r " + r + ", w " + w + ", " + defaultTtlMillis);
     }
+  }
+
+  /** One that applies in all databases. */
+  public Keyspace(
+      String prefix, int n, int r, int w, Conflicts conflicts, long defaultTtlMillis, Fsync fsync) {
+    this(Database.ALL, prefix, n, r, w, conflicts, defaultTtlMillis, fsync);
+  }
+
+  /** For people: {@code default}, {@code cache:} or {@code db1.cache:}. */
+  public String name() {
+    return scope() + (prefix.isEmpty() ? "default" : prefix);
+  }
+
+  /** Its path in the settings: {@code keyspaces.db1."cache:"}. */
+  public String path() {
+    return "keyspaces." + scope() + (prefix.isEmpty() ? "default" : '"' + prefix + '"');
+  }
+
+  private String scope() {
+    return database == Database.ALL ? "" : "db" + database + ".";
   }
 
   /** What readers see of concurrent writes. */

@@ -4,12 +4,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * The keyspaces of a cluster; a key belongs to the one with the longest matching prefix. Immutable.
+ * The keyspaces of a cluster; a key belongs to the one with the longest matching prefix. Of two
+ * with the same prefix, the one that names the key's database wins. Immutable.
  */
 public final class Keyspaces {
-  private record Prefixed(byte[] prefix, Keyspace keyspace) {}
+  private record Prefixed(byte[] prefix, Keyspace keyspace) {
+    boolean matches(int database, byte[] key) {
+      return (keyspace.database() == Database.ALL || keyspace.database() == database)
+          && startsWith(key, prefix);
+    }
+  }
 
   private final List<Prefixed> longestFirst = new ArrayList<>();
 
@@ -20,17 +27,21 @@ public final class Keyspaces {
   private final Keyspace system;
 
   /**
-   * @param keyspaces including the default one, whose prefix is empty; no prefix twice
+   * @param keyspaces including the default one, whose prefix is empty; no prefix twice for one
+   *     database
    */
   public Keyspaces(List<Keyspace> keyspaces) {
     for (Keyspace keyspace : keyspaces) {
       longestFirst.add(new Prefixed(keyspace.prefix().getBytes(StandardCharsets.UTF_8), keyspace));
     }
-    if (keyspaces.stream().map(Keyspace::prefix).distinct().count() != keyspaces.size()) {
+    if (keyspaces.stream().map(Keyspace::path).distinct().count() != keyspaces.size()) {
       throw new IllegalArgumentException("two keyspaces with the same prefix");
     }
-    longestFirst.sort(Comparator.comparingInt((Prefixed p) -> p.prefix.length).reversed());
-    if (longestFirst.stream().noneMatch(p -> p.prefix.length == 0)) {
+    longestFirst.sort(
+        Comparator.comparingInt((Prefixed p) -> p.prefix.length)
+            .thenComparingInt(p -> p.keyspace.database())
+            .reversed());
+    if (longestFirst.stream().noneMatch(p -> p.matches(Database.ALL, new byte[0]))) {
       throw new IllegalArgumentException("no default keyspace");
     }
     this.other = longestFirst.get(longestFirst.size() - 1).keyspace;
@@ -47,12 +58,19 @@ public final class Keyspaces {
   }
 
   public Keyspace of(EntryId entry) {
-    if (entry.database() == Database.SYSTEM) {
-      return system;
-    }
-    byte[] key = entry.key();
-    for (int i = 0; i < longestFirst.size() - 1; i++) {
-      if (startsWith(key, longestFirst.get(i).prefix)) {
+    return entry.database() == Database.SYSTEM
+        ? system
+        : firstFrom(0, entry.database(), entry.key());
+  }
+
+  /** The keyspace of a name if those of single databases are disregarded. */
+  public Keyspace inAllDatabases(byte[] key) {
+    return firstFrom(0, Database.ALL, key);
+  }
+
+  private Keyspace firstFrom(int index, int database, byte[] key) {
+    for (int i = index; i < longestFirst.size() - 1; i++) {
+      if (longestFirst.get(i).matches(database, key)) {
         return longestFirst.get(i).keyspace;
       }
     }
@@ -69,20 +87,20 @@ public final class Keyspaces {
    * from the keyspace that their keys would belong to without them.
    */
   public List<Keyspace> clusterWide() {
-    return all().stream()
-        .filter(keyspace -> keyspace.prefix().isEmpty() || !keyspace.isAlike(around(keyspace)))
+    return IntStream.range(0, longestFirst.size())
+        .filter(i -> i == longestFirst.size() - 1 || differsFromOuter(i))
+        .mapToObj(i -> longestFirst.get(i).keyspace)
         .toList();
   }
 
-  /** The keyspace with the longest prefix of this one's prefix. */
-  private Keyspace around(Keyspace inner) {
-    for (Prefixed candidate : longestFirst) {
-      String prefix = candidate.keyspace.prefix();
-      if (prefix.length() < inner.prefix().length() && inner.prefix().startsWith(prefix)) {
-        return candidate.keyspace;
-      }
-    }
-    return other;
+  /** Whether, in any database, the keyspace at this index overrides one that is not like it. */
+  private boolean differsFromOuter(int index) {
+    Prefixed inner = longestFirst.get(index);
+    return longestFirst.stream()
+        .mapToInt(any -> any.keyspace.database())
+        .filter(database -> inner.matches(database, inner.prefix))
+        .anyMatch(
+            database -> !inner.keyspace.isAlike(firstFrom(index + 1, database, inner.prefix)));
   }
 
   /** The greatest n: this many owners are written down for each partition. */

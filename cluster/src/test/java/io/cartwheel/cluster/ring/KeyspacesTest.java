@@ -42,6 +42,26 @@ class KeyspacesTest {
     return new Keyspace(prefix, n, 1, 1, Conflicts.SIBLINGS, 0, Fsync.EVERYSEC);
   }
 
+  private static Keyspace keyspace(int database, String prefix, int n) {
+    return new Keyspace(database, prefix, n, 1, 1, Conflicts.SIBLINGS, 0, Fsync.EVERYSEC);
+  }
+
+  @Test
+  void keyspaceOfOneDatabase_winsThereOverTheSamePrefix_butNotOverALongerOne() {
+    Keyspaces keyspaces =
+        new Keyspaces(
+            List.of(keyspace(1, "", 1), keyspace("", 3), keyspace("a", 3), keyspace(0, "a", 2)));
+
+    assertEquals("db1.default", keyspaces.of(new Key(1, new byte[] {'b'})).name());
+    assertEquals("default", keyspaces.of(new Key(0, new byte[] {'b'})).name());
+    assertEquals("a", keyspaces.of(new Key(1, new byte[] {'a'})).name());
+    assertEquals("db0.a", keyspaces.of(new Key(0, new byte[] {'a'})).name());
+    assertEquals("a", keyspaces.inAllDatabases(new byte[] {'a'}).name());
+    // "a" is like the default, but not like that of database 1.
+    assertEquals(keyspaces.all(), keyspaces.clusterWide());
+    assertThrows(IllegalArgumentException.class, () -> new Keyspaces(List.of(keyspace(1, "", 1))));
+  }
+
   @Test
   void keyspaceThatOnlyMattersToItsNode_isNotForAllToKnow() {
     Keyspaces keyspaces =

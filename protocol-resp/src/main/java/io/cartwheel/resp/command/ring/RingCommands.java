@@ -282,7 +282,7 @@ public final class RingCommands {
         .pair("epoch", owners.epoch())
         .pair("owners", withReachability(owners.committed(), reachable))
         .pair("fallbacks", withReachability(owners.fallbacks(), reachable))
-        .pair("keyspace", keyspace.prefix().isEmpty() ? "default" : keyspace.prefix())
+        .pair("keyspace", keyspace.name())
         .pair("n", quorums.n())
         .pair("r", quorums.r())
         .pair("w", quorums.w())
