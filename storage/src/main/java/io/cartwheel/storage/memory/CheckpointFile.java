@@ -68,11 +68,11 @@ final class CheckpointFile {
   }
 
   /**
-   * What the directory's checkpoint holds, if there is one; the rest of {@code tables} is empty.
+   * Those of these tables that the directory's checkpoint holds; none if there is no checkpoint.
    */
   static Map<Table, Treap> read(DataDirectory directory, List<Table> tables) {
     Map<Table, Treap> contents = new HashMap<>();
-    tables.forEach(table -> contents.put(table, Treap.EMPTY));
+
     Path file = directory.data().resolve(NAME);
     if (!Files.exists(file)) {
       return contents;
@@ -84,7 +84,7 @@ final class CheckpointFile {
                 new BufferedInputStream(Files.newInputStream(file), 1 << 16), checksum))) {
       while (more(in)) {
         Table table = tableNamed(in.readUTF());
-        if (!contents.containsKey(table)) {
+        if (!tables.contains(table)) {
           throw StorageException.unknownTable(directory.path(), table.name());
         }
         contents.put(table, readTable(in));

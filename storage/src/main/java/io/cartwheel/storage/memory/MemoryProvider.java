@@ -4,7 +4,9 @@ import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.EngineSettings;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngineProvider;
+import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.Table;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,25 @@ public final class MemoryProvider implements StorageEngineProvider {
   /** As {@link MemoryEngine}. */
   static StorageEngine open(String name, Path directory, List<Table> tables, boolean isKept) {
     DataDirectory owned = DataDirectory.open(directory, name, MemoryEngine.FORMAT_VERSION);
-    return owned.hold(
-        () -> new MemoryEngine(name, owned, CheckpointFile.read(owned, tables), isKept));
+    return owned.hold(() -> new MemoryEngine(name, owned, contents(owned, tables, isKept), isKept));
+  }
+
+  /**
+   * New tables are recorded before a log can name them, so that a release without them refuses the
+   * directory.
+   */
+  private static Map<Table, Treap> contents(
+      DataDirectory directory, List<Table> tables, boolean isKept) {
+    Map<Table, Treap> contents = CheckpointFile.read(directory, tables);
+    boolean hasNewTables = !contents.keySet().containsAll(tables);
+    tables.forEach(table -> contents.putIfAbsent(table, Treap.EMPTY));
+    if (isKept && hasNewTables) {
+      try {
+        CheckpointFile.write(directory.data(), contents);
+      } catch (IOException e) {
+        throw new StorageException(directory.path() + " cannot be written: " + e.getMessage(), e);
+      }
+    }
+    return contents;
   }
 }

@@ -1,12 +1,18 @@
 package io.cartwheel.storage.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
+import io.cartwheel.storage.StorageException;
+import io.cartwheel.storage.Table;
 import io.cartwheel.storage.contract.StorageEngineContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +34,16 @@ class MemoryLogTest extends StorageEngineContract {
   @Override
   protected void damage(Path directory) throws IOException {
     MemoryEngineTest.flipInTheMiddle(directory);
+  }
+
+  @Test
+  void aNewTable_isRecordedBeforeAnythingIsWritten() {
+    Path directory = temporary.resolve("db");
+    List<Table> more = List.of(ROWS, new Table("newer"));
+    StorageEngines.open(engineName(), directory, more, settings()).close();
+
+    StorageException refusal = assertThrows(StorageException.class, () -> open(directory));
+    assertTrue(refusal.getMessage().contains("holds the table 'newer'"), refusal.getMessage());
   }
 
   @Test
