@@ -62,6 +62,8 @@ final class Sentinel {
   /** Reads the others' reports, and fails over if that is due. Call it several times a second. */
   synchronized void update() {
     boolean isServing = !isStopped && ring.unavailableReason() == null;
+    // Checked before the reports are read, because heartbeats arrive on another thread.
+    boolean mayChoose = isServing && hasHeardAllPeers();
     List<Node> nodes = withPeers(topology.own()).nodes();
     Master greatest =
         nodes.stream()
@@ -70,7 +72,7 @@ final class Sentinel {
     boolean isMaster =
         nodes.stream().anyMatch(node -> node.isSelf() && node.address().equals(greatest.address()));
     Topology now = observe(isServing, isServing && isMaster ? greatest.withNextBeat() : greatest);
-    if (isServing && hasHeardAllPeers()) {
+    if (mayChoose) {
       Topology seen = now;
       now = nextMaster(seen).map(node -> promote(seen, node)).orElse(seen);
     }
