@@ -119,6 +119,7 @@ public final class Bench {
       case "fsync" -> new Durability(options, launcher, loops);
       case "moves" -> new Moves(options, sandbox, launcher, loops);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
+      case "transactions" -> new Transactions(options, launcher, progress);
       case "engines" -> new Engines(options, sandbox, launcher, loops, progress);
       case "versions" -> new Divergence(options, launcher, progress);
       case "footprint" -> new Footprint(options, sandbox, launcher, progress);

@@ -114,6 +114,14 @@ class BenchTest {
   }
 
   @Test
+  void transactions_meetNoErrorsOnAHotQueue() throws Exception {
+    Ended ended =
+        run("--only transactions --seconds 0.2 --rounds 1 --out " + directory.resolve("out"));
+
+    assertHasRows(ended, "RPUSH and INCR, both keys shared", "RPUSH, and SET of a new key");
+  }
+
+  @Test
   void whenItIsStopped_soAreItsServers() throws Exception {
     Path out = directory.resolve("out");
     Process process = start("--only versions --nodes 1 --seconds 100 --out " + out);
