@@ -101,7 +101,8 @@ class ArchitectureTest {
 
   /**
    * Order, slots and coordination go by the same {@code Key}. Keys that are not among the arguments
-   * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, or from a peer.
+   * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, from a pattern of
+   * SORT, or from a peer.
    */
   @Test
   void aKeyIsHashedOnce_whenItsCommandArrives() {
@@ -109,7 +110,7 @@ class ArchitectureTest {
         .that()
         .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
-        .haveNameNotMatching(".*\\.(MoveCommands|ResultCodec)")
+        .haveNameNotMatching(".*\\.(MoveCommands|KeyPattern|ResultCodec)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

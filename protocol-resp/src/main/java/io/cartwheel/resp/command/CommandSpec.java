@@ -114,9 +114,12 @@ public record CommandSpec(
 
   /** The order of one call: one that will not wait need not hold up commands on other keys. */
   public Order orderOf(byte[][] argv) {
-    return order == Order.WAITING && handler != null && fits(argv.length) && !handler.mayWait(argv)
-        ? Order.KEYS
-        : order;
+    if ((order != Order.WAITING && movableKeys == null) || handler == null || !fits(argv.length)) {
+      return order;
+    } else if (order == Order.WAITING) {
+      return handler.mayWait(argv) ? order : Order.KEYS;
+    }
+    return handler.reachesBeyondKeys(argv) ? Order.ALONE : order;
   }
 
   public boolean hasKeys() {
@@ -163,18 +166,13 @@ public record CommandSpec(
     if (!hasKeys()) {
       return List.of();
     }
-    int last = Math.min(lastKey >= 0 ? lastKey : argv.length + lastKey, argv.length - 1);
+    int last = lastKeyIn(argv);
 
     if (last == firstKey && movableKeys == null) {
       return List.of(new Key(database, argv[last]));
     }
     List<Key> keys = new ArrayList<>();
-    for (int i = firstKey; i > 0 && i <= last; i += keyStep) {
-      keys.add(new Key(database, argv[i]));
-    }
-    if (movableKeys != null) {
-      movableKeys.apply(argv).forEach(i -> keys.add(new Key(database, argv[i])));
-    }
+    keyPositions(argv).forEach(i -> keys.add(new Key(database, argv[i])));
     return keys;
   }
 
@@ -198,6 +196,17 @@ public record CommandSpec(
         docs,
         handler == null ? null : wrap.apply(handler),
         subcommands.stream().map(subcommand -> subcommand.withHandlers(wrap)).toList());
+  }
+
+  /** Where the {@link #namedKeys} are among the words. */
+  public IntStream keyPositions(byte[][] argv) {
+    int last = lastKeyIn(argv);
+    IntStream fixed = IntStream.iterate(firstKey, i -> i > 0 && i <= last, i -> i + keyStep);
+    return movableKeys == null ? fixed : IntStream.concat(fixed, movableKeys.apply(argv));
+  }
+
+  private int lastKeyIn(byte[][] argv) {
+    return Math.min(lastKey >= 0 ? lastKey : argv.length + lastKey, argv.length - 1);
   }
 
   /** The subcommand of this name, in any case, without the command's own; or null. */

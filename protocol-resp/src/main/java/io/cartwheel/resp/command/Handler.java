@@ -20,6 +20,14 @@ public interface Handler {
     return true;
   }
 
+  /**
+   * Of a command with movable keys: whether with these words it may concern the connection's other
+   * commands whatever their keys, so that it runs alone.
+   */
+  default boolean reachesBeyondKeys(byte[][] argv) {
+    return false;
+  }
+
   /** The handler of a command that this node answers alone, at once. */
   static Handler local(LocalCommand command) {
     return call -> new Plan.Local(() -> command.answer(call));

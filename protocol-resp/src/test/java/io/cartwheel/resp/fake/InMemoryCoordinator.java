@@ -10,6 +10,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Database;
@@ -35,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,6 +72,7 @@ public final class InMemoryCoordinator implements Coordinator {
   private final int copies;
   private Failure failure;
   public volatile WriteRequest<?> lastWrite;
+  public volatile TransactionRequest<?> lastTransaction;
 
   /** Its place in the preference list of every key. */
   public volatile int place;
@@ -165,6 +168,35 @@ public final class InMemoryCoordinator implements Coordinator {
     done.accept(decoded(queryNow(request), request.update()));
   }
 
+  @Override
+  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    lastTransaction = request;
+    request.body().accept(new InMemoryTransaction<>(this, nextId(), request.keys(), done));
+  }
+
+  /** Neither the update nor its result is encoded, as at the node that executes a transaction. */
+  synchronized <R> Result<R> runInTransaction(List<Key> keys, Update<R> update, long nowMillis) {
+    return failure != null
+        ? new Result<>(null, failure)
+        : onDrafts(keys, update::execute, false, nowMillis);
+  }
+
+  /** Returns what makes the key again what it is now. */
+  public synchronized Runnable restorerOf(Key key) {
+    StoredRow head = rows.get(key);
+    InMemoryKey elements = collections.computeIfAbsent(key, InMemoryKey::new).copy();
+    return () -> {
+      synchronized (this) {
+        rows.compute(key, (same, changed) -> head);
+        collections.put(key, elements);
+      }
+    };
+  }
+
+  private RequestId nextId() {
+    return new RequestId(process, requests.incrementAndGet());
+  }
+
   /** Updates and results pass through their encodings, as they do at another node. */
   private static <R> Result<R> decoded(Result<byte[]> result, Update<R> update) {
     return new Result<>(
@@ -183,16 +215,10 @@ public final class InMemoryCoordinator implements Coordinator {
   }
 
   private synchronized Result<byte[]> queryNow(QueryRequest<?> request) {
-    requireOneSlot(request.keys());
+
     return failure != null
         ? new Result<>(null, failure)
         : run(request.keys(), request.update(), true);
-  }
-
-  private static void requireOneSlot(List<Key> keys) {
-    if (keys.stream().anyMatch(key -> key.slot() != keys.get(0).slot())) {
-      throw new IllegalArgumentException("keys of several slots in one request");
-    }
   }
 
   private synchronized Result<byte[]> writeNow(WriteRequest<?> request) {
@@ -200,7 +226,7 @@ public final class InMemoryCoordinator implements Coordinator {
       return new Result<>(null, failure);
     }
     List<Key> keys = request.entries().stream().map(Key.class::cast).toList();
-    requireOneSlot(keys);
+
     if (request.update().usesElements()) {
       return run(keys, request.update(), false);
     }
@@ -214,7 +240,7 @@ public final class InMemoryCoordinator implements Coordinator {
     }
     List<Update.Change> changes = IntStream.range(0, keys.size()).mapToObj(values::change).toList();
     Map<Key, StoredRow> after = new TreeMap<>(rows.comparator());
-    RequestId id = new RequestId(process, requests.incrementAndGet());
+    RequestId id = nextId();
     for (int i = 0; i < keys.size(); i++) {
       StoredRow stamped = apply(keys.get(i), changes.get(i), request, id);
       if (stamped.row().liveCount(nowMillis()) > SIBLING_LIMIT) {
@@ -238,20 +264,26 @@ public final class InMemoryCoordinator implements Coordinator {
 
   private Result<byte[]> run(List<Key> keys, Update<?> sent, boolean isQuery) {
     Update<?> update = decoder.decode(sent.encode());
-    List<InMemoryKey> stored =
-        keys.stream().map(key -> collections.computeIfAbsent(key, InMemoryKey::new)).toList();
-    stored.forEach(one -> one.store(one.key(), rows.getOrDefault(one.key(), StoredRow.ABSENT)));
-    RequestId id = new RequestId(process, requests.incrementAndGet());
-    long nowMillis = nowMillis();
+    return onDrafts(keys, drafts -> encodedResult(update, drafts), isQuery, nowMillis());
+  }
+
+  private <R> Result<R> onDrafts(
+      List<Key> keys, Function<WorkingSet, R> update, boolean isQuery, long nowMillis) {
+    Map<Key, InMemoryKey> stored = new HashMap<>();
+    RequestId id = nextId();
     for (int runs = 0; runs < MAX_RUNS; runs++) {
       ExecutionContext execution =
           new ExecutionContext(
               new ExecutionContext.Coordinator(dots, clock, place, 64 << 20), id, nowMillis, lines);
+      Function<Key, Draft> draftOf =
+          key -> new Draft(stored.computeIfAbsent(key, this::withHead), keyspaceOf(key), execution);
       try {
-        List<Draft> drafts =
-            stored.stream().map(one -> new Draft(one, keyspaceOf(one.key()), execution)).toList();
+        List<Draft> drafts = keys.stream().map(draftOf).toList();
         runsOnDrafts.incrementAndGet();
-        byte[] reply = encodedResult(update, WorkingSet.ofDrafts(drafts, nowMillis, false));
+        R reply =
+            update.apply(
+                WorkingSet.ofTransaction(
+                    drafts, nowMillis, false, others -> others.stream().map(draftOf).toList()));
         List<Draft.Made> made =
             isQuery
                 ? List.of()
@@ -260,12 +292,18 @@ public final class InMemoryCoordinator implements Coordinator {
         made.forEach(onMade);
         return new Result<>(reply, null, made.isEmpty() ? Result.NOT_WRITTEN : 2);
       } catch (CacheMiss missing) {
-        stored.forEach(InMemoryKey::fetch);
+        stored.values().forEach(InMemoryKey::fetch);
       } catch (StepTooLarge tooMuch) {
         return new Result<>(null, new Failure.TooLarge());
       }
     }
     throw new AssertionError("run " + MAX_RUNS + " times");
+  }
+
+  private InMemoryKey withHead(Key key) {
+    InMemoryKey stored = collections.computeIfAbsent(key, InMemoryKey::new);
+    stored.store(key, rows.getOrDefault(key, StoredRow.ABSENT));
+    return stored;
   }
 
   /** Merges one row of a collection from another replica. */

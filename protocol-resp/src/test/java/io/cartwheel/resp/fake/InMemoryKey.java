@@ -112,12 +112,16 @@ final class InMemoryKey implements StoredKey {
 
   @Override
   public long snapshot(StoredRow head) {
+    snapshots.put(++lastSnapshot, copy());
+    return lastSnapshot;
+  }
+
+  InMemoryKey copy() {
     InMemoryKey copy = new InMemoryKey(key);
     copy.rows.putAll(rows);
     copy.pages.putAll(pages);
     copy.index = index.in(copy.file);
-    snapshots.put(++lastSnapshot, copy);
-    return lastSnapshot;
+    return copy;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -70,12 +71,17 @@ public final class PartlyFailing implements Coordinator {
     run(request.keys(), to -> healthy.query(request, to), done);
   }
 
+  @Override
+  public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    run(request.keys(), to -> healthy.transact(request, to), done);
+  }
+
   private <R> void run(
       List<? extends EntryId> keys,
       Consumer<Consumer<Result<R>>> request,
       Consumer<Result<R>> done) {
     beforeWrite.accept(keys);
-    Failure failure = next((Key) keys.get(0));
+    Failure failure = keys.isEmpty() ? null : next((Key) keys.get(0));
     if (failure == null) {
       request.accept(result -> answers.execute(() -> done.accept(result)));
     } else {

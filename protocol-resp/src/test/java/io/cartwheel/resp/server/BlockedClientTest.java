@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.request.Failure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,6 +87,58 @@ class BlockedClientTest {
     client.expectClosed();
     held(answer::run).run();
     other.call("LLEN", "r").expect(":1\r\n");
+  }
+
+  @Test
+  void moveAcrossSlots_waitsForItsTurnAtTheSource() throws Exception {
+    other.call("RPUSH", "q", "a").expect(":1\r\n");
+    server.coordinator.lines = (claim, line, supply) -> false;
+    client.call("BRPOPLPUSH", "q", "done", "0");
+    awaitInfo("blocked_clients:1");
+    other.call("LLEN", "done").expect(":0\r\n");
+
+    server.coordinator.lines = BlockingQueues.NONE;
+    call();
+
+    client.expect("$1\r\na\r\n");
+    other.call("LRANGE", "done", "0", "-1").expect(RawClient.array("a"));
+  }
+
+  @Test
+  void moveAcrossSlots_whoseItemIsTakenAfterItsProbe_goesOnWaiting() throws Exception {
+    other.call("RPUSH", "q", "a").expect(":1\r\n");
+    Runnable probed = held(() -> client.call("BLMOVE", "q", "done", "LEFT", "LEFT", "0"));
+    other.call("LPOP", "q").expect("$1\r\na\r\n");
+    probed.run();
+    awaitInfo("blocked_clients:1");
+
+    other.call("RPUSH", "q", "b").expect(":1\r\n");
+    call();
+
+    client.expect("$1\r\nb\r\n");
+  }
+
+  @Test
+  void readOfStreamsAcrossSlots_answersAllThatHaveEntries_orWaitsForAny() throws Exception {
+    other.send("XADD q 1-1 f v\r\nXADD r 1-1 f v\r\n").expect("$3\r\n1-1\r\n".repeat(2));
+    client.send("XREAD BLOCK 0 STREAMS q r 0 0\r\n");
+    client.expect("*2\r\n" + entryOf("q", "1-1") + entryOf("r", "1-1"));
+
+    client.send("XREAD BLOCK 0 STREAMS q r $ $\r\n");
+    awaitInfo("blocked_clients:1");
+    other.send("XADD r 2-1 f v\r\n").expect("$3\r\n2-1\r\n");
+    call();
+
+    client.expect("*1\r\n" + entryOf("r", "2-1"));
+  }
+
+  private static String entryOf(String stream, String id) {
+    return "*2\r\n$1\r\n"
+        + stream
+        + "\r\n*1\r\n*2\r\n$3\r\n"
+        + id
+        + "\r\n"
+        + RawClient.array("f", "v");
   }
 
   @Test

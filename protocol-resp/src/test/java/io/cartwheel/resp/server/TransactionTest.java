@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.message.Message;
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransactionTest {
   private static final String NOT_ALLOWED = "-ERR Command not allowed inside a transaction\r\n";
@@ -36,11 +39,28 @@ class TransactionTest {
   }
 
   @Test
-  void whatConcernsAllKeys_orHowRepliesAreRead_isNoPartOfATransaction() throws Exception {
-    client.send("SET k before\r\nMULTI\r\nSET k v\r\nFLUSHALL\r\nCLIENT REPLY OFF\r\nHELLO 3\r\n");
+  void whatChangesHowRepliesAreRead_isNoPartOfATransaction() throws Exception {
+    client.send("SET k before\r\nMULTI\r\nSET k v\r\nCLIENT REPLY OFF\r\nHELLO 3\r\n");
     client.send("EXEC\r\nGET k\r\n");
-    client.expect("+OK\r\n+OK\r\n" + QUEUED + NOT_ALLOWED.repeat(3) + ABORTED);
+    client.expect("+OK\r\n+OK\r\n" + QUEUED + NOT_ALLOWED.repeat(2) + ABORTED);
     client.expect("$6\r\nbefore\r\n");
+  }
+
+  @Test
+  void readsOfAllKeys_seeTheTransactionsWritesOnlyIfOnePrecedesThem() throws Exception {
+    client.send("MULTI\r\nGET a\r\nDBSIZE\r\nSET a 1\r\nSET b 2\r\nDBSIZE\r\nKEYS a\r\nEXEC\r\n");
+    client.expect("+OK\r\n" + QUEUED.repeat(6));
+    client.expect("*6\r\n$-1\r\n:0\r\n+OK\r\n+OK\r\n:2\r\n" + RawClient.array("a"));
+  }
+
+  @Test
+  void flush_takesEffectInItsPlace_andNotIfAWatchedKeyHasChanged() throws Exception {
+    client.send("MULTI\r\nSET a 1\r\nFLUSHDB\r\nSET b 2\r\nEXEC\r\nKEYS *\r\n");
+    client.expect("+OK\r\n" + QUEUED.repeat(3) + "*3\r\n" + "+OK\r\n".repeat(3));
+    client.expect(RawClient.array("b"));
+
+    client.send("WATCH b\r\nSET b 3\r\nMULTI\r\nFLUSHALL\r\nEXEC\r\nDBSIZE\r\n");
+    client.expect("+OK\r\n".repeat(3) + QUEUED + "*-1\r\n:1\r\n");
   }
 
   @Test
@@ -60,13 +80,61 @@ class TransactionTest {
   }
 
   @Test
-  void keysOfSeveralSlots_areRefused_andNothingIsWritten() throws Exception {
-    client.send("MULTI\r\nSET a 1\r\nSET b 2\r\nEXEC\r\nMGET a b\r\n");
-    client.expect("+OK\r\n" + QUEUED.repeat(2));
-    client.expect("-CROSSSLOT Keys in request don't hash to the same slot\r\n*2\r\n$-1\r\n$-1\r\n");
+  void keysOfOneSlotGoToTheirCoordinator_andOthersAreLocked() throws Exception {
     client.send("MULTI\r\nSET {x}a 1\r\nSET {x}b 2\r\nMGET {x}a {x}b\r\nEXEC\r\n");
-    client.expect("+OK\r\n" + QUEUED.repeat(3));
-    client.expect("*3\r\n+OK\r\n+OK\r\n*2\r\n$1\r\n1\r\n$1\r\n2\r\n");
+    String replies = "*3\r\n+OK\r\n+OK\r\n" + RawClient.array("1", "2");
+    client.expect("+OK\r\n" + QUEUED.repeat(3) + replies);
+    assertNull(server.coordinator.lastTransaction);
+
+    client.send("MULTI\r\nSET a 1\r\nSET b 2\r\nMGET a b\r\nEXEC\r\n");
+    client.expect("+OK\r\n" + QUEUED.repeat(3) + replies);
+    assertEquals("[a, b]", server.coordinator.lastTransaction.keys().toString());
+  }
+
+  @Test
+  void watchedKeyOfAnotherSlotOrDatabase_decidesAboutExec() throws Exception {
+    String exec = "MULTI\r\nINCR b\r\nEXEC\r\n";
+    client.send("SELECT 1\r\nWATCH a\r\nSELECT 0\r\nSET a 1\r\n" + exec);
+    client.expect("+OK\r\n".repeat(5) + QUEUED + "*1\r\n:1\r\n");
+    client.send("WATCH a\r\nSET a 2\r\n" + exec + "GET b\r\n");
+    client.expect("+OK\r\n".repeat(3) + QUEUED + "*-1\r\n$1\r\n1\r\n");
+  }
+
+  /** The write has reached one replica, which WATCH and EXEC ask, and the read between does not. */
+  @ParameterizedTest
+  @CsvSource({
+    "SET k 1, SET k 2, GET k",
+    "SET k 1, DEL k, MGET other k",
+    "HSET k f 1, HSET k f 2, HGET k f",
+    "SADD k a, SADD k b, SUNION other k"
+  })
+  void readThatMissesTheWatchedVersion_makesExecDoNothing(String old, String newer, String read)
+      throws Exception {
+    Key key = new Key(new byte[] {'k'});
+    client.send(old + "\r\n").line();
+    Runnable staleReplicas = server.coordinator.restorerOf(key);
+    client.send(newer + "\r\n").line();
+    Runnable freshReplica = server.coordinator.restorerOf(key);
+
+    client.send("WATCH k\r\n").expect("+OK\r\n");
+    staleReplicas.run();
+    client.send(read + "\r\nECHO read\r\n");
+    while (!client.line().equals("read")) {
+      // Skips the reply.
+    }
+    freshReplica.run();
+
+    client.send("MULTI\r\nSET k computed\r\nEXEC\r\n").expect("+OK\r\n" + QUEUED + "*-1\r\n");
+  }
+
+  @Test
+  void sortByPattern_waitsForEarlierWritesOfTheKeysThatItFinds() throws Exception {
+    client.send("RPUSH l a b\r\nHOLD w_a\r\nSET w_a 1\r\nSORT l BY w_*\r\n");
+    client.send("MULTI\r\nSET w_b 2\r\nSORT l BY w_* GET w_*\r\nEXEC\r\n");
+    server.awaitHeld(1);
+    server.answer(0, "held");
+    client.expect(":2\r\n$4\r\nheld\r\n+OK\r\n" + RawClient.array("b", "a"));
+    client.expect("+OK\r\n" + QUEUED.repeat(2) + "*2\r\n+OK\r\n" + RawClient.array("1", "2"));
   }
 
   /** A read that overtook the WATCH would miss a change that EXEC does not notice either. */

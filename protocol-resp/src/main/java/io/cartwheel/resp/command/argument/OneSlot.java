@@ -2,15 +2,10 @@ package io.cartwheel.resp.command.argument;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
 
-/** For commands that write several keys in one step, which only the keys of one slot allow. */
+/** The short path: keys of one slot have one coordinator, which runs a request in one step. */
 public final class OneSlot {
-  /** Redis Cluster's error. */
-  public static final Reply.Error CROSS_SLOT =
-      new Reply.Error("CROSSSLOT Keys in request don't hash to the same slot");
-
   /** A message between nodes always has room for so many of the longest values. */
   private static final long FULL_VALUES = 4;
 
@@ -21,19 +16,10 @@ public final class OneSlot {
     return FULL_VALUES * call.maxValueSizeBytes();
   }
 
-  /**
-   * @throws ReplyException if the keys of the call are in several slots
-   */
-  public static void check(Call call) throws ReplyException {
-    if (!holds(call)) {
-      throw new ReplyException(CROSS_SLOT);
-    }
-  }
-
-  /** Whether the keys of the call are in one slot. */
-  public static boolean holds(Call call) {
-    for (Key key : call.keys()) {
-      if (key.slot() != call.key().slot()) {
+  /** Whether all these keys are in one slot. */
+  public static boolean holds(List<Key> keys) {
+    for (Key key : keys) {
+      if (key.slot() != keys.get(0).slot()) {
         return false;
       }
     }

@@ -8,7 +8,6 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringViews;
@@ -71,9 +70,7 @@ public final class BitmapCommands {
             .thenKeys(-1, "RO", "access")
             .complexity("O(N), N the length of the longest value")
             .arguments("operation destkey key [key ...]")
-            .build(
-                "Combines values of one slot bit by bit, and stores the result.",
-                BitmapCommands::bitOp));
+            .build("Combines values bit by bit, and stores the result.", BitmapCommands::bitOp));
   }
 
   private static Plan setBit(Call call) throws ReplyException {
@@ -174,7 +171,7 @@ public final class BitmapCommands {
     if (operator == CombineBitsUpdate.Operator.NOT && call.argc() != 4) {
       throw new ReplyException(Reply.err("BITOP NOT must be called with a single source key."));
     }
-    OneSlot.check(call);
+
     Map<Key, Integer> placeOfKey = new LinkedHashMap<>();
     List<Integer> places = new ArrayList<>();
     for (Key key : call.keys()) {

@@ -16,9 +16,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * BITOP on keys of one slot. The first of them gets the result, and is overwritten whatever it
- * holds; if the result is empty, it is deleted. Answers the length of the result, which is that of
- * the longest source.
+ * BITOP. The first key gets the result, and is overwritten whatever it holds; if the result is
+ * empty, it is deleted. Answers the length of the result, which is that of the longest source.
  *
  * @param sources the places of the keys that are combined, among those of the request
  * @param expiryMillis of the result

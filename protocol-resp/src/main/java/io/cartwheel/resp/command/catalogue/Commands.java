@@ -42,7 +42,7 @@ public final class Commands {
   public static List<CommandSpec> specs(CommandTable table) {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
-    all.addAll(TransactionCommands.specs());
+    all.addAll(TransactionCommands.specs(table));
     all.addAll(PubSubCommands.specs());
     all.addAll(ScriptCommands.specs(table));
     all.addAll(StringCommands.specs());

@@ -1,12 +1,8 @@
 package io.cartwheel.resp.command.collection;
 
-import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +24,11 @@ public interface Action {
 
   /** Whether it only sets elements, whatever they hold, so that repeating it does no harm. */
   default boolean isOverwrite() {
+    return false;
+  }
+
+  /** Whether it {@linkplain Step#readUndeclared reads} keys that are not among its words. */
+  default boolean usesUndeclaredKeys() {
     return false;
   }
 
@@ -63,17 +64,6 @@ public interface Action {
     default boolean isOverwrite() {
       return true;
     }
-  }
-
-  /** One that only reads, has no words but its keys, and takes them of any slots. */
-  interface OfAnySlots extends Action {
-    /**
-     * What is done in its place if they are of several.
-     *
-     * @param alone the same command on one of its keys
-     * @param atOnce as in {@link Plan.Steps}
-     */
-    Plan acrossSlots(Call call, Function<Key, Plan.Single> alone, Plan.Single atOnce);
   }
 
   /** Understands the words of a command: at the client's node, and again at the coordinator. */

@@ -1,23 +1,26 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a {@link BlockedCommand}.
+ * One attempt of a {@link BlockedCommand}. Its result is {@link UpdateResult.WithKeys}, with two
+ * exceptions. A move that has come without its destination only probes its source, and yields
+ * {@link UpdateResult.Continued} if it may take from that. A transaction yields the bare result.
  *
- * @param claims for the first keys of the request
+ * @param claims for the first keys of the request; none in a transaction, which sees no queues
  */
 record BlockedAttemptUpdate(
     CollectionUpdate command, List<BlockingQueues.Claim> claims, boolean hasWaited)
@@ -52,21 +55,41 @@ record BlockedAttemptUpdate(
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    Step step = new Step(command.invocation(), keys.drafts(), keys.events());
+    Step step = new Step(command.invocation(), keys);
     Demand demand = command.action().demand();
     if (demand == null) {
-      return new UpdateResult.WithKeys(command.action().runIn(step), new BitSet());
+      // This node does not know the command, and answers an error.
+      return command.action().runIn(step);
     }
     BlockedAttempt turn = new BlockedAttempt(demand, claims, keys.drafts(), hasWaited);
-    UpdateResult result = command.action().runIn(step.inTurn(turn));
-    return new UpdateResult.WithKeys(
-        result,
-        turn.end(result instanceof UpdateResult.Done done && done.reply() instanceof Reply.Error));
+    Action action = isProbe() ? this::probe : command.action();
+    UpdateResult result = action.runIn(step.inTurn(turn));
+    boolean isRefused =
+        result instanceof UpdateResult.Done done && done.reply() instanceof Reply.Error;
+    if (claims.isEmpty()) {
+      return result;
+    } else if (isProbe() && result instanceof UpdateResult.Done && !isRefused) {
+      return new UpdateResult.Continued(new byte[0]);
+    }
+    return new UpdateResult.WithKeys(result, turn.end(isRefused));
+  }
+
+  private boolean isProbe() {
+    Demand demand = command.action().demand();
+    return demand != null
+        && demand.mode() == Demand.Mode.MOVE
+        && command.invocation().places()[1] < 0;
+  }
+
+  private Reply probe(Step step) throws ReplyException {
+    return step.elements(0, ElementKind.ITEM).size() > 0
+        ? Reply.OK
+        : step.block(Reply.NULL_ARRAY, command.invocation().argv());
   }
 
   @Override
   public Access access() {
-    return command.access();
+    return isProbe() ? Access.QUERY : command.access();
   }
 
   @Override

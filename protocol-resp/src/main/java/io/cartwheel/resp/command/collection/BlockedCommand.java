@@ -1,11 +1,12 @@
 package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
-import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Blocking;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
@@ -13,30 +14,36 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.WaitQueues;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that may block, or that pops from keys of several slots, at the client's node. It joins
- * the node's {@link WaitQueues}, which say which keys to try: first in the command's order, and
- * then, if it has found nothing, whenever one is called. A command that never blocks has queues of
- * its own, which never get a place.
+ * A command that may block, at the client's node. It joins the node's {@link WaitQueues}, which say
+ * which keys to try: first in the command's order, and then, if it has found nothing, whenever one
+ * is called. The queues are kept by the keys' coordinators, so each attempt concerns one slot.
+ * Across slots, two kinds of command also run as a transaction on all their keys:
+ *
+ * <ul>
+ *   <li>A read of streams does so first, because its reply has the entries of all of them.
+ *   <li>A move does so when an attempt on its source says that it is its turn. The source's queue
+ *       calls nobody else until the move is over.
+ * </ul>
  *
  * <p>Only one attempt is under way at a time, so it never takes twice. None begins when the wait is
  * over; but one that is under way then is awaited, and what it has taken is the reply. On the
  * connection's loop.
  */
 final class BlockedCommand {
-  /** They take from the first key that has something, so their keys need not be seen together. */
-  private static final Set<String> POPS =
-      Set.of("blpop", "brpop", "lmpop", "blmpop", "bzpopmin", "bzpopmax", "zmpop", "bzmpop");
-
   /** Each of them may take a request with all words of the command. */
-  private static final int MAX_KEYS_APART = 256;
+  private static final int MAX_KEYS_APART = 1_024;
+
+  private static final Reply.Error TOO_MANY_KEYS =
+      Reply.err("a blocking command takes at most " + MAX_KEYS_APART + " keys of different slots");
 
   /**
    * Who queues behind others waits so long at least: they may just be leaving, or there may be
@@ -48,7 +55,8 @@ final class BlockedCommand {
   private final List<Key> keys;
   private final Action.Parser parser;
   private final Consumer<Reply> to;
-  private final @Nullable Demand demand;
+  private final Demand demand;
+  private final boolean isAcrossSlots;
   private final WaitQueues.Member member;
   private CollectionUpdate command;
 
@@ -62,10 +70,7 @@ final class BlockedCommand {
   private boolean isTrying;
   private boolean isAnswered;
 
-  /**
-   * @param keys those of the call, each once
-   */
-  BlockedCommand(
+  private BlockedCommand(
       Call call,
       List<Key> keys,
       CollectionUpdate command,
@@ -76,7 +81,8 @@ final class BlockedCommand {
     this.command = command;
     this.parser = parser;
     this.to = to;
-    this.demand = command.action().demand();
+    this.demand = Objects.requireNonNull(command.action().demand());
+    this.isAcrossSlots = !OneSlot.holds(keys);
     Blocking blocking = call.client().blocking();
     this.member =
         call.services()
@@ -84,37 +90,44 @@ final class BlockedCommand {
             .waitQueues()
             .join(
                 call.services().ring().self(),
-                (isMove() ? keys.subList(0, 1) : keys).stream().map(this::lineOf).toList(),
-                demand == null ? WaitQueues.Sharing.NONE : demand.sharing(),
+                (isMove() ? keys.subList(0, 1) : keys).stream().map(demand::line).toList(),
+                demand.sharing(),
                 attempt -> blocking.execute(() -> onCalled(attempt)));
   }
 
-  /** Whether the keys are of several slots, and can be served all the same. */
-  static boolean goesKeyByKey(Call call) {
-    List<Key> keys = call.keys();
-    return keys.size() > 1
-        && keys.size() <= MAX_KEYS_APART
-        && POPS.contains(call.name())
-        && keys.stream().anyMatch(key -> key.slot() != call.key().slot());
+  /**
+   * @param keys those of the call, each once
+   * @param command one whose action has a demand
+   */
+  static Plan plan(Call call, List<Key> keys, CollectionUpdate command, Action.Parser parser) {
+    Plan.Task waiting =
+        keys.size() > MAX_KEYS_APART && !OneSlot.holds(keys)
+            ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
+            : new Plan.Task(to -> new BlockedCommand(call, keys, command, parser, to).start());
+    return new Plan.Waiting(waiting, new Plan.Write(keys, command, null, 0));
   }
 
   private boolean isMove() {
-    return demand != null && demand.mode() == Demand.Mode.MOVE;
+    return demand.mode() == Demand.Mode.MOVE;
   }
 
-  private BlockingQueues.Line lineOf(Key key) {
-    return demand == null ? new BlockingQueues.Line(key, Draft.NONE, "") : demand.line(key);
+  private void start() {
+    if (isAcrossSlots && demand.kind() == ElementKind.ENTRY) {
+      send(keys, command, List.of(), this::onResult);
+    } else {
+      proceed();
+    }
   }
 
   /** Begins or continues the first pass, and waits after it. */
-  void proceed() {
+  private void proceed() {
     if (member.follows(() -> call.client().blocking().execute(this::proceedUnlessOver))) {
       return;
     }
     WaitQueues.Attempt attempt = member.nextOfFirstPass();
     if (attempt != null) {
       send(attempt);
-    } else if (demand == null || call.client().blocking().isClosed()) {
+    } else if (call.client().blocking().isClosed()) {
       answer(Reply.NULL_ARRAY);
     } else {
       if (wait == null) {
@@ -142,36 +155,71 @@ final class BlockedCommand {
   }
 
   private void send(WaitQueues.Attempt attempt) {
-    isTrying = true;
-    List<Key> tried = isMove() ? keys : attempt.keys().stream().map(keys::get).toList();
+    List<Key> tried =
+        isMove() && !isAcrossSlots ? keys : attempt.keys().stream().map(keys::get).toList();
     CollectionUpdate part = tried.size() == keys.size() ? command : command.onKeys(attempt.keys());
+    send(tried, part, attempt.claims(), result -> onAttempted(attempt, result));
+  }
+
+  private void send(
+      List<Key> tried,
+      CollectionUpdate part,
+      List<BlockingQueues.Claim> claims,
+      Consumer<UpdateResult> then) {
+    isTrying = true;
     CommandUpdate update =
         NoLoopUpdate.of(
-            new BlockedAttemptUpdate(part, attempt.claims(), wait != null),
-            call.client().tracker());
+            new BlockedAttemptUpdate(part, claims, wait != null), call.client().tracker());
     update.send(
         call.services().coordinator(),
         tried,
         0,
-        result -> call.client().run(() -> onTried(tried, result)));
+        result ->
+            call.client()
+                .run(
+                    () -> {
+                      isTrying = false;
+                      call.ledger().note(tried, result);
+                      then.accept(Failures.orFailed(result));
+                    }));
   }
 
-  private void onTried(List<Key> tried, Result<UpdateResult> attempt) {
-    isTrying = false;
-    call.ledger().note(tried, attempt);
-    UpdateResult result = Failures.orFailed(attempt);
+  private void onAttempted(WaitQueues.Attempt attempt, UpdateResult result) {
     if (result instanceof UpdateResult.WithKeys open) {
-      result = open.result();
-      member.onAnswered(result instanceof UpdateResult.Blocked, open.flags());
+      member.onAnswered(open.result() instanceof UpdateResult.Blocked, open.flags());
+      onResult(open.result());
+    } else if (!(result instanceof UpdateResult.Continued)) {
+      onResult(result);
+    } else if (call.client().blocking().isClosed()) {
+      answer(Reply.NULL_ARRAY);
+    } else {
+      send(keys, command, List.of(), moved -> onMoved(attempt, moved));
     }
+  }
+
+  /** An attempt that answers a call stays open, so that leaving passes the call on. */
+  private void onMoved(WaitQueues.Attempt attempt, UpdateResult result) {
+    if (!(result instanceof UpdateResult.Blocked)) {
+      if (!attempt.claims().get(0).isCalled()) {
+        member.onAnswered(false, new BitSet());
+      }
+      answer(result.reply());
+    } else if (lastWord != null) {
+      answer(lastWord);
+    } else {
+      // Another client has emptied the source meanwhile.
+      send(attempt);
+    }
+  }
+
+  private void onResult(UpdateResult result) {
     if (result instanceof UpdateResult.Blocked blocked) {
       command = command.withWords(blocked.argv(), parser);
       wasPassed |= blocked.wasPassed();
-    } else if (result.reply() != Reply.NULL_ARRAY) {
+      proceedUnlessOver();
+    } else {
       answer(result.reply());
-      return;
     }
-    proceedUnlessOver();
   }
 
   private void proceedUnlessOver() {

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A command that runs on the elements of keys of one slot. One without the flag {@code write}
- * stores nothing.
+ * A command that runs on the elements of its keys. One without the flag {@code write} stores
+ * nothing.
  */
 public record CollectionCommand(Action.Parser parser, boolean isQuery) implements Handler {
   /** Completes the command. */
@@ -52,10 +52,6 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
   @Override
   public Plan plan(Call call) throws ReplyException {
     Action action = parser.parse(call.argv());
-    boolean goesKeyByKey = BlockedCommand.goesKeyByKey(call);
-    if (call.keys().size() > 1 && !goesKeyByKey && !(action instanceof Action.OfAnySlots)) {
-      OneSlot.check(call);
-    }
     for (byte[] word : call.argv()) {
       Arguments.value(call, word);
     }
@@ -71,24 +67,20 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
         new Invocation(
             call.name(), call.argv(), places, call.protocolVersion(), call.encodingLimits(), false);
     CollectionUpdate update = new CollectionUpdate(invocation, action, isQuery);
-    if (goesKeyByKey || action.demand() != null) {
-      return waiting(call, keys, update);
-    }
-    if (keys.size() > 1 && action instanceof Action.OfAnySlots any && !OneSlot.holds(call)) {
-      return any.acrossSlots(
-          call,
-          key ->
-              new Plan.Write(key, new CollectionUpdate(invocation.withOnly(key), action, isQuery)),
-          new Plan.Write(keys, update, null, 0));
+    if (action.demand() != null) {
+      return BlockedCommand.plan(call, keys, update, parser);
     }
     List<byte[][]> slices = Slices.of(call.name(), call.argv(), OneSlot.maxValueBytes(call));
     return new Progress(keys, update, parser, slices).plan();
   }
 
-  private Plan waiting(Call call, List<Key> keys, CollectionUpdate update) {
-    return new Plan.Waiting(
-        new Plan.Task(to -> new BlockedCommand(call, keys, update, parser, to).proceed()),
-        new Plan.Write(keys, update, null, 0));
+  @Override
+  public boolean reachesBeyondKeys(byte[][] argv) {
+    try {
+      return parser.parse(argv).usesUndeclaredKeys();
+    } catch (ReplyException wrong) {
+      return false;
+    }
   }
 
   @Override

@@ -50,7 +50,7 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    UpdateResult result = action.runIn(new Step(invocation, keys.drafts(), keys.events()));
+    UpdateResult result = action.runIn(new Step(invocation, keys));
     return isQuery ? new UpdateResult.WithKeys(result, missing(keys.drafts())) : result;
   }
 
@@ -59,6 +59,11 @@ record CollectionUpdate(Invocation invocation, Action action, boolean isQuery)
     return isQuery
         ? Access.QUERY
         : action.isOverwrite() ? Access.ELEMENT_OVERWRITE : Access.READ_MODIFY_WRITE;
+  }
+
+  @Override
+  public boolean usesUndeclaredKeys() {
+    return action.usesUndeclaredKeys();
   }
 
   private static BitSet missing(List<Draft> keys) {

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.collection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -44,17 +43,6 @@ record Invocation(
             .map(place -> Math.max(-1, Collections.binarySearch(kept, place)))
             .toArray();
     return new Invocation(name, argv, among, protocolVersion, limits, isInTransaction);
-  }
-
-  /** The same command with one key, and no other words. */
-  Invocation withOnly(Key key) {
-    return new Invocation(
-        name,
-        new byte[][] {argv[0], key.bytes()},
-        new int[1],
-        protocolVersion,
-        limits,
-        isInTransaction);
   }
 
   Invocation withWords(byte[][] words) {

@@ -50,7 +50,13 @@ record PageUpdate(CollectionUpdate query, Snapshot snapshot, long from)
     List<Draft> kept = snapshot.open(keys.drafts());
     return kept == null
         ? new UpdateResult.Done(GONE)
-        : query.action().runIn(new Step(query.invocation(), kept, null).forPage(from));
+        : query
+            .action()
+            .runIn(
+                new Step(
+                        query.invocation(),
+                        WorkingSet.ofDrafts(kept, snapshot.takenMillis(), false))
+                    .forPage(from));
   }
 
   @Override

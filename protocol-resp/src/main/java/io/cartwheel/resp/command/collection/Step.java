@@ -6,6 +6,8 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -26,6 +28,7 @@ public final class Step {
   static final int SLICE = 8_192;
 
   private final Invocation invocation;
+  private final WorkingSet workingSet;
   private final List<Draft> keys;
   private final @Nullable List<Update.Event> events;
   private final int firstEvent;
@@ -40,10 +43,11 @@ public final class Step {
   /** Set if the command is not over after this step; the action's own reply means nothing then. */
   private @Nullable UpdateResult unfinished;
 
-  Step(Invocation invocation, List<Draft> keys, @Nullable List<Update.Event> events) {
+  Step(Invocation invocation, WorkingSet workingSet) {
     this.invocation = invocation;
-    this.keys = keys;
-    this.events = events;
+    this.workingSet = workingSet;
+    this.keys = workingSet.drafts();
+    this.events = workingSet.events();
     this.firstEvent = events == null ? 0 : events.size();
     this.existed = new boolean[keys.size()];
     for (int k = 0; k < existed.length; k++) {
@@ -82,6 +86,11 @@ public final class Step {
       throw new ReplyException(KeyUpdate.WRONG_TYPE);
     }
     return key(key).elements(kind);
+  }
+
+  /** As {@link WorkingSet#readUndeclared}; only for an action that says that it does this. */
+  public List<Draft> readUndeclared(List<Key> others) {
+    return workingSet.readUndeclared(others);
   }
 
   /** Tells those who listen; that a key is new or has gone is told without this. */

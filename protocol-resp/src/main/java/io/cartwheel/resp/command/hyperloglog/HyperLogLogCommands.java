@@ -7,7 +7,6 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Expiry;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;
@@ -43,7 +42,7 @@ public final class HyperLogLogCommands {
             .complexity("O(N), N the number of keys")
             .arguments("destkey [sourcekey [sourcekey ...]]")
             .build(
-                "Adds what HyperLogLogs of one slot have seen to the first of them.",
+                "Adds what HyperLogLogs have seen to the first of them.",
                 HyperLogLogCommands::merge));
   }
 
@@ -99,7 +98,7 @@ public final class HyperLogLogCommands {
   }
 
   private static Plan merge(Call call) throws ReplyException {
-    OneSlot.check(call);
+
     List<Key> distinct = call.keys().stream().distinct().toList();
     MergeUpdate merge = new MergeUpdate(Expiry.ofKeyspace(call, call.key()));
     return new Plan.Write(distinct, merge, null, 0);

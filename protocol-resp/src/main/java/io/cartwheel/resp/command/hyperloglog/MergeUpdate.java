@@ -14,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * PFMERGE on keys of one slot: the first of them learns what the others know. Answers OK.
+ * PFMERGE: the first key learns what the others know. Answers OK.
  *
  * @param newExpiryMillis of the first key if it does not exist yet
  */

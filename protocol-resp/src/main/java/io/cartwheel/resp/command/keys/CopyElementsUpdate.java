@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
@@ -29,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  * A step of COPY, RENAME or RENAMENX of a collection, from the first key to the second. MOVE is a
  * RENAMENX into another database.
  *
- * <p>What fits is done in one step. Of a larger one a snapshot is copied slice by slice, and RENAME
- * deletes the source only with the last: so wherever it fails, the source is whole and the command
- * can be repeated. What is written to the source meanwhile stays there.
+ * <p>Across slots it is one transaction. Within a slot, what fits is done in one step. Of a larger
+ * one a snapshot is copied slice by slice, and RENAME deletes the source only with the last: so
+ * wherever it fails, the source is whole and the command can be repeated. What is written to the
+ * source meanwhile stays there.
  *
  * @param replaces whether it overwrites what the second key holds, or leaves that alone
  * @param cursor null in the first step
@@ -80,6 +82,9 @@ record CopyElementsUpdate(
    * The whole command, for a key of any type. It is tried as for a string first: that is cheaper.
    */
   static Plan plan(List<Key> keys, boolean renames, boolean replaces) {
+    if (!OneSlot.holds(keys)) {
+      return new CopyElementsUpdate(renames, replaces, true, null).write(keys);
+    }
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);
     return new Plan.Steps(
         new Plan.Write(keys, first.ofString(keys.get(0), keys.get(1)), null, 0),
@@ -147,9 +152,20 @@ record CopyElementsUpdate(
       add(from.byName().range(0, from.size()), target.elements(kind));
     }
     if (renames) {
-      Contents.remove(source);
+      remove(source);
     }
     return done(source, target, events);
+  }
+
+  /** Elements go one by one: a delete would also take those that have not reached this replica. */
+  private static void remove(Draft key) {
+    for (ElementKind kind : ElementKind.ofType(key.type())) {
+      Elements elements = key.elements(kind);
+      List<byte[]> names = elements.byName().names(0, elements.size());
+      elements.expect(names);
+      names.forEach(elements::remove);
+    }
+    key.endCommand();
   }
 
   private boolean isInTheWay(Draft target) {
@@ -157,7 +173,7 @@ record CopyElementsUpdate(
   }
 
   /** Whether a step can write a row for each of its elements to each of these keys. */
-  static boolean fitsOneStep(Draft source, List<Key> written) {
+  private static boolean fitsOneStep(Draft source, List<Key> written) {
     StepSize most = StepSize.atMost(source.execution().coordinator().maxBytes(), written);
     List<ElementKind> kinds = ElementKind.ofType(source.type());
     return sizeOf(source) <= most.elements()

@@ -41,10 +41,6 @@ public final class KeyCommands {
         PersistUpdate.OPCODE,
         CopyUpdate.OPCODE,
         RenameUpdate.OPCODE,
-        RenameAcrossSlots.LOOK,
-        RenameAcrossSlots.READ,
-        RenameAcrossSlots.PUT,
-        RenameAcrossSlots.REMOVE,
         CopyElementsUpdate.OPCODE);
   }
 

@@ -9,7 +9,6 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -35,15 +34,13 @@ final class MoveCommands {
             .acrossDatabases(MoveCommands::keysOfCopy)
             .complexity("O(N), N the length of the value")
             .arguments("key destkey [DB destination-db] [REPLACE]")
-            .build("Copies a value and its expiry to another key of its slot.", MoveCommands::copy),
+            .build("Copies a value and its expiry  to another key.", MoveCommands::copy),
         renaming("rename", "update")
             .flags("write")
             .build("Gives a key another name.", call -> rename(call, true)),
         renaming("renamenx", "insert")
             .flags("write", "fast")
-            .build(
-                "Gives a key another name of its slot, if that is free.",
-                call -> rename(call, false)),
+            .build("Gives a key another name, if that is free.", call -> rename(call, false)),
         command("move", 3, "generic", "1.0.0")
             .flags("write", "fast")
             .key("RW", "access", "update")
@@ -84,7 +81,7 @@ final class MoveCommands {
   }
 
   private static Plan copy(Call call) throws ReplyException {
-    OneSlot.check(call);
+
     boolean replaces = false;
     int at = 3;
     while (at < call.argc()) {
@@ -104,11 +101,6 @@ final class MoveCommands {
   }
 
   private static Plan rename(Call call, boolean replaces) throws ReplyException {
-    // Not RENAMENX: at a second attempt it could not tell its own copy from another's value.
-    if (replaces && !OneSlot.holds(call)) {
-      return new RenameAcrossSlots(call.key(), call.keys().get(1), 1, false).plan();
-    }
-    OneSlot.check(call);
     if (isToItself(call)) {
       Reply stays = replaces ? Reply.OK : Reply.ZERO;
       return new Plan.Read(

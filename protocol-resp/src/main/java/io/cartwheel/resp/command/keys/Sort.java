@@ -21,14 +21,18 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts the first key of its step, and stores the result as a list if there is a second.
  *
  * @param offset and {@code count} as after LIMIT; not negative
- * @param times how often each element is shown
+ * @param by gives each element the value by which it is sorted
+ * @param gets give what is shown for each element; at least one
  */
-record Sort(Order order, boolean descends, long offset, long count, int times) implements Action {
+record Sort(
+    Order order, boolean descends, long offset, long count, KeyPattern by, List<KeyPattern> gets)
+    implements Action {
   private static final Reply NO_NUMBER =
       Reply.err("One or more scores can't be converted into double");
 
@@ -39,19 +43,20 @@ record Sort(Order order, boolean descends, long offset, long count, int times) i
     NONE
   }
 
-  private record Scored(double score, byte[] value) {}
+  private record Weighted(byte[] element, byte @Nullable [] weight, double score) {}
+
+  @Override
+  public boolean usesUndeclaredKeys() {
+    return by.namesKeys() || gets.stream().anyMatch(KeyPattern::namesKeys);
+  }
 
   @Override
   public Reply run(Step step) throws ReplyException {
     List<byte[]> chosen = chosen(step);
-    if ((long) chosen.size() * times > ExecutionContext.MAX_READ) {
+    if ((long) chosen.size() * gets.size() > ExecutionContext.MAX_READ) {
       throw new StepTooLarge();
     }
-    List<byte[]> shown = new ArrayList<>();
-    for (byte[] value : chosen) {
-      step.execution().onShown((times - 1L) * value.length);
-      shown.addAll(Collections.nCopies(times, value));
-    }
+    List<byte @Nullable []> shown = shown(step, chosen);
     if (step.keyCount() == 1) {
       return new Reply.Array(shown.stream().map(Reply::bulk).toList());
     }
@@ -59,12 +64,31 @@ record Sort(Order order, boolean descends, long offset, long count, int times) i
       step.key(1).delete();
     }
     if (!shown.isEmpty()) {
-      Lists.append(step.key(1), shown);
+      Lists.append(
+          step.key(1),
+          shown.stream().map(value -> value == null ? Element.NO_VALUE : value).toList());
       step.tell(1, KeyEvent.SORTSTORE);
     }
     return Reply.integer(shown.size());
   }
 
+  private List<byte @Nullable []> shown(Step step, List<byte[]> chosen) throws ReplyException {
+    List<List<byte @Nullable []>> columns = new ArrayList<>();
+    for (KeyPattern get : gets) {
+      columns.add(get.values(step, chosen));
+    }
+    List<byte @Nullable []> shown = new ArrayList<>();
+    for (int i = 0; i < chosen.size(); i++) {
+      for (List<byte @Nullable []> column : columns) {
+        byte[] value = column.get(i);
+        step.execution().onShown(value == null ? 0 : value.length);
+        shown.add(value);
+      }
+    }
+    return shown;
+  }
+
+  /** The elements within the LIMIT, in order. */
   private List<byte[]> chosen(Step step) throws ReplyException {
     ElementKind kind =
         switch (step.key(0).type()) {
@@ -87,7 +111,8 @@ record Sort(Order order, boolean descends, long offset, long count, int times) i
           compact == null ? all.range(from, to) : compact.subList((int) from, (int) to), kind);
     }
     // A set that is stored is sorted in any case.
-    return directed(sorted(values(all.range(0, all.size()), kind))).subList((int) from, (int) to);
+    List<byte[]> values = values(all.range(0, all.size()), kind);
+    return sorted(values, by.values(step, values)).subList((int) from, (int) to);
   }
 
   private static List<byte[]> values(List<Element> elements, ElementKind kind) {
@@ -96,15 +121,22 @@ record Sort(Order order, boolean descends, long offset, long count, int times) i
         .toList();
   }
 
-  private List<byte[]> sorted(List<byte[]> values) throws ReplyException {
-    List<Scored> scored = new ArrayList<>(values.size());
-    for (byte[] value : values) {
-      scored.add(new Scored(order == Order.NUMBERS ? score(value) : 0, value));
+  /** A missing weight counts as 0, and with ALPHA comes first. */
+  private List<byte[]> sorted(List<byte[]> elements, List<byte @Nullable []> weights)
+      throws ReplyException {
+    List<Weighted> all = new ArrayList<>(elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      byte[] weight = weights.get(i);
+      double score = order == Order.NUMBERS && weight != null ? score(weight) : 0;
+      all.add(new Weighted(elements.get(i), weight, score));
     }
-    scored.sort(
-        Comparator.comparingDouble(Scored::score)
-            .thenComparing(Scored::value, Arrays::compareUnsigned));
-    return scored.stream().map(Scored::value).toList();
+    Comparator<Weighted> ascending =
+        order == Order.NUMBERS
+            ? Comparator.comparingDouble(Weighted::score)
+                .thenComparing(Weighted::element, Arrays::compareUnsigned)
+            : (one, other) -> Arrays.compareUnsigned(one.weight, other.weight);
+    all.sort(descends ? ascending.reversed() : ascending);
+    return all.stream().map(Weighted::element).toList();
   }
 
   /** As {@code strtod} reads it: after any spaces, up to a zero byte; nothing at all is 0. */

@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.keys;
 
 import static io.cartwheel.resp.command.CommandSpec.command;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.CommandSpec;
@@ -10,12 +9,12 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.plan.ReplyException;
-import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** SORT and SORT_RO. As in Redis Cluster, BY and GET take no patterns that name other keys. */
+/** SORT and SORT_RO. */
 final class SortCommands {
   private static final KeySpec BY_PATTERNS = new KeySpec.Unknown(Set.of("RO", "access"));
 
@@ -86,7 +85,8 @@ final class SortCommands {
     boolean descends = false;
     long offset = 0;
     long count = -1;
-    int gets = 0;
+    KeyPattern by = KeyPattern.ELEMENT;
+    List<KeyPattern> gets = new ArrayList<>();
     int at = 2;
     while (at < argv.length) {
       Option option = Args.constant(Option.values(), argv[at++]);
@@ -99,13 +99,10 @@ final class SortCommands {
         case ASC, DESC -> descends = option == Option.DESC;
         case ALPHA -> order = order == Sort.Order.NONE ? order : Sort.Order.BYTES;
         case BY -> {
-          denyIf(new String(argv[at], ISO_8859_1).contains("*"), option);
-          order = Sort.Order.NONE;
+          by = new KeyPattern(argv[at]);
+          order = by.namesKeys() ? order : Sort.Order.NONE;
         }
-        case GET -> {
-          denyIf(!Args.is(argv[at], "#"), option);
-          gets++;
-        }
+        case GET -> gets.add(new KeyPattern(argv[at]));
         case LIMIT -> {
           offset = Arguments.integer(argv[at]);
           count = Arguments.integer(argv[at + 1]);
@@ -121,12 +118,7 @@ final class SortCommands {
         descends,
         Math.max(0, offset),
         count < 0 ? Long.MAX_VALUE : count,
-        Math.max(1, gets));
-  }
-
-  private static void denyIf(boolean namesKeys, Option option) throws ReplyException {
-    if (namesKeys) {
-      throw new ReplyException(Reply.err(option + " option of SORT denied in Cluster mode."));
-    }
+        order == Sort.Order.NONE ? KeyPattern.ELEMENT : by,
+        gets.isEmpty() ? List.of(KeyPattern.ELEMENT) : gets);
   }
 }

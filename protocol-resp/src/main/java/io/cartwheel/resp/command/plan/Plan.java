@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Plan {
 
-  /** A plan for one key, or for several keys of one slot. It may be a part of {@link Each}. */
+  /** A plan that is one request to the cluster. It may be a part of {@link Each}. */
   sealed interface Single extends Plan {}
 
   /**
@@ -46,7 +46,7 @@ public sealed interface Plan {
   }
 
   /**
-   * Writes keys of one slot in one step, and answers what the update decides.
+   * Writes keys atomically, and answers what the update decides.
    *
    * @param keys no key twice
    * @param past what the writer has seen, if it said so with a token: just that is overwritten.

@@ -8,9 +8,12 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out plans. Safe for use by all threads. */
 public final class PlanExecutor {
@@ -19,16 +22,34 @@ public final class PlanExecutor {
   private final Consumer<Key> onMiss;
   private final WriteLedger ledger;
 
+  /** Null unless somebody wants to know which versions are read. */
+  private final @Nullable BiConsumer<Key, Reading> observer;
+
   /**
    * @param onMiss told of each key that is read and does not exist
    * @param ledger told of each write
    */
   public PlanExecutor(
       Coordinator coordinator, FrontMetrics metrics, Consumer<Key> onMiss, WriteLedger ledger) {
+    this(coordinator, metrics, onMiss, ledger, null);
+  }
+
+  private PlanExecutor(
+      Coordinator coordinator,
+      FrontMetrics metrics,
+      Consumer<Key> onMiss,
+      WriteLedger ledger,
+      @Nullable BiConsumer<Key, Reading> observer) {
+    this.observer = observer;
     this.onMiss = onMiss;
     this.coordinator = coordinator;
     this.metrics = metrics;
     this.ledger = ledger;
+  }
+
+  /** An executor that also reports the version of each key that a read or a query has seen. */
+  public PlanExecutor reportingTo(BiConsumer<Key, Reading> versions) {
+    return new PlanExecutor(coordinator, metrics, onMiss, ledger, versions);
   }
 
   /** Begins a plan and returns; the reply may come before that or later. */
@@ -116,6 +137,9 @@ public final class PlanExecutor {
     if (result.failure() != null) {
       return Failures.reply(result.failure());
     }
+    if (observer != null) {
+      observer.accept(read.key(), result.value());
+    }
     onLookedUp(read.key(), result.value().exists());
     return read.view().of(read.key(), result.value());
   }
@@ -124,7 +148,9 @@ public final class PlanExecutor {
    * Sends a write and does nothing else; {@link #onWritten} is to follow for each of its commands.
    */
   public void send(Plan.Write write, Consumer<Result<UpdateResult>> done) {
-    if (write.past() == null) {
+    if (observer != null && write.update().isQuery()) {
+      VersionedQuery.send(coordinator, write.keys(), write.update(), observer, done);
+    } else if (write.past() == null) {
       write.update().send(coordinator, write.keys(), write.w(), done);
     } else {
       coordinator.write(

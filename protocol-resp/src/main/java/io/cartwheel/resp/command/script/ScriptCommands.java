@@ -9,7 +9,6 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -154,7 +153,6 @@ public final class ScriptCommands {
               "Number of keys can't be "
                   + (keyCount < 0 ? "negative" : "greater than number of args")));
     }
-    OneSlot.check(call);
     Source source = isBySha ? known(call, call.arg(1)) : learn(call, call.arg(1));
     if (source == null) {
       return Plan.answering(NO_SCRIPT);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection has sent since MULTI, and the keys that it watches. On the connection's loop,
@@ -48,6 +49,11 @@ public final class Transaction {
     int database();
 
     List<Key> keys();
+
+    /** Whether it works on all keys, as KEYS and FLUSHDB do. */
+    boolean coversAllKeys();
+
+    boolean isWrite();
 
     /** What it wants done. */
     Plan plan();
@@ -133,6 +139,17 @@ public final class Transaction {
       return new Block(true, false, List.of(), new WatchedKeys(), 0);
     }
     return new Block(false, !watched.expect(keys, maxBytes), List.of(), watched, 0);
+  }
+
+  /** The watched keys, if one of these is among them; else null. */
+  public @Nullable WatchedKeys watchedIfAnyOf(List<Key> keys) {
+    Set<Key> all = watched.keys();
+    return !all.isEmpty() && keys.stream().anyMatch(all::contains) ? watched : null;
+  }
+
+  /** How many bytes its commands may take, and across slots also their replies. */
+  public long maxBytes() {
+    return maxBytes;
   }
 
   /** About how many bytes the watched keys take. */

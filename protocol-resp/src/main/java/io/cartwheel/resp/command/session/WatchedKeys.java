@@ -2,13 +2,12 @@ package io.cartwheel.resp.command.session;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.version.Sibling;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** The keys that a connection watches, and what was there when it began to. */
 public final class WatchedKeys {
@@ -16,10 +15,12 @@ public final class WatchedKeys {
   private static final long KEY_OVERHEAD_BYTES = 320;
 
   private final Set<Key> keys = new LinkedHashSet<>();
-  private final Map<Key, Reading> seen = new ConcurrentHashMap<>();
+  private final Map<Key, KeyVersion> seen = new ConcurrentHashMap<>();
 
   private long sizeBytes;
-  private boolean isIncomplete;
+
+  /** Whether there was no room for some key, or a read has shown another version of one. */
+  private volatile boolean isSpoilt;
 
   /**
    * These are about to be read. On the connection's loop.
@@ -30,7 +31,7 @@ public final class WatchedKeys {
     for (Key key : more) {
       long bytes = keys.contains(key) ? 0 : KEY_OVERHEAD_BYTES + key.bytes().length;
       if (sizeBytes + bytes > maxBytes) {
-        isIncomplete = true;
+        isSpoilt = true;
         return false;
       }
       keys.add(key);
@@ -43,11 +44,25 @@ public final class WatchedKeys {
     return sizeBytes;
   }
 
-  /** A key has been read; if that was done before, only the first time counts. From any thread. */
+  /** WATCH has read a key; only the first time counts. From any thread. */
+  public void onWatched(Key key, Reading reading) {
+    if (seen.putIfAbsent(key, KeyVersion.of(reading)) != null) {
+      onRead(key, reading);
+    }
+  }
+
+  /**
+   * Another command of the connection has read a key. From any thread.
+   *
+   * <p>While a write has reached only one replica, WATCH can see it and a later read can miss it,
+   * or the other way round. EXEC may then find the watched version, although the client has
+   * computed its writes from another.
+   */
   public void onRead(Key key, Reading reading) {
-    // Whether a key has changed is seen by its versions.
-    List<Sibling> versions = reading.live().stream().map(Sibling::versionOnly).toList();
-    seen.putIfAbsent(key, new Reading(reading.context(), versions));
+    KeyVersion watched = seen.get(key);
+    if (watched != null && !watched.matches(reading)) {
+      isSpoilt = true;
+    }
   }
 
   /** All of them, in their order. On the connection's loop. */
@@ -55,13 +70,13 @@ public final class WatchedKeys {
     return keys;
   }
 
-  /** Whether there was no room for some keys. On the connection's loop. */
-  public boolean isIncomplete() {
-    return isIncomplete;
+  /** False if a key has changed, or could not be watched. On the connection's loop. */
+  public boolean mayBeUnchanged() {
+    return !isSpoilt && seen.size() == keys.size();
   }
 
-  /** What was there, without values; null if that could not be read. From any thread. */
-  public @Nullable Reading seen(Key key) {
-    return seen.get(key);
+  /** What WATCH has seen of one of the {@link #keys}; only if they {@link #mayBeUnchanged}. */
+  public KeyVersion versionOf(Key key) {
+    return Objects.requireNonNull(seen.get(key));
   }
 }

@@ -6,16 +6,13 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
-import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Name;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.collection.Step;
-import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
@@ -25,8 +22,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,7 +69,7 @@ final class AlgebraCommands {
                   .complexity(operation.complexity)
                   .arguments("key [key ...]"),
               "Returns " + operation.result + ".",
-              argv -> new Show(operation)));
+              argv -> step -> show(step, operation)));
       specs.add(
           CollectionCommand.of(
               command(operation.name() + "STORE", -3, "set", "1.0.0")
@@ -98,24 +93,10 @@ final class AlgebraCommands {
     return specs;
   }
 
-  private record Show(Operation operation) implements Action.OfAnySlots {
-    @Override
-    public Reply run(Step step) throws ReplyException {
-      List<byte[]> result = apply(operation, sets(step, 0));
-      result.forEach(name -> step.execution().onShown(name.length));
-      return Sets.reply(result, step.limits());
-    }
-
-    @Override
-    public Plan acrossSlots(Call call, Function<Key, Plan.Single> alone, Plan.Single atOnce) {
-      BiConsumer<Set<Name>, Set<Name>> combine =
-          switch (operation) {
-            case SINTER -> Set::retainAll;
-            case SUNION -> Set::addAll;
-            case SDIFF -> Set::removeAll;
-          };
-      return new Plan.Steps(alone.apply(call.key()), new SetBySet(call, alone, combine), atOnce);
-    }
+  private static Reply show(Step step, Operation operation) throws ReplyException {
+    List<byte[]> result = apply(operation, sets(step, 0));
+    result.forEach(name -> step.execution().onShown(name.length));
+    return Sets.reply(result, step.limits());
   }
 
   private static Reply store(Step step, Operation operation) throws ReplyException {

@@ -72,7 +72,7 @@ public final class MemberCommands {
                 .key("RW", "access", "delete")
                 .thenKeys(2, "RW", "insert")
                 .arguments("source destination member"),
-            "Moves a member to another set of the same slot.",
+            "Moves a member to another set.",
             argv -> step -> move(step, argv[3])));
   }
 

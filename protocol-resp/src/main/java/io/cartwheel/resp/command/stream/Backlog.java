@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.stream;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.resp.command.collection.Together;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.resp.command.collection.Together;
 import java.util.ArrayList;
 import java.util.List;
 

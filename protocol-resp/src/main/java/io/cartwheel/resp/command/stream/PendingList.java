@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.command.collection.Together;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

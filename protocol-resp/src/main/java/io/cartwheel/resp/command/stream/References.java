@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.stream;
 
+import io.cartwheel.resp.command.collection.Together;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

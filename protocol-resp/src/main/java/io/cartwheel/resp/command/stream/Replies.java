@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
 import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Collection;

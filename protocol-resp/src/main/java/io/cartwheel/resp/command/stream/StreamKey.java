@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Demand;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.collection.Timeouts;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;

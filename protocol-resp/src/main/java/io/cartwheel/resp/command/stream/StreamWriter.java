@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.rdb.Part;
 import java.util.ArrayList;
 import java.util.List;

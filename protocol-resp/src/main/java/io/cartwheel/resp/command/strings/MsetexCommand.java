@@ -6,7 +6,6 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.KeySpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -60,7 +59,7 @@ final class MsetexCommand {
       byte[] value = Arguments.value(call, call.arg(FIRST_KEY + 2 * i + 1));
       lastOfEachKey.put(key, new SetUpdate(options.flags, expiry, value));
     }
-    OneSlot.check(call);
+
     SetEachUpdate update = new SetEachUpdate(List.copyOf(lastOfEachKey.values()));
     return new Plan.Write(List.copyOf(lastOfEachKey.keySet()), update, null, 0);
   }

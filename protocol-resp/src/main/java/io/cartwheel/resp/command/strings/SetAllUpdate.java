@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * MSET and MSETNX on keys of one slot: sets all of them, or none.
+ * MSETNX, and MSET on keys of one slot: sets all of them, or none.
  *
  * @param items in the order of the keys of the request
  * @param ifNone whether none of the keys may exist

@@ -75,8 +75,7 @@ final class SetCommands {
             .complexity("O(N), N the number of keys")
             .arguments("key value [key value ...]")
             .build(
-                "Sets the values of several keys of one slot if none of them has one.",
-                SetCommands::msetnx));
+                "Sets the values of several keys if none of them has one.", SetCommands::msetnx));
   }
 
   private static Plan set(Call call) throws ReplyException {
@@ -119,16 +118,14 @@ final class SetCommands {
     boolean isOneStep =
         writes.size() > 1
             && writes.size() <= MAX_KEYS_IN_ONE_STEP
-            && call.keys().stream().allMatch(key -> key.slot() == call.key().slot())
+            && OneSlot.holds(call.keys())
             && writes.stream().mapToLong(write -> write.update().valueBytes()).sum()
                 <= OneSlot.maxValueBytes(call);
     return isOneStep ? together(writes, false) : new Plan.Each(writes, Join.OK, "set");
   }
 
   private static Plan msetnx(Call call) throws ReplyException {
-    List<Plan.Write> writes = pairs(call);
-    OneSlot.check(call);
-    return together(writes, true);
+    return together(pairs(call), true);
   }
 
   /** A write for each key, of the last value that is given for it. */

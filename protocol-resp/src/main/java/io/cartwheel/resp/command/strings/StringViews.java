@@ -31,7 +31,7 @@ public final class StringViews {
   }
 
   /** {@code [token, value, ...]}. */
-  static Reply tokenAndValues(Key key, Reading reading) {
+  public static Reply tokenAndValues(Key key, Reading reading) {
     List<Reply> items = new ArrayList<>(1 + reading.live().size());
     items.add(Reply.bulk(Token.encode(Tokens.subject(key), reading.context())));
     for (Sibling sibling : reading.live()) {

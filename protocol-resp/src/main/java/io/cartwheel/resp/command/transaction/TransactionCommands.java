@@ -5,21 +5,28 @@ import static io.cartwheel.resp.command.Handler.local;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 
-/** MULTI, EXEC, DISCARD, WATCH, UNWATCH. What comes after MULTI is queued by the connection. */
+/**
+ * MULTI, EXEC, DISCARD, WATCH, UNWATCH, TXN. What comes after MULTI is queued by the connection.
+ */
 public final class TransactionCommands {
   private static final Reply ABORTED =
       new Reply.Error("EXECABORT Transaction discarded because of previous errors.");
 
   private TransactionCommands() {}
 
-  public static List<CommandSpec> specs() {
+  /**
+   * @param table has the commands that TXN may call
+   */
+  public static List<CommandSpec> specs(CommandTable table) {
     return List.of(
         transaction("multi", 1, "1.2.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
@@ -45,11 +52,13 @@ public final class TransactionCommands {
         transaction("unwatch", 1, "2.2.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
             .order(Order.READING)
-            .build("Watches no key any more.", local(TransactionCommands::unwatch)));
+            .build("Watches no key any more.", local(TransactionCommands::unwatch)),
+        TxnCommand.spec(table));
   }
 
   public static List<Opcode> opcodes() {
-    return List.of(TransactionUpdate.OPCODE);
+    return List.of(
+        TransactionUpdate.OPCODE, WatchCondition.OPCODE, Comparison.OPCODE, VersionedQuery.OPCODE);
   }
 
   private static CommandSpec.Builder transaction(String name, int arity, String since) {
@@ -94,7 +103,7 @@ public final class TransactionCommands {
                     new Plan.Read(
                         key,
                         (read, reading) -> {
-                          block.watched().onRead(read, reading);
+                          block.watched().onWatched(read, reading);
                           return Reply.OK;
                         }))
             .toList();
@@ -106,6 +115,6 @@ public final class TransactionCommands {
     if (!block.isOpen()) {
       return new Plan.Local(() -> Reply.err("EXEC without MULTI"));
     }
-    return block.isRefused() ? new Plan.Local(() -> ABORTED) : new Execution(call, block).plan();
+    return block.isRefused() ? new Plan.Local(() -> ABORTED) : Execution.plan(call, block);
   }
 }

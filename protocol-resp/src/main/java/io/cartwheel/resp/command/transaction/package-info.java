@@ -1,10 +1,11 @@
 /**
- * MULTI, EXEC, DISCARD, WATCH and UNWATCH. The commands of a transaction become one update ({@code
- * TransactionUpdate}) of all their keys, which the keys' coordinator carries out in one step; their
- * replies are made of what it answers ({@code Execution}).
+ * MULTI, EXEC, DISCARD, WATCH, UNWATCH and TXN. {@code TransactionBuilder} turns the commands of a
+ * transaction into steps, with the watched keys or the comparisons as conditions in front. Within
+ * one slot the steps travel to the keys' coordinator as one {@code TransactionUpdate}. Across slots
+ * this node locks the keys, and {@code TransactionDriver} executes the steps here.
  *
- * <p>May import {@code command}, {@code command.plan}, {@code command.update}, {@code protocol},
- * and the cluster's {@code request}, {@code ring} and {@code version}. Start with {@code
- * TransactionCommands}.
+ * <p>May import {@code command} with its {@code argument}, {@code plan}, {@code session}, {@code
+ * strings} and {@code update}, {@code protocol}, and the cluster's {@code request}, {@code ring}
+ * and {@code version}. Start with {@code TransactionCommands}.
  */
 package io.cartwheel.resp.command.transaction;

@@ -60,6 +60,11 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
     return update.usesElements();
   }
 
+  @Override
+  public boolean usesUndeclaredKeys() {
+    return update.usesUndeclaredKeys();
+  }
+
   /** In a batch its values would bear the id of another request. */
   @Override
   public boolean isBatchable() {

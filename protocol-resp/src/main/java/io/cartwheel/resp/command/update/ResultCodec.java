@@ -13,7 +13,6 @@ import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.UpdateResult.Aborted;
 import io.cartwheel.resp.command.update.UpdateResult.Blocked;
-import io.cartwheel.resp.command.update.UpdateResult.Changed;
 import io.cartwheel.resp.command.update.UpdateResult.Continued;
 import io.cartwheel.resp.command.update.UpdateResult.Done;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
@@ -22,6 +21,7 @@ import io.cartwheel.resp.command.update.UpdateResult.Partial;
 import io.cartwheel.resp.command.update.UpdateResult.Read;
 import io.cartwheel.resp.command.update.UpdateResult.Sequence;
 import io.cartwheel.resp.command.update.UpdateResult.Undeclared;
+import io.cartwheel.resp.command.update.UpdateResult.Unmet;
 import io.cartwheel.resp.command.update.UpdateResult.WithKeys;
 import java.util.BitSet;
 import java.util.List;
@@ -89,8 +89,9 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
           .writeList(List.of(it.argv()), ByteWriter::writeBytes);
     } else if (result instanceof Continued it) {
       return out.writeByte('c').writeBytes(it.state());
-    } else if (result instanceof Changed) {
-      return out.writeByte('x');
+    } else if (result instanceof Unmet) {
+      return out.writeByte('n');
+
     } else if (result instanceof Undeclared it) {
       return out.writeByte('u')
           .writeList(
@@ -123,7 +124,8 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'g' -> new Paged(ReplyCodec.read(in), in.readVarint(), in.readBytes());
       case 'b' -> new Blocked(in.readBoolean(), readArgv(in));
       case 'c' -> new Continued(in.readBytes());
-      case 'x' -> new Changed();
+      case 'n' -> new Unmet();
+
       case 'u' ->
           new Undeclared(
               in.readList(key -> new Key(key.readVarint(Database.LIMIT - 1), key.readBytes())));

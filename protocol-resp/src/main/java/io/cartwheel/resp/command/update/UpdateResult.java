@@ -17,10 +17,18 @@ public sealed interface UpdateResult {
     throw new IllegalStateException("the command is not over: " + getClass().getSimpleName());
   }
 
+  /** The result of a transaction's condition. */
+  static UpdateResult ofCondition(boolean holds) {
+    return holds ? new Done(Reply.OK) : new Unmet();
+  }
+
   /** The command is over. */
   record Done(Reply reply) implements UpdateResult {}
 
-  /** Nothing was stored: a watched key had changed, or a script could not run to its end. */
+  /** A condition of a transaction does not hold, so the steps after it are skipped. */
+  record Unmet() implements UpdateResult {}
+
+  /** Nothing was stored: a script could not run to its end. */
   record Aborted(Reply reply) implements UpdateResult {}
 
   /** The request has failed. Made at the client's node; it never travels. */
@@ -42,9 +50,6 @@ public sealed interface UpdateResult {
 
   /** A step of a command is done; the next one needs this state, which only that command reads. */
   record Continued(byte[] state) implements UpdateResult {}
-
-  /** Another client has changed a key between two steps, so the command must start over. */
-  record Changed() implements UpdateResult {}
 
   /** A script has met keys that it had not declared. Nothing was stored; it needs these too. */
   record Undeclared(List<Key> keys) implements UpdateResult {}

@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Recipient;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
+import io.cartwheel.resp.command.session.WatchedKeys;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.push.Tracker;
@@ -78,6 +79,9 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** Whether what it reads has to be tracked, and is not yet. */
   boolean needsTracking;
+
+  /** If it reads a key that its connection watches: those keys, which learn what it has read. */
+  @Nullable WatchedKeys watched;
 
   /** Whether CLIENT REPLY suppresses its reply. */
   public boolean silent;
@@ -190,6 +194,7 @@ public final class PendingCall extends CommandOrder.Ticket
   PendingCall nextItem() {
     PendingCall next = new PendingCall(commands, spec, NO_WORDS, database, items().next());
     next.partOf = items;
+    next.watched = watched;
     next.silent = silent;
     next.protocolVersion = protocolVersion;
     return next;
@@ -198,6 +203,7 @@ public final class PendingCall extends CommandOrder.Ticket
   @Override
   boolean isBatched() {
     return spec != null
+        && watched == null
         && KeyPipelines.takes(spec, followsWrite())
         && !mayBlock()
         && order() == Order.KEYS
@@ -289,6 +295,16 @@ public final class PendingCall extends CommandOrder.Ticket
   }
 
   @Override
+  public boolean coversAllKeys() {
+    return order() == Order.ALL;
+  }
+
+  @Override
+  public boolean isWrite() {
+    return spec().isWrite();
+  }
+
+  @Override
   public byte[][] argv() {
     return argv;
   }
@@ -331,10 +347,10 @@ public final class PendingCall extends CommandOrder.Ticket
    */
   private static Order orderOf(Transaction.Block block) {
     return of(block.commands()).stream()
-            .map(PendingCall::spec)
             .allMatch(
                 one ->
-                    one.order() == Order.KEYS || (one.order() == Order.READING && !isSelect(one)))
+                    one.order() == Order.KEYS
+                        || (one.order() == Order.READING && !isSelect(one.spec())))
         ? Order.KEYS
         : Order.ALONE;
   }

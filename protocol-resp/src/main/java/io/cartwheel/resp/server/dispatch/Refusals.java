@@ -131,14 +131,9 @@ public final class Refusals {
               + spec.name()
               + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
     }
-    // What concerns all keys cannot be one step, and what changes how replies are read comes too
-    // late.
+    // What changes how replies are read would come too late.
     boolean isStep =
-        spec.order() == Order.KEYS
-            || spec.order() == Order.LOCAL
-            || spec.order() == Order.MESSAGE
-            || spec.order() == Order.WAITING
-            || spec.order() == Order.SCRIPT
+        (spec.order() != Order.READING && spec.order() != Order.ALONE)
             || ALSO_STEPS.contains(spec.name());
     return isQueued(spec, client) && (!isStep || spec.has("no_multi")) ? NOT_IN_TRANSACTIONS : null;
   }

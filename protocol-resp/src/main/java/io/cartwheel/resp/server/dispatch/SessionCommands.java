@@ -218,6 +218,8 @@ public final class SessionCommands {
         call.accept(Reply.NULL); // Nobody waits for it.
       } else if (call.isBatched()) {
         pipelines.run(call.key(), call.plan(), call);
+      } else if (call.watched != null) {
+        executor.reportingTo(call.watched::onRead).run(call.plan(), call);
       } else {
         executor.run(call.plan(), call);
       }

@@ -114,6 +114,9 @@ public final class SessionIntake {
             // All invalidations would be held back for as long as it waits.
             && !call.mayBlock()
             && !call.keysIf("readonly").isEmpty();
+    if (call.isRead()) {
+      call.watched = client.transaction().watchedIfAnyOf(call.keys());
+    }
     enter(call);
     if (call.spec().order() == Order.READING) {
       commands.execute(call);

@@ -48,10 +48,10 @@ class BitmapCommandsTest {
   }
 
   @Test
-  void bitOp_overSlots_isRefused() {
-    assertEquals(
-        "-CROSSSLOT Keys in request don't hash to the same slot\r\n",
-        console.line("BITOP AND a b c"));
+  void bitOp_takesKeysOfAnySlots() {
+    console.line("MSET b 7 c 5");
+    assertEquals(":1\r\n", console.line("BITOP AND a b c"));
+    assertEquals("$1\r\n5\r\n", console.line("GET a"));
   }
 
   @Test

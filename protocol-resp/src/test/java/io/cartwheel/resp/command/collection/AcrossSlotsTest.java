@@ -1,39 +1,19 @@
 package io.cartwheel.resp.command.collection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** RENAME and the algebra of sets on keys of several slots, which a, b and c are. */
+/** Commands on keys of several slots, which a, b and c are. */
 class AcrossSlotsTest {
   private static final String OK = "+OK\r\n";
   private static final String ZERO = ":0\r\n";
 
   private final Console console = new Console();
-
-  /**
-   * The steps of a RENAME are: look, read, write, remove. Those of the task itself are not counted.
-   */
-  private void beforeSteps(IntPredicate numbers, Runnable task) {
-    int[] steps = {0};
-    console.faults.beforeWrite =
-        request -> {
-          var counting = console.faults.beforeWrite;
-          if (numbers.test(++steps[0])) {
-            console.faults.beforeWrite = other -> {};
-            task.run();
-            console.faults.beforeWrite = counting;
-          }
-        };
-  }
 
   @ParameterizedTest
   @ValueSource(
@@ -61,91 +41,50 @@ class AcrossSlotsTest {
     assertEquals(ZERO, console.line("EXISTS a"));
   }
 
+  /** With # for a hash tag or none; the expected replies are those within one slot. */
   @ParameterizedTest
-  @CsvSource({"HINCRBY a n 1, HINCRBY b n 0, 6", "HDEL a n, HLEN b, 1", "PERSIST a, TTL b, -1"})
-  void rename_takesAlongWhatIsWrittenMeanwhile(String meanwhile, String query, int answer) {
-    console.line("HSET a n 5 f v");
-    console.line("EXPIRE a 5");
-    beforeSteps(step -> step == 4, () -> console.line(meanwhile));
-
-    assertEquals(OK, console.line("RENAME a b"));
-
-    assertEquals(":" + answer + "\r\n", console.line(query));
-    assertEquals(ZERO, console.line("EXISTS a"));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1, b", "2, a", "3, b", "4, a"})
-  void renameThatFails_leavesItsSource(int failing, String key) {
-    console.line("SADD a x y");
-    beforeSteps(
-        step -> step == failing,
-        () -> console.faults.fail(key, new Failure.NoQuorum(1, 2, 1000, false), 1));
-
-    String reply = console.line("RENAME a b");
-
-    assertTrue(reply.startsWith("-NOQUORUM"), reply);
-    assertEquals(failing == 4, reply.contains("earlier steps"), reply);
-    assertEquals(":2\r\n", console.line("SCARD a"));
-  }
-
-  @Test
-  void renamesThereAndBackAtOnce_doNotDeleteBoth() {
-    console.line("SET a v");
-    beforeSteps(step -> step == 4, () -> assertEquals(OK, console.line("RENAME b a")));
-    assertEquals(OK, console.line("RENAME a b"));
-    assertEquals(":1\r\n", console.line("EXISTS a b"));
-  }
-
-  @Test
-  void ofTwoRenamesOfOneKey_oneSucceeds() {
-    console.line("SET a v");
-    beforeSteps(step -> step == 4, () -> assertEquals(OK, console.line("RENAME a c")));
-    assertTrue(console.line("RENAME a b").startsWith("-ERR no such key; earlier steps"));
-  }
-
-  @Test
-  void theSlowerOfTwoEqualRenames_leavesWhatWasWrittenAfterTheOther() {
-    console.line("SADD a x");
-    beforeSteps(
-        step -> step == 3,
-        () -> {
-          console.line("RENAME a b");
-          console.line("SADD b y");
-        });
-    assertEquals("-ERR no such key\r\n", console.line("RENAME a b"));
-    assertEquals(":2\r\n", console.line("SCARD b"));
-  }
-
-  @Test
-  void renameOfAKeyThatNeverRests_givesUp() {
-    console.line("RPUSH a x");
-    beforeSteps(step -> step % 4 == 0, () -> console.line("RPUSH a x"));
-    assertTrue(console.line("RENAME a b").startsWith("-ERR the keys kept changing"));
-    assertEquals(":9\r\n", console.line("LLEN a"));
-  }
-
-  @Test
-  void renameOfMoreThanAStep_isRefused() {
-    console.line("RPUSH a" + " x".repeat(31_000));
-    assertTrue(console.line("RENAME a b").startsWith("-CROSSSLOT"));
-    assertEquals(ZERO, console.line("EXISTS b"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"SINTER", "SUNION", "SDIFF"})
-  void sets_areCombinedAsWithinASlot(String command) {
-    for (String making :
-        List.of("SADD #a 1 2 3 4", "SADD #b 3 4 5", "SADD #c 0 2 4", "SET #string v")) {
-      console.line(making.replace("#", ""));
-      console.line(making.replace("#", "{t}"));
+  @ValueSource(
+      strings = {
+        "SINTER #set #other",
+        "SUNION #set #none #other #set",
+        "SDIFF #set #other #text",
+        "SINTERCARD 2 #set #other",
+        "SDIFFSTORE #target #set #other",
+        "SMOVE #set #target 1",
+        "LMOVE #list #target LEFT RIGHT",
+        "RPOPLPUSH #list #text",
+        "LMPOP 2 #none #list RIGHT COUNT 2",
+        "ZUNIONSTORE #target 2 #scores #set WEIGHTS 2 3",
+        "ZRANGESTORE #target #scores 0 0",
+        "ZMPOP 2 #none #scores MAX",
+        "SORT #list DESC STORE #target",
+        "COPY #scores #target",
+        "RENAMENX #list #target",
+        "RENAMENX #list #text",
+        "XREAD STREAMS #none #stream 0 0"
+      })
+  void command_doesWhatItDoesWithinASlot(String command) {
+    List<String> outcomes = new ArrayList<>();
+    for (String tag : List.of("{t}", "")) {
+      StringBuilder outcome = new StringBuilder();
+      for (String line :
+          List.of(
+              "SADD #set 1 2 3 4",
+              "SADD #other 3 4 5",
+              "RPUSH #list 2 1 3",
+              "ZADD #scores 1 1 2 x",
+              "XADD #stream 1-1 f v",
+              "SET #text v",
+              command,
+              "DUMP #target",
+              "DUMP #set",
+              "DUMP #list",
+              "DUMP #scores")) {
+        outcome.append(console.line(line.replace("#", tag)));
+      }
+      outcomes.add(
+          outcome.toString().replaceAll("(\\$\\d+\r\n)(\\{t})?(list|scores|stream)", "$3"));
     }
-    for (String keys :
-        List.of(" #a #b", " #a #b #c", " #a #b #a", " #a #none", " #none #a", " #none #string")) {
-      assertEquals(
-          console.line(command + keys.replace("#", "{t}")),
-          console.line(command + keys.replace("#", "")),
-          keys);
-    }
+    assertEquals(outcomes.get(0), outcomes.get(1));
   }
 }

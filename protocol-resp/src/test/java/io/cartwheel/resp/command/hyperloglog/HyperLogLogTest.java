@@ -131,12 +131,12 @@ class HyperLogLogTest {
   }
 
   @Test
-  void countsOfSeveralKeys_mayBeOverSlots_butMergesMayNot() {
+  void countsAndMerges_takeKeysOfAnySlots() {
     console.line("PFADD a 1 2");
     console.line("PFADD b 2 3");
     assertEquals(":3\r\n", console.line("PFCOUNT a b"));
-    assertEquals(
-        "-CROSSSLOT Keys in request don't hash to the same slot\r\n", console.line("PFMERGE a b"));
+    assertEquals("+OK\r\n", console.line("PFMERGE a b"));
+    assertEquals(":3\r\n", console.line("PFCOUNT a"));
   }
 
   @Test

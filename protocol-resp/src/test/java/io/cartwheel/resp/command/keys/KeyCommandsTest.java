@@ -39,14 +39,6 @@ class KeyCommandsTest {
     assertEquals("$1\r\nv\r\n", console.line("GET k"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"COPY a b", "RENAMENX a b", "SORT b STORE a"})
-  void keysOfTwoSlots_areRefused(String command) {
-    console.line("SET a v");
-    assertTrue(console.line(command).startsWith("-CROSSSLOT "));
-    assertEquals("*2\r\n$1\r\nv\r\n$-1\r\n", console.line("MGET a b"));
-  }
-
   @Test
   void restoredValues_liveAsLongAsTheirKeyspaceSays_andRenamedOnesAsBefore() {
     withPayload("RESTORE brief:{k}1 0 %s");

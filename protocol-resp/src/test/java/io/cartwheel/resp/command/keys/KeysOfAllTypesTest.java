@@ -64,12 +64,4 @@ class KeysOfAllTypesTest {
     console.line("RPUSH k" + (" " + "v".repeat(1_000)).repeat(100));
     assertEquals(110_000, Double.parseDouble(console.line("MEMORY USAGE k").substring(1)), 10_000);
   }
-
-  @Test
-  void sort_looksAtNoOtherKeys() {
-    assertEquals(
-        "-ERR BY option of SORT denied in Cluster mode.\r\n", console.line("SORT k BY w_*"));
-    assertEquals(
-        "-ERR GET option of SORT denied in Cluster mode.\r\n", console.line("SORT_RO k GET w_*"));
-  }
 }

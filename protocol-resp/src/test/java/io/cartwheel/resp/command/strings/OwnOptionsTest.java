@@ -152,10 +152,10 @@ class OwnOptionsTest {
   }
 
   @Test
-  void msetnx_overSlots_isRefused() {
-    assertEquals(
-        "-CROSSSLOT Keys in request don't hash to the same slot\r\n",
-        console.line("MSETNX a 1 b 2"));
+  void msetnx_setsAllKeysOrNone() {
+    assertEquals(":1\r\n", console.line("MSETNX a 1 b 2"));
+    assertEquals(":0\r\n", console.line("MSETNX c 1 b 3"));
+    assertEquals(":0\r\n", console.line("EXISTS c"));
     assertEquals(":1\r\n", console.line("MSETNX {a}1 x {a}2 y {a}1 z"));
     assertEquals("*2\r\n$1\r\nz\r\n$1\r\ny\r\n", console.line("MGET {a}1 {a}2"));
     assertEquals(":0\r\n", console.line("MSETNX {a}3 x {a}2 y"));

@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.AtomicStep;
+import io.cartwheel.resp.command.session.KeyVersion;
 import io.cartwheel.resp.command.update.CommandUpdate;
-import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.fake.Console;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,10 +141,7 @@ class CountersTest {
   }
 
   private static boolean hasChanged(Reading watched, Reading now) {
-    CommandUpdate exec =
-        new TransactionUpdate(List.of(new TransactionUpdate.Watched(0, watched)), List.of(), 1_000);
-    return exec.execute(WorkingSet.ofValues(List.of(now), 0, false))
-        instanceof UpdateResult.Aborted;
+    return !KeyVersion.of(watched).matches(now);
   }
 
   private void cut(String before, String left, String right) {
@@ -189,8 +185,7 @@ class CountersTest {
           new AtomicStep.Write(new int[] {keys.indexOf(key)}, (CommandUpdate) write.update()));
     }
     side.coordinator.write(
-        Coordinator.WriteRequest.readModifyWrite(
-            keys, new TransactionUpdate(List.of(), steps, 1_000), 0),
+        Coordinator.WriteRequest.readModifyWrite(keys, new TransactionUpdate(steps, 1_000), 0),
         result -> assertNull(result.failure()));
   }
 }

@@ -1,4 +1,4 @@
-package io.cartwheel.resp.command.stream;
+package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import java.util.ArrayList;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Several look-ups of which each may need the disk. */
-final class Together {
+public final class Together {
   private Together() {}
 
   /**
@@ -15,7 +15,7 @@ final class Together {
    *
    * @throws CacheMiss if any look-up does
    */
-  static <T, R> List<R> map(Collection<T> all, Function<T, R> lookUp) {
+  public static <T, R> List<R> map(Collection<T> all, Function<T, R> lookUp) {
     List<R> found = new ArrayList<>(all.size());
     CacheMiss missing = null;
     for (T one : all) {

@@ -1,0 +1,83 @@
+package io.cartwheel.resp.command.keys;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.KeyUpdate;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pattern after BY or GET of SORT. Its first {@code *} stands for an element, and the result
+ * names a string, or with {@code ->} a field of a hash. {@code #} is the element itself.
+ */
+final class KeyPattern {
+  static final KeyPattern ELEMENT = new KeyPattern(new byte[] {'#'});
+
+  private static final String ARROW = "->";
+
+  private final String pattern;
+  private final int star;
+
+  /** Where the key's name ends. */
+  private final int end;
+
+  KeyPattern(byte[] word) {
+    pattern = new String(word, ISO_8859_1);
+    star = pattern.indexOf('*');
+    int arrow = star < 0 ? -1 : pattern.indexOf(ARROW, star);
+    end = arrow >= 0 && arrow + ARROW.length() < pattern.length() ? arrow : pattern.length();
+  }
+
+  boolean namesKeys() {
+    return star >= 0;
+  }
+
+  /** The key for each element, in the database of the sorted key. */
+  private List<Key> keys(Step step, List<byte[]> elements) {
+    int database = step.key(0).key().database();
+    String before = pattern.substring(0, star);
+    String after = pattern.substring(star + 1, end);
+    return elements.stream()
+        .map(element -> before + new String(element, ISO_8859_1) + after)
+        .map(name -> new Key(database, name.getBytes(ISO_8859_1)))
+        .toList();
+  }
+
+  /**
+   * The value for each element; null where the key or field is missing, or of another type.
+   *
+   * @throws ReplyException if a string has siblings
+   */
+  List<byte @Nullable []> values(Step step, List<byte[]> elements) throws ReplyException {
+    if (!namesKeys()) {
+      return pattern.equals("#") ? elements : Collections.nCopies(elements.size(), null);
+    }
+    List<Draft> drafts = step.readUndeclared(keys(step, elements));
+    if (end < pattern.length()) {
+      byte[] field = pattern.substring(end + ARROW.length()).getBytes(ISO_8859_1);
+      return Together.map(drafts, key -> fieldOf(key, field));
+    }
+    for (Draft key : drafts) {
+      if (key.type() == Sibling.STRING && key.reading().isConflict()) {
+        throw new ReplyException(KeyUpdate.conflict(key.reading().live().size()));
+      }
+    }
+    return drafts.stream()
+        .map(key -> key.type() == Sibling.STRING ? key.reading().live().get(0).value() : null)
+        .toList();
+  }
+
+  private static byte @Nullable [] fieldOf(Draft key, byte[] name) {
+    Element field = key.type() == Sibling.HASH ? key.elements(ElementKind.FIELD).get(name) : null;
+    return field == null ? null : field.value();
+  }
+}

@@ -1,0 +1,30 @@
+package io.cartwheel.resp.command.transaction;
+
+import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Gathers the replies of a transaction's commands. */
+final class Replies {
+  private Replies() {}
+
+  /** Begins all tasks at once, in their order. {@code done} may run on any thread. */
+  static void gather(List<Plan.Task> tasks, Consumer<List<Reply>> done) {
+    Reply[] replies = new Reply[tasks.size()];
+    Fanout.run(
+        replies.length,
+        replies.length,
+        (i, end) ->
+            tasks
+                .get(i)
+                .begin()
+                .accept(
+                    reply -> {
+                      replies[i] = reply;
+                      end.run();
+                    }),
+        () -> done.accept(List.of(replies)));
+  }
+}

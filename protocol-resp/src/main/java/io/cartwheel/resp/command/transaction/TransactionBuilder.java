@@ -1,0 +1,188 @@
+package io.cartwheel.resp.command.transaction;
+
+import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.argument.OneSlot;
+import io.cartwheel.resp.command.plan.AtomicExecutor;
+import io.cartwheel.resp.command.plan.AtomicStep;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.NoLoopUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Collects the conditions and commands of EXEC or TXN as steps, and has the cluster execute them
+ * atomically. Steps on one slot travel to its coordinator as a {@link TransactionUpdate}. Otherwise
+ * this node locks the keys and executes the steps itself. On the connection's loop.
+ */
+final class TransactionBuilder extends AtomicExecutor {
+  private static final Reply ALONE_ONLY =
+      Reply.err(
+          "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
+
+  /** For short replies and versions; a message between nodes has room for twice as much. */
+  private static final int BESIDE_VALUES_BYTES = 512 << 10;
+
+  private final Call call;
+  private final Map<Key, Integer> indices = new LinkedHashMap<>();
+  private final List<AtomicStep> steps = new ArrayList<>();
+  private final List<Key> written = new ArrayList<>();
+
+  /** The index of each condition among the steps. */
+  private final List<Integer> conditions = new ArrayList<>(0);
+
+  private List<UpdateResult> results = List.of();
+  private boolean hasScript;
+  private boolean mayWrite;
+
+  /** The greatest W that a command asks for, and the greatest of those that ask for none. */
+  private int w;
+
+  private int keyspaceW;
+
+  /**
+   * @param call the EXEC or TXN
+   */
+  TransactionBuilder(Call call) {
+    this.call = call;
+  }
+
+  /** The steps after this one are executed only if the condition holds. It precedes all writes. */
+  void require(Key key, CommandUpdate condition) {
+    conditions.add(steps.size());
+    steps.add(new AtomicStep.Write(new int[] {indexOf(key)}, condition));
+  }
+
+  /**
+   * Adds the steps of a command.
+   *
+   * @return makes the command's reply after the commit, and does what the command asks of this node
+   *     or this connection
+   */
+  Plan.Task addCommand(Plan plan, List<Key> keys) {
+    if (plan instanceof Plan.Task task && keys.isEmpty()) {
+      return task;
+    }
+    if (plan instanceof Plan.Script script) {
+      hasScript = true;
+      // One without keys goes along with some key, so that the limits of the step hold for it too.
+      Supplier<UpdateResult> result =
+          !script.write().keys().isEmpty() && accepts(script.write())
+              ? write(script.write())
+              : addStep(new AtomicStep.Write(new int[1], script.write().update().inTransaction()));
+      return new Plan.Task(done -> script.ending().apply(result.get()).begin().accept(done));
+    }
+    Supplier<Reply> reply = add(plan);
+    return new Plan.Task(done -> done.accept(reply.get()));
+  }
+
+  /** Whether a command that has been added so far may change a key. */
+  boolean mayWrite() {
+    return mayWrite || hasScript;
+  }
+
+  /** After the commit: the first condition that was not met, counted from 1; else 0. */
+  int failedCondition() {
+    int last = results.size() - 1;
+    return last >= 0 && results.get(last) instanceof UpdateResult.Unmet
+        ? conditions.indexOf(last) + 1
+        : 0;
+  }
+
+  /**
+   * Executes the steps, and then runs one of the callbacks on the connection's loop.
+   *
+   * @param onCommitted also if a condition was not met
+   */
+  void commit(Runnable onCommitted, Consumer<Reply> onFailed) {
+    if (indices.isEmpty() && hasScript) {
+      indexOf(Key.EMPTY);
+    }
+    if (indices.isEmpty()) {
+      onCommitted.run();
+      return;
+    }
+    WriteLedger ledger = call.ledger();
+    send(
+        result -> {
+          ledger.note(written, result);
+          call.client().run(() -> onResult(Failures.orFailed(result), onCommitted, onFailed));
+        });
+  }
+
+  private void send(Consumer<Result<UpdateResult>> done) {
+    Coordinator cluster = call.services().coordinator();
+    List<Key> keys = List.copyOf(indices.keySet());
+    // A command's own W must not weaken what the keyspaces promise to the others.
+    int quorum = w == 0 ? 0 : Math.max(w, keyspaceW);
+    long maxBytes = OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+    CommandUpdate update =
+        NoLoopUpdate.of(new TransactionUpdate(steps, maxBytes), call.client().tracker());
+
+    if (!OneSlot.holds(keys) || update.usesUndeclaredKeys()) {
+      long maxResultBytes = Math.max(maxBytes, call.client().transaction().maxBytes());
+      Consumer<TransactionRun<UpdateResult>> body =
+          run -> {
+            update.onNamed(run.id());
+            new TransactionDriver(run, keys, steps, maxResultBytes).proceed();
+          };
+      cluster.transact(new TransactionRequest<>(keys, quorum, body), done);
+    } else if (hasScript && update.valueBytes() > maxBytes) {
+      // EVALSHA is short, but brings its script along.
+      done.accept(new Result<>(null, new Failure.TooLarge()));
+    } else {
+      update.send(cluster, keys, quorum, done);
+    }
+  }
+
+  private void onResult(UpdateResult result, Runnable onCommitted, Consumer<Reply> onFailed) {
+    if (result instanceof UpdateResult.Sequence all) {
+      results = all.results();
+      onCommitted.run();
+    } else {
+      onFailed.accept(result.reply());
+    }
+  }
+
+  @Override
+  protected int indexOf(Key key) {
+    return indices.computeIfAbsent(key, k -> indices.size());
+  }
+
+  @Override
+  protected Supplier<UpdateResult> addStep(AtomicStep step) {
+    int index = steps.size();
+    steps.add(step);
+    return () -> results.get(index);
+  }
+
+  @Override
+  protected boolean accepts(Plan.Write write) {
+    w = Math.max(w, write.w());
+    for (int k = 0; write.w() == 0 && k < write.keys().size(); k++) {
+      keyspaceW = Math.max(keyspaceW, call.keyspaceOf(write.keys().get(k)).w());
+    }
+    written.addAll(write.keys());
+    mayWrite |= !write.update().isQuery();
+    return true;
+  }
+
+  @Override
+  protected Reply unsupported() {
+    return ALONE_ONLY;
+  }
+}

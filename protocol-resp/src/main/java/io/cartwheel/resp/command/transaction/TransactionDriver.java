@@ -1,0 +1,74 @@
+package io.cartwheel.resp.command.transaction;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.AtomicStep;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Executes {@link AtomicStep}s in one run of a transaction across slots. A step that lacks a lock
+ * or a row is repeated once that has been fetched; the steps before it are not. The result is an
+ * {@link UpdateResult.Sequence}, which ends early at a condition that is not met.
+ *
+ * <p>On the thread that the run is on, one thread at a time.
+ */
+final class TransactionDriver {
+  private final TransactionRun<UpdateResult> run;
+  private final List<Key> keys;
+  private final List<AtomicStep> steps;
+  private final long maxResultBytes;
+  private final List<UpdateResult> results = new ArrayList<>();
+
+  private long resultBytes;
+
+  /**
+   * @param keys to which the steps' indices refer
+   * @param maxResultBytes of all results together: short commands can have long ones
+   */
+  TransactionDriver(
+      TransactionRun<UpdateResult> run,
+      List<Key> keys,
+      List<AtomicStep> steps,
+      long maxResultBytes) {
+    this.run = run;
+    this.keys = keys;
+    this.steps = steps;
+    this.maxResultBytes = maxResultBytes;
+  }
+
+  /** Executes the remaining steps, and commits or rolls back. */
+  void proceed() {
+    while (results.size() < steps.size()) {
+      AtomicStep step = steps.get(results.size());
+      CommandUpdate update = step.update();
+      Result<UpdateResult> executed =
+          run.tryExecute(Arrays.stream(step.indices()).mapToObj(keys::get).toList(), update);
+      if (executed == null) {
+        run.fetch(this::proceed);
+        return;
+      }
+      UpdateResult result = Failures.orFailed(executed);
+      if (result instanceof UpdateResult.Failed || result instanceof UpdateResult.Aborted) {
+        run.rollback(result);
+        return;
+      }
+      results.add(result);
+      resultBytes += update.results().sizeOf(result);
+      if (resultBytes > maxResultBytes) {
+        run.rollback(Failures.orFailed(new Result<>(null, new Failure.TooLarge())));
+        return;
+      }
+      if (result instanceof UpdateResult.Unmet) {
+        break;
+      }
+    }
+    run.commit(new UpdateResult.Sequence(results));
+  }
+}

@@ -1,0 +1,100 @@
+package io.cartwheel.resp.fake;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
+
+/**
+ * A transaction of an {@link InMemoryCoordinator}. A key that it has not declared must be fetched
+ * first, and a rollback restores the keys. It is not isolated: each command takes effect at once.
+ */
+final class InMemoryTransaction<R> implements TransactionRun<R> {
+  private final InMemoryCoordinator store;
+  private final RequestId id;
+  private final long nowMillis;
+  private final Consumer<Result<R>> done;
+  private final Set<Key> locked;
+  private final Set<Key> wanted = new HashSet<>();
+  private final Map<Key, Runnable> restorers = new HashMap<>();
+  private int owners = Result.NOT_WRITTEN;
+
+  /** Null unless the run has been aborted. */
+  private Failure failure;
+
+  InMemoryTransaction(
+      InMemoryCoordinator store, RequestId id, List<Key> declared, Consumer<Result<R>> done) {
+    this.store = store;
+    this.id = id;
+    this.nowMillis = store.nowMillis();
+    this.locked = new HashSet<>(declared);
+    this.done = done;
+  }
+
+  @Override
+  public RequestId id() {
+    return id;
+  }
+
+  @Override
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  @Override
+  public <T> Result<T> tryExecute(List<Key> keys, Update<T> update) {
+    if (keys.isEmpty() || Set.copyOf(keys).size() < keys.size()) {
+      throw new AssertionError("a command on the keys " + keys);
+    }
+    if (!locked.containsAll(keys)) {
+      expect(keys);
+      return null;
+    }
+    keys.forEach(key -> restorers.computeIfAbsent(key, store::restorerOf));
+    Result<T> result = store.runInTransaction(keys, update, nowMillis);
+    owners = Math.max(owners, result.owners());
+    failure = failure != null ? failure : result.failure();
+    return failure == null ? result : new Result<>(null, new Failure.Aborted());
+  }
+
+  @Override
+  public void fetch(Runnable ready) {
+    locked.addAll(wanted);
+    wanted.clear();
+    ForkJoinPool.commonPool().execute(ready);
+  }
+
+  @Override
+  public void expect(List<Key> keys) {
+    wanted.addAll(keys);
+  }
+
+  @Override
+  public boolean isAborted() {
+    return failure != null;
+  }
+
+  @Override
+  public void commit(R result) {
+    if (isAborted()) {
+      rollback(result);
+    } else {
+      done.accept(new Result<>(result, null, owners));
+    }
+  }
+
+  @Override
+  public void rollback(R result) {
+    restorers.values().forEach(Runnable::run);
+    done.accept(new Result<>(failure == null ? result : null, failure));
+  }
+}
