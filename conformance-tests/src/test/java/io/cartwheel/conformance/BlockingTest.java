@@ -44,6 +44,42 @@ class BlockingTest {
     }
   }
 
+  /** The first waiter's destination is a string, so it must pass its turn on. */
+  @Test
+  void movesAcrossSlots_areServedInOrderOfArrival(TestCluster cluster) throws IOException {
+    RawClient pusher = connect(cluster.node(2));
+    pusher.call("SET", "block:text", "v");
+    RawClient refused = blocked(cluster.node(1), "BRPOPLPUSH block:todo block:text 0");
+    List<RawClient> waiters = new ArrayList<>();
+    for (int node : new int[] {0, 0, 1, 2, 0}) {
+      waiters.add(blocked(cluster.node(node), "BLMOVE block:todo block:done LEFT RIGHT 0"));
+    }
+
+    pusher.call("RPUSH", "block:todo", "0", "1", "2", "3", "4");
+
+    assertTrue(refused.read().startsWith("-WRONGTYPE"));
+    for (int i = 0; i < waiters.size(); i++) {
+      assertEquals("" + i, RawClient.text(waiters.get(i).read()));
+    }
+    pusher.send("LRANGE", "block:done", "0", "-1");
+    assertEquals(List.of("0", "1", "2", "3", "4"), texts(pusher));
+  }
+
+  @Test
+  void consumerOfStreamsInSeveralSlots_isWokenByATransaction(TestCluster cluster)
+      throws IOException {
+    RawClient writer = connect(cluster.node(0));
+    writer.call("XGROUP", "CREATE", "block:x", "g", "$", "MKSTREAM");
+    writer.call("XGROUP", "CREATE", "block:y", "g", "$", "MKSTREAM");
+    // It gives up before it would try again by itself.
+    RawClient consumer =
+        blocked(cluster.node(1), "XREADGROUP GROUP g c BLOCK 4900 STREAMS block:x block:y > >");
+
+    writer.call("TXN SET block:sent 1 CALL 5 XADD block:y 1 f v".split(" "));
+
+    assertEquals("*1 *2 $7 block:y *1 *2 $3 1-0 *2 $1 f $1 v", RawClient.shown(consumer.read()));
+  }
+
   @Test
   void waitersOnSeveralKeys_areServedInOrderOfArrival_whicheverKeyIsFilled(TestCluster cluster)
       throws IOException {

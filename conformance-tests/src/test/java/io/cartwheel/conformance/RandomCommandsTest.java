@@ -63,8 +63,7 @@ class RandomCommandsTest {
     ExecutorService threads = Executors.newFixedThreadPool(ROUNDS_AT_ONCE);
     // Not the shared one: each KEYS would walk all that other tests have left there.
     try (TestCluster cluster = SharedCluster.start();
-        RealRedis redis =
-            RealRedis.start(directory, "--databases", "1", "--rdbcompression", "no")) {
+        RealRedis redis = RealRedis.start(directory, "--rdbcompression", "no")) {
       Callable<Void> rounds =
           () -> {
             while (failures.size() < MAX_FAILED_ROUNDS && !isEnough(begunNanos)) {
@@ -98,8 +97,19 @@ class RandomCommandsTest {
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     var lifetimes = random.split().ints(1, LIFETIMES).distinct().iterator();
+    String tag = "random:" + seed;
+    String prefix = random.nextInt(4) == 0 ? "{" + tag + "}" : tag + ":";
+    String home = Integer.toString(random.nextInt(2));
     Map<String, Supplier<String>> computed =
-        Map.of("tag", () -> "random:" + seed, "unique", () -> lifetimes.next().toString());
+        Map.of(
+            "tag",
+            () -> tag,
+            "prefix",
+            () -> prefix,
+            "home",
+            () -> home,
+            "unique",
+            () -> lifetimes.next().toString());
     String[] turns = grammar.draw("round", random, computed).split("/", -1);
     List<String> log = new ArrayList<>();
     try (TwinConnection one = new TwinConnection(redis.port(), anyPort(cluster, random));

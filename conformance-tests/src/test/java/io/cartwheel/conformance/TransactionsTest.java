@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +131,39 @@ class TransactionsTest {
     int goal = counted.get() + transactions;
     Await.until("transactions go on", 30_000, () -> counted.get() >= goal || !complaints.isEmpty());
     assertEquals(List.of(), List.copyOf(complaints));
+  }
+
+  /** With five nodes, the client's node does not have all keys itself. */
+  @Test
+  @Timeout(300)
+  void largeWorkAcrossSlots_isOneTransaction() throws Exception {
+    int elements = 30_000;
+    int keys = 10_000;
+    try (TestCluster cluster = TestCluster.start(5, SETTINGS);
+        RawClient client = new RawClient(cluster.node(0).port(), 4 * TIMEOUT_MILLIS)) {
+      FaultyCluster.awaitReachable(cluster, 5);
+      List<String> add = new ArrayList<>(List.of("SADD", "first"));
+      IntStream.range(0, elements).forEach(i -> add.add(Integer.toString(i)));
+      assertEquals(":" + elements, client.ask(add.toArray(String[]::new)));
+      assertEquals("+OK", client.ask("RENAME", "first", "second"));
+      assertEquals(":" + elements, client.ask("SINTERCARD", "2", "second", "second"));
+      assertEquals(":0", client.ask("SINTERCARD", "2", "first", "second"));
+
+      client.send("MULTI");
+      for (int i = 0; i < keys; i++) {
+        client.send("SET", "weight:" + i, Integer.toString(-i));
+        client.send("RPUSH", "ids", Integer.toString(i));
+      }
+      client.send("EXEC");
+      for (int i = 0; i <= 2 * keys; i++) {
+        client.read();
+      }
+      String replies = client.read();
+      assertTrue(
+          replies.endsWith("+OK\r\n:" + keys + "\r\n"), replies.lines().findFirst().orElseThrow());
+      assertEquals(
+          "*1 $5 -9999", client.ask("SORT ids BY weight:* GET weight:* LIMIT 0 1".split(" ")));
+    }
   }
 
   @Test

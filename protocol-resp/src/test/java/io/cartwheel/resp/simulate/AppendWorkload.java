@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions and scripts append a unique id to several lists of one slot, and transactions read
- * all the lists. Each id must be in all its lists once or in none, and in an order that real time
- * allows.
+ * Transactions and scripts append a unique id to several lists , and transactions read all the
+ * lists. Each id must be in all its lists once or in none, and in an order that real time allows.
  */
 final class AppendWorkload implements Workload {
-  private static final List<String> LISTS = List.of("{log}:a", "{log}:b", "{log}:c", "{log}:d");
+
   private static final String SCRIPT =
       "for _, key in ipairs(KEYS) do redis.call('RPUSH', key, ARGV[1]) end return 1";
 
   private final Simulation simulation;
+  private final List<String> keys;
   private final List<Append> appends = new ArrayList<>();
   private final List<Call> reads = new ArrayList<>();
 
@@ -31,13 +32,15 @@ final class AppendWorkload implements Workload {
 
   AppendWorkload(Simulation simulation) {
     this.simulation = simulation;
+    this.keys =
+        Stream.of("a", "b", "c", "d").map(name -> simulation.setup.key("log", name)).toList();
     simulation.clients.add(3, this::append);
     simulation.clients.add(1, this::read);
   }
 
   private void append(Connection connection, Runnable done) {
     int id = appends.size();
-    List<String> lists = simulation.some(simulation.random.nextInt(2, 4), LISTS);
+    List<String> lists = simulation.some(simulation.random.nextInt(2, 4), keys);
     List<Call> calls =
         simulation.random.nextBoolean()
             ? List.of(new Call("EVAL", SCRIPT, lists.size(), lists, id))
@@ -48,7 +51,7 @@ final class AppendWorkload implements Workload {
 
   private void read(Connection connection, Runnable done) {
     List<Call> calls =
-        Call.transaction(LISTS.stream().map(list -> new Call("LRANGE", list, 0, -1)).toList());
+        Call.transaction(keys.stream().map(list -> new Call("LRANGE", list, 0, -1)).toList());
     reads.add(Call.last(calls));
     connection.send(calls, done);
   }
@@ -77,9 +80,9 @@ final class AppendWorkload implements Workload {
   private void checkAtomicity(Call read) {
     Map<Integer, List<String>> found = new HashMap<>();
     List<List<Append>> lists = listsOf(read);
-    for (int i = 0; i < LISTS.size(); i++) {
+    for (int i = 0; i < keys.size(); i++) {
       for (Append append : lists.get(i)) {
-        found.computeIfAbsent(append.id, id -> new ArrayList<>()).add(LISTS.get(i));
+        found.computeIfAbsent(append.id, id -> new ArrayList<>()).add(keys.get(i));
       }
     }
     for (Append append : appends) {
@@ -99,12 +102,15 @@ final class AppendWorkload implements Workload {
     } else if (in.size() == append.lists.size()) {
       return null;
     } else if (append.call.precedes(read)) {
-      return simulation.excuses(read, Excuse.FALLBACKS) ? null : "an acknowledged id is missing";
+      return simulation.excuses(read, simulation.ofTransactions(Excuse.FALLBACKS))
+          ? null
+          : "an acknowledged id is missing";
     }
     boolean mayBePartial = append.call.isUnknown() || simulation.setup.losesContact();
     return in.isEmpty()
-            || (mayBePartial && simulation.excuses(read, Excuse.PARTIAL_RESULT))
-            || simulation.excuses(read, Excuse.FALLBACKS)
+            || (mayBePartial
+                && simulation.excuses(read, simulation.ofTransactions(Excuse.PARTIAL_RESULT)))
+            || simulation.excuses(read, simulation.ofTransactions(Excuse.FALLBACKS))
         ? null
         : "an append is visible in part";
   }
@@ -114,21 +120,22 @@ final class AppendWorkload implements Workload {
       Append earlier = list.get(i);
       for (Append later : list.subList(i + 1, list.size())) {
         if (later.call.precedes(earlier.call)
-            && !simulation.excuses(earlier.call, Excuse.FALLBACKS)) {
+            && !simulation.excuses(earlier.call, simulation.ofTransactions(Excuse.FALLBACKS))) {
           throw new AssertionError(later + " was acknowledged first, but is behind " + earlier);
         }
       }
     }
   }
 
-  /** One coordinator runs the appends one by one, so all lists show them in the same order. */
+  /** The appends run one by one, so all lists show them in the same order. */
   private void checkSameOrder(List<Append> one, List<Append> other) {
     List<Append> inOne = acknowledgedInBoth(one, other);
     List<Append> inOther = acknowledgedInBoth(other, one);
     for (int i = 0; i < inOne.size(); i++) {
       Append append = inOne.get(i);
       if (append != inOther.get(i)
-          && !simulation.excuses(append.call, Excuse.TWO_COORDINATORS, Excuse.FALLBACKS)) {
+          && !simulation.excuses(
+              append.call, simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))) {
         throw new AssertionError(
             "two lists disagree on the order of " + append + " and " + inOther.get(i));
       }

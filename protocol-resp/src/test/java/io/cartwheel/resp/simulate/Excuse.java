@@ -25,6 +25,10 @@ enum Excuse {
       "using/transactions-and-scripts.md",
       "A partial result is visible only if no node with the whole transaction answers."),
 
+  SEVERAL_FAULTS(
+      "using/transactions-and-scripts.md",
+      "Transactions are then not isolated: a committed one reaches all its keys, but perhaps late"
+          + " and in parts, and merges like any concurrent write."),
   POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
@@ -52,6 +56,7 @@ enum Excuse {
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
       case SIBLINGS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER -> setup.losesNodes();
+      case SEVERAL_FAULTS -> setup.hasSeveralFaults();
       case FALLBACKS -> setup.losesNodes() && setup.nodes() > Setup.N;
       case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);
     };

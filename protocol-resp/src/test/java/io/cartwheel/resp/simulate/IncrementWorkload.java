@@ -8,33 +8,36 @@ import java.util.List;
  * increments add up, so no fault excuses a wrong total or a transfer that counts twice.
  */
 final class IncrementWorkload implements Workload {
-  private static final String COUNTER = "{stock}:left";
-  private static final String HASH = "{stock}:sold";
+
   private static final String SCRIPT =
       "redis.call('DECR', KEYS[1]) return redis.call('HINCRBY', KEYS[2], 'count', 1)";
 
   private final Simulation simulation;
+  private final String counter;
+  private final String hash;
   private final List<Call> transfers = new ArrayList<>();
 
   IncrementWorkload(Simulation simulation) {
     this.simulation = simulation;
+    this.counter = simulation.setup.key("stock", "left");
+    this.hash = simulation.setup.key("stock", "sold");
     simulation.clients.add(2, this::transfer);
   }
 
   private void transfer(Connection connection, Runnable done) {
     List<Call> calls =
         simulation.random.nextBoolean()
-            ? List.of(new Call("EVAL", SCRIPT, 2, COUNTER, HASH))
+            ? List.of(new Call("EVAL", SCRIPT, 2, counter, hash))
             : Call.transaction(
-                List.of(new Call("DECR", COUNTER), new Call("HINCRBY", HASH, "count", 1)));
+                List.of(new Call("DECR", counter), new Call("HINCRBY", hash, "count", 1)));
     transfers.add(Call.last(calls));
     connection.send(calls, done);
   }
 
   @Override
   public void check() {
-    long sold = Long.parseLong(simulation.query("HGET", HASH, "count").texts().get(0));
-    Call left = simulation.query("GET", COUNTER);
+    long sold = Long.parseLong(simulation.query("HGET", hash, "count").texts().get(0));
+    Call left = simulation.query("GET", counter);
     if (!left.texts().equals(List.of(Long.toString(-sold)))) {
       throw new AssertionError(sold + " are sold, but " + left);
     }

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
  * worker may sleep while a job waits.
  */
 final class QueueWorkload implements Workload {
-  private static final String DONE = "{work}:done";
 
   /** Far less than the interval of the polling that makes up for a lost wake-up. */
   private static final long MAX_WAIT_MILLIS = 500;
@@ -20,6 +19,7 @@ final class QueueWorkload implements Workload {
   private final Simulation simulation;
   private final List<String> queues;
   private final boolean moves;
+  private final String destination;
 
   /** In seconds. Workers that time out come back for jobs, and so would hide a lost wake-up. */
   private final String timeout;
@@ -39,13 +39,14 @@ final class QueueWorkload implements Workload {
 
   /** Workers move jobs to another list with BLMOVE, which must not lose any. */
   static QueueWorkload moving(Simulation simulation) {
-    return new QueueWorkload(simulation, List.of("{work}:todo"), true);
+    return new QueueWorkload(simulation, List.of(simulation.setup.key("work", "todo")), true);
   }
 
   private QueueWorkload(Simulation simulation, List<String> queues, boolean moves) {
     this.simulation = simulation;
     this.queues = queues;
     this.moves = moves;
+    this.destination = simulation.setup.key("work", "done");
     this.timeout = simulation.any(List.of("0", "0", "0.15"));
     simulation.clients.add(2, this::produce);
     simulation.clients.addWorkers(simulation.random.nextInt(1, 5), this::work);
@@ -64,7 +65,7 @@ final class QueueWorkload implements Workload {
   private void work(Connection connection, Runnable done) {
     Call pop =
         moves
-            ? new Call("BLMOVE", queues, DONE, "LEFT", "RIGHT", timeout)
+            ? new Call("BLMOVE", queues, destination, "LEFT", "RIGHT", timeout)
             : new Call("BLPOP", queues, timeout);
     connection.send(
         pop,
@@ -109,7 +110,7 @@ final class QueueWorkload implements Workload {
           "with " + popsInDoubt + " pops in doubt, no worker got " + undelivered);
     }
     if (moves) {
-      List<String> moved = simulation.query("LRANGE", DONE, 0, -1).texts();
+      List<String> moved = simulation.query("LRANGE", destination, 0, -1).texts();
       jobs.forEach(job -> checkMoved(job, Collections.frequency(moved, Integer.toString(job.id))));
     }
   }
@@ -121,8 +122,9 @@ final class QueueWorkload implements Workload {
     if (job.push.isRefused()) {
       throw new AssertionError("a refused push has taken effect: " + job);
     }
+    Excuse[] twice = {Excuse.POPPED_TWICE, Excuse.FALLBACKS};
     if (job.deliveries.size() > 1
-        && !simulation.excuses(job.push, Excuse.POPPED_TWICE, Excuse.FALLBACKS)) {
+        && !simulation.excuses(job.push, moves ? simulation.ofTransactions(twice) : twice)) {
       throw new AssertionError("delivered twice: " + job);
     }
     long waitedMillis =
@@ -139,8 +141,10 @@ final class QueueWorkload implements Workload {
     int most = job.push.isRefused() ? 0 : Math.max(job.deliveries.size(), 1);
     boolean mayBeRepeated = most > 0 && copies <= most + popsInDoubt;
     if (copies < least
-        || (copies > most && !(mayBeRepeated && simulation.excuses(job.push, Excuse.IN_DOUBT)))) {
-      throw new AssertionError(DONE + " has " + copies + " copies of " + job);
+        || (copies > most
+            && !(mayBeRepeated
+                && simulation.excuses(job.push, simulation.ofTransactions(Excuse.IN_DOUBT))))) {
+      throw new AssertionError(destination + " has " + copies + " copies of " + job);
     }
   }
 }

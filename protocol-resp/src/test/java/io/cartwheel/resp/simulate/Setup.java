@@ -10,14 +10,16 @@ import java.util.stream.Stream;
  * What a seed has chosen for a run.
  *
  * @param loops the number of event loops in each node
+ * @param isAcrossSlots whether the keys of a workload's transactions lack a hash tag
  */
-record Setup(long seed, int nodes, int loops, Set<Fault> faults) {
+record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcrossSlots) {
   /** The replication factor. R and W are 2. */
   static final int N = 3;
 
   /**
    * A quarter of the seeds has no faults, and a quarter only kills one of three nodes at a time,
-   * because the guarantees are strongest there. The others combine up to four faults.
+   * because the guarantees are strongest there. An eighth only kills or only pauses, on either size
+   * of cluster. The others combine up to four faults. Half of each kind have hash tags.
    */
   static Setup of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
@@ -26,11 +28,24 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults) {
     if (seed % 4 == 1) {
       nodes = N;
       faults.add(Fault.KILL);
+    } else if (seed % 8 == 2) {
+      faults.add(random.nextInt(3) == 0 ? Fault.KILL : Fault.PAUSE);
     } else if (seed % 4 != 0) {
       List<Fault> all = List.of(Fault.values());
       random.ints(random.nextInt(1, 5), 0, all.size()).mapToObj(all::get).forEach(faults::add);
     }
-    return new Setup(seed, nodes, random.nextInt(1, 3), faults);
+    return new Setup(seed, nodes, random.nextInt(1, 3), faults, Long.bitCount(seed) % 2 == 1);
+  }
+
+  /** One of the keys that a workload's transactions use together. */
+  String key(String group, String name) {
+    return (isAcrossSlots ? group : "{" + group + "}") + ":" + name;
+  }
+
+  /** Whether links between running nodes can fail, or two nodes at once. */
+  boolean hasSeveralFaults() {
+    return hasAny(Fault.LOST, Fault.LATE, Fault.CUT, Fault.ONE_WAY, Fault.KILL_MANY)
+        || (hasAny(Fault.KILL) && hasAny(Fault.PAUSE));
   }
 
   boolean hasAny(Fault... some) {

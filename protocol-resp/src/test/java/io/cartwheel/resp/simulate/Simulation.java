@@ -31,6 +31,8 @@ final class Simulation {
           Map.of(
               "append",
               AppendWorkload::new,
+              "serial",
+              SerialWorkload::new,
               "transfer",
               TransferWorkload::new,
               "increment",
@@ -199,6 +201,11 @@ final class Simulation {
       }
     }
     return false;
+  }
+
+  /** The excuses for transactions within a slot, or the only one for those across slots. */
+  Excuse[] ofTransactions(Excuse... withinASlot) {
+    return setup.isAcrossSlots() ? new Excuse[] {Excuse.SEVERAL_FAULTS} : withinASlot;
   }
 
   /** The oracle for all commands: only faults cause errors, and only the documented ones. */

@@ -43,8 +43,9 @@ final class TransferWorkload implements Workload {
 
     boolean hasSiblings;
 
-    Bank(int number) {
-      accounts = Stream.of("a", "b", "c", "d").map(name -> "{bank" + number + "}:" + name).toList();
+    Bank(Setup setup, int number) {
+      accounts =
+          Stream.of("a", "b", "c", "d").map(name -> setup.key("bank" + number, name)).toList();
     }
 
     boolean hasTransferInDoubt() {
@@ -61,7 +62,7 @@ final class TransferWorkload implements Workload {
 
   private Bank bank() {
     if (banks.isEmpty() || banks.get(banks.size() - 1).hasSiblings) {
-      banks.add(new Bank(banks.size()));
+      banks.add(new Bank(simulation.setup, banks.size()));
     }
     return banks.get(banks.size() - 1);
   }
@@ -130,7 +131,8 @@ final class TransferWorkload implements Workload {
       String version = accounts.get(i) + " = " + old.get(i);
       Call rival = bank.overwrittenBy.put(version, transfer);
       if (rival != null
-          && !simulation.excuses(transfer, Excuse.TWO_COORDINATORS, Excuse.FALLBACKS)) {
+          && !simulation.excuses(
+              transfer, simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))) {
         throw new AssertionError(version + " is overwritten by " + rival + " and by " + transfer);
       }
     }
@@ -154,16 +156,19 @@ final class TransferWorkload implements Workload {
       boolean hasSiblings =
           bank.hasSiblings || last.items().stream().anyMatch(TransferWorkload::isConflict);
       if (hasSiblings
-          && !simulation.excuses(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS)
-          && !(bank.hasTransferInDoubt() && simulation.excuses(Excuse.IN_DOUBT))) {
+          && !simulation.excuses(
+              simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))
+          && !(bank.hasTransferInDoubt()
+              && simulation.excuses(simulation.ofTransactions(Excuse.IN_DOUBT)))) {
         throw new AssertionError("siblings without a cause: " + last);
       }
       boolean mayBePartial = bank.hasTransferInDoubt() || simulation.setup.losesContact();
       for (Call audit : bank.audits) {
         if (audit.isAcknowledged()
             && isUnbalanced(audit)
-            && !(mayBePartial && simulation.excuses(audit, Excuse.PARTIAL_RESULT))
-            && !simulation.excuses(audit, Excuse.FALLBACKS)) {
+            && !(mayBePartial
+                && simulation.excuses(audit, simulation.ofTransactions(Excuse.PARTIAL_RESULT)))
+            && !simulation.excuses(audit, simulation.ofTransactions(Excuse.FALLBACKS))) {
           throw new AssertionError("a transaction sees a wrong total: " + audit);
         }
       }
