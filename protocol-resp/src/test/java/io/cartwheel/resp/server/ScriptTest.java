@@ -57,7 +57,6 @@ class ScriptTest {
         "local t = {} t[1] = t return t",
         "local s = ('x'):rep(1e4) while true do redis.pcall('publish', 'c', s) end",
         "while true do redis.pcall('incr', KEYS[1]) end",
-        "redis.pcall('get', 'other slot')",
         "redis.pcall('keys', '*')",
         "for i = 1, 2000 do redis.pcall('get', '{k}' .. i) end"
       })
@@ -221,7 +220,7 @@ return f(198)
 
   @Test
   void watchedKey_isChangedOnlyByAScriptThatCounts() throws IOException {
-    for (String end : List.of("redis.call('get', 'other slot')", "error('ordinary')")) {
+    for (String end : List.of("while true do end", "error('ordinary')")) {
       client.ask("WATCH", "k");
       eval("redis.call('hincrby', KEYS[1], 'f', 1) redis.call('get', '{k}undeclared') " + end);
       client.ask("MULTI");

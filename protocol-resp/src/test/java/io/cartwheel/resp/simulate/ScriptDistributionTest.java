@@ -32,7 +32,8 @@ class ScriptDistributionTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     for (int i = 0; i < 3; i++) {
-      nodes.add(new SimulatedNode(i, new Setup(1, 3, 1, Set.of(), false), time, network, directory));
+      nodes.add(
+          new SimulatedNode(i, new Setup(1, 3, 1, Set.of(), false), time, network, directory));
     }
     nodes.forEach(SimulatedNode::start);
     assertTrue(time.runUntil(() -> nodes.stream().allMatch(SimulatedNode::reachesAll), 10_000));

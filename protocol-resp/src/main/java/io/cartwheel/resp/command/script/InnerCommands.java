@@ -30,9 +30,6 @@ final class InnerCommands {
   /** A script's SELECT holds until it ends, and not for its client. */
   private int database;
 
-  /** Of all its keys; -1 while it has none. */
-  private int slot;
-
   InnerCommands(
       CommandTable table, ScriptCall script, ScriptKeys keys, Scout scout, Effects effects) {
     this.table = table;
@@ -41,7 +38,6 @@ final class InnerCommands {
     this.scout = scout;
     this.effects = effects;
     this.database = script.caller().database();
-    this.slot = keys.all().isEmpty() ? -1 : keys.all().iterator().next().slot();
   }
 
   boolean knows(byte[][] argv) {
@@ -108,11 +104,6 @@ final class InnerCommands {
   private Reply onKeys(CommandSpec spec, Call call) {
     boolean hasAll = true;
     for (Key key : call.keys()) {
-      slot = slot < 0 ? key.slot() : slot;
-      if (key.slot() != slot) {
-        throw new Halt(
-            "ERR Script attempted to access keys that do not hash to the same slot; nothing was written");
-      }
       if (!keys.all().contains(key)) {
         scout.onUndeclared(key);
         hasAll = false;
