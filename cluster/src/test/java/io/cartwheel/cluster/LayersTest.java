@@ -93,6 +93,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
         .definedBy("io.cartwheel.cluster.reap..")
+        .layer("inspect")
+        .definedBy("io.cartwheel.cluster.inspect..")
         .layer("bus")
         .definedBy("io.cartwheel.cluster.bus..")
         .layer("system")
@@ -107,16 +109,19 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("inspect")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("bus")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("system")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "node")
+        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "inspect", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "bus", "system", "node")
+        .mayOnlyBeAccessedByLayers(
+            "handoff", "antientropy", "reap", "bus", "system", "inspect", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
@@ -129,6 +134,7 @@ class LayersTest {
             "reap",
             "bus",
             "system",
+            "inspect",
             "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
@@ -143,6 +149,7 @@ class LayersTest {
             "reap",
             "bus",
             "system",
+            "inspect",
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(

@@ -29,6 +29,7 @@ public sealed interface Message
         Message.Count,
         Message.RandomKey,
         Message.Checkpoint,
+        Message.Inspect,
         Message.Notify,
         Message.SystemPull,
         Message.SystemPush,
@@ -512,6 +513,12 @@ public sealed interface Message
    * @param lastMillis since 1970, by its own clock
    */
   record CheckpointTold(long id, long lastMillis) implements Reply {}
+
+  /** An operator's question, in the encoding of the package {@code inspect}. It changes nothing. */
+  record Inspect(long id, byte[] question) implements Message {}
+
+  /** The answer, in the same package's encoding. */
+  record Inspected(long id, byte[] answer) implements Reply {}
 
   /** The request was not executed: the receiver knows a later entry of the partition. */
   record StaleEpoch(long id, int partition, PartitionTable.Entry entry) implements Reply {}

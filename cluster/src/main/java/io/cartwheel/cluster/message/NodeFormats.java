@@ -188,6 +188,16 @@ final class NodeFormats {
                       new ClusterIdentity(in.readLong(), in.readLong()),
                       in.readBoolean() ? RingCodec.readName(in) : null)),
           new Format<>(
+              90,
+              Message.Inspect.class,
+              (out, m) -> out.writeLong(m.id()).writeBytes(m.question()),
+              in -> new Message.Inspect(in.readLong(), in.readBytes())),
+          new Format<>(
+              91,
+              Message.Inspected.class,
+              (out, m) -> out.writeLong(m.id()).writeBytes(m.answer()),
+              in -> new Message.Inspected(in.readLong(), in.readBytes())),
+          new Format<>(
               60,
               Checkpoint.class,
               (out, m) -> out.writeLong(m.id()).writeBoolean(m.begin()),

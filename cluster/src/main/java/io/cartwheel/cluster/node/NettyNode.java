@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
@@ -156,6 +157,11 @@ public final class NettyNode implements AutoCloseable {
   /** Sets who knows how many requests of clients this node answers per second. */
   public void measure(LongSupplier requestsPerSecond) {
     node.measure(requestsPerSecond);
+  }
+
+  /** As {@link Node#inspector}. */
+  public Inspector inspector() {
+    return node.inspector();
   }
 
   /** The ring as this node sees it. */

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.membership.HeldForOthers;
 import io.cartwheel.cluster.membership.MemberRing;
@@ -95,6 +96,7 @@ public final class Node {
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
   private final SystemReplica system;
+  private final Inspector inspector;
   private final NodeBus notices;
   private final ServingCoordinator coordinator;
   private final Member self;
@@ -190,6 +192,9 @@ public final class Node {
     List<ExpiryShard> expiries = assembly.expiries(notices, coordinators);
     List<RepairShard> exchanges = assembly.exchanges(ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, freshness, membership, common);
+    this.inspector =
+        new Inspector(all, replica, settings.partitions(), settings.timeouts().request());
+    metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
     this.ring =
         new NodeRing(
             settings.clusterName(),
@@ -203,6 +208,7 @@ public final class Node {
                 settings.keyspaces().greatestN()),
             handoff,
             antiEntropy,
+            inspector,
             reclaimer::compact);
     this.checkpoints = new Checkpoints(all.get(0), settings.timeouts().request());
     this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
@@ -222,6 +228,7 @@ public final class Node {
               exchanges.get(i),
               replica.liveKeys(i),
               notices.part(i),
+              inspector,
               checkpoints.part()));
     }
     // The first shard gets the messages that name no partition.
@@ -396,6 +403,11 @@ public final class Node {
   /** The copies of what this node and others store. */
   public Checkpoints checkpoints() {
     return checkpoints;
+  }
+
+  /** What operators ask of the cluster; safe for all threads. */
+  public Inspector inspector() {
+    return inspector;
   }
 
   /** Sets who knows how many requests of clients this node answers per second. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** All metrics of a node. */
 public final class NodeMetrics {
   static final String NOT_CURRENT = "ring.partitions.not-current";
+  static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
   static final String CLOCKS_WRONG = "clock.wrong.members";
 
@@ -26,6 +27,10 @@ public final class NodeMetrics {
               NOT_CURRENT,
               "partitions of this node that may have missed a write and wait to be"
                   + " compared with their other owners"),
+          gauge(
+              CONFLICTS,
+              "keys with siblings of which this node is the first reachable owner; the sum over all nodes"
+                  + " is the cluster's"),
           gauge(
                   CLOCK_AHEAD,
                   "how far this machine's clock is ahead of the time by which keys expire")

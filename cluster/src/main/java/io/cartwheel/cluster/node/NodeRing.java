@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -24,6 +25,7 @@ final class NodeRing implements RingView {
   private final RingAdmin admin;
   private final HintsView hints;
   private final RepairView repair;
+  private final ConflictsView conflicts;
   private final Runnable compact;
 
   NodeRing(
@@ -33,6 +35,7 @@ final class NodeRing implements RingView {
       RingAdmin admin,
       HintsView hints,
       RepairView repair,
+      ConflictsView conflicts,
       Runnable compact) {
     this.clusterName = clusterName;
     this.ring = ring;
@@ -40,6 +43,7 @@ final class NodeRing implements RingView {
     this.admin = admin;
     this.hints = hints;
     this.repair = repair;
+    this.conflicts = conflicts;
     this.compact = compact;
   }
 
@@ -118,6 +122,11 @@ final class NodeRing implements RingView {
   @Override
   public RepairView repair() {
     return repair;
+  }
+
+  @Override
+  public ConflictsView conflicts() {
+    return conflicts;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -76,6 +77,9 @@ public interface RingView {
 
   /** How far this node's rows match those of its peers. */
   RepairView repair();
+
+  /** The keys that have siblings. */
+  ConflictsView conflicts();
 
   /** Begins a compaction of this node's storage, and returns at once. */
   void compact();

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.replica.conflicts.ConflictIndex;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.count.LiveKeys;
 import io.cartwheel.cluster.replica.elements.ElementPorts;
@@ -60,6 +61,7 @@ public final class ReplicaService {
       RowRanges ranges,
       ElementShard elements,
       ExpiryIndex expiries,
+      ConflictIndex conflicts,
       VersionReader versions,
       TransactionRows transactions) {}
 
@@ -135,6 +137,9 @@ public final class ReplicaService {
       rows.listen(versions);
       TransactionRows transactions = new TransactionRows(rows, hints);
       rows.maintain(transactions);
+      ConflictIndex conflicts =
+          new ConflictIndex(shard, settings.partitions(), survey, disk, limits.conflictBytes());
+      rows.listen(conflicts);
       shards.add(
           new ShardRows(
               loop,
@@ -151,6 +156,7 @@ public final class ReplicaService {
               new RowRanges(rows, disk, loop),
               elements,
               new ExpiryIndex(shard, settings.partitions(), disk, rows, survey),
+              conflicts,
               versions,
               transactions));
     }
@@ -164,7 +170,13 @@ public final class ReplicaService {
     syncer.start();
     for (ShardRows shard : shards) {
       List<RowSurvey.Surveyor> surveyors =
-          List.of(shard.counts, shard.ids, shard.shortRows, shard.trees, shard.expiries);
+          List.of(
+              shard.counts,
+              shard.ids,
+              shard.shortRows,
+              shard.trees,
+              shard.expiries,
+              shard.conflicts);
       shard.loop.execute(() -> shard.survey.start(surveyors));
     }
   }
@@ -240,6 +252,11 @@ public final class ReplicaService {
   /** The keys of a shard that expire, by time. */
   public ExpiryIndex expiries(int shard) {
     return shards.get(shard).expiries;
+  }
+
+  /** The keys of a shard that have siblings. */
+  public ConflictIndex conflicts(int shard) {
+    return shards.get(shard).conflicts;
   }
 
   /** Reads the versions of many rows of a shard, for one user. */

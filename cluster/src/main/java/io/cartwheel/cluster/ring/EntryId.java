@@ -25,7 +25,12 @@ public abstract class EntryId implements Comparable<EntryId> {
 
   /** Comes before all entries of a partition, and names none. */
   public static EntryId before(int partition, int partitions) {
-    return new EntryId(0, new byte[0], Position.firstOf(partition, partitions)) {
+    return before(Position.firstOf(partition, partitions));
+  }
+
+  /** Comes after no entry at a position, and names none. */
+  public static EntryId before(long position) {
+    return new EntryId(0, new byte[0], position) {
       @Override
       public byte[] element() {
         return key();

@@ -2,8 +2,11 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -37,6 +40,9 @@ public final class FixedRing implements RingView {
   public final Map<NodeName, byte[]> applicationStates = new ConcurrentHashMap<>();
 
   public int compactions;
+  public volatile ConflictsView conflicts =
+      (database, cursor, limit, done) ->
+          done.accept(new Result<>(new ConflictPage(List.of(), ConflictPage.END), null));
   public final FixedHints hints = new FixedHints();
   public final FixedRepair repair = new FixedRepair();
   public final FixedAdmin admin =
@@ -177,6 +183,11 @@ public final class FixedRing implements RingView {
   @Override
   public HintsView hints() {
     return hints;
+  }
+
+  @Override
+  public ConflictsView conflicts() {
+    return conflicts;
   }
 
   @Override

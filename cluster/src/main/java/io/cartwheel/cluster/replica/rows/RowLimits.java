@@ -27,6 +27,9 @@ public record RowLimits(
   /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
   private static final int IDS_SHARE = 8;
 
+  /** Conflicts are counted even where the cache is turned off. */
+  private static final int MIN_CONFLICT_BYTES = 256 << 10;
+
   /** Without a bound on elements. */
   public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
     this(waiting, cacheBytes, 0, merges, loaded, ByteBudget.unlimited());
@@ -40,6 +43,11 @@ public record RowLimits(
   /** How many bytes the indexes of collections may keep besides. */
   public long indexBytes() {
     return cacheBytes / 2;
+  }
+
+  /** How many bytes the index of keys with siblings may keep besides. */
+  public long conflictBytes() {
+    return Math.max(MIN_CONFLICT_BYTES, cacheBytes / 8);
   }
 
   /** How many of the bytes are for {@link StoredIds}. */

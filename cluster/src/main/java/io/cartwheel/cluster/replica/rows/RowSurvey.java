@@ -69,7 +69,7 @@ public final class RowSurvey {
   }
 
   /** Shows one partition, and then runs {@code then}; never if the disk breaks. */
-  void show(int partition, List<? extends Surveyor> surveyors, Runnable then) {
+  public void show(int partition, List<? extends Surveyor> surveyors, Runnable then) {
     rows.atBoundary(
         () -> {
           List<Summary> summaries = new ArrayList<>(surveyors.size());

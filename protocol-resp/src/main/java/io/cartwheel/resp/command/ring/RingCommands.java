@@ -35,7 +35,8 @@ public final class RingCommands {
                 "NODES | PARTITIONS | WHERE key | JOIN node | LEAVE node | REMOVE node"
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
-                    + " | EXPLAIN key [field] | SYNC | REPAIR [node] | COMPACT | HELP")
+                    + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
+                    + " | SYNC | REPAIR [node] | COMPACT | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -52,6 +53,7 @@ public final class RingCommands {
                             "Shows where a key lives and how it is kept.",
                             local(RingCommands::where)),
                     ExplainCommand.spec(),
+                    ConflictsCommand.spec(),
                     change("join", 3)
                         .arguments("node")
                         .build(
@@ -127,6 +129,9 @@ public final class RingCommands {
                                     + " the settings of its keyspace.",
                                 "EXPLAIN <key> [<field>]",
                                 "Show the concurrent versions of a key, or of a field or member.",
+                                "CONFLICTS [<cursor> [COUNT <count>]]",
+                                "Return a cursor and some keys of this database that have siblings, as"
+                                    + " SCAN does.",
                                 "JOIN <node>",
                                 "Plan to make a waiting node a member; its name, or an address.",
                                 "LEAVE <node>",

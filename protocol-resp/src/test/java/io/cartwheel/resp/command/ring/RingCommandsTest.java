@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.antientropy.PeerSync;
 import io.cartwheel.cluster.handoff.HintsView;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.fake.Console;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -213,6 +217,34 @@ class RingCommandsTest {
     assertEquals("+OK\r\n", console.line("RING COMPACT"));
     assertTrue(console.line("RING COMPACT b").startsWith("-ERR wrong number of arguments"));
     assertEquals(1, console.ring.compactions);
+  }
+
+  @Test
+  void conflicts_pageThroughTheSelectedDatabase_asScanDoes() {
+    List<String> asked = new ArrayList<>();
+    console.ring.conflicts =
+        (database, cursor, limit, done) -> {
+          asked.add(database + " " + cursor + " " + limit);
+          Key key = new Key(database, new byte[] {'k'});
+          done.accept(
+              new Result<>(
+                  new ConflictPage(List.of(key), cursor == 0 ? 77 : ConflictPage.END), null));
+        };
+    assertEquals("*2\r\n$2\r\n77\r\n*1\r\n$1\r\nk\r\n", console.line("RING CONFLICTS"));
+    console.database = 3;
+    assertEquals(
+        "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nk\r\n", console.line("RING CONFLICTS 77 count 5000"));
+    assertEquals(List.of("0 0 100", "3 77 1000"), asked);
+  }
+
+  @Test
+  void conflicts_refuseWrongArguments() {
+    for (String cursor : List.of("x", "-1", "9007199254740992")) {
+      assertEquals("-ERR invalid cursor\r\n", console.line("RING CONFLICTS " + cursor));
+    }
+    for (String rest : List.of("COUNT", "COUNT 0", "MATCH 1", "COUNT 1 1")) {
+      assertEquals("-ERR syntax error\r\n", console.line("RING CONFLICTS 0 " + rest));
+    }
   }
 
   @Test

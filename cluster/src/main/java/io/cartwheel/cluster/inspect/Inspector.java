@@ -1,0 +1,177 @@
+package io.cartwheel.cluster.inspect;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.conflicts.ConflictIndex;
+import io.cartwheel.cluster.replica.hints.HintTable;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.MalformedException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks into the cluster for an operator, and answers the same questions of the peers. Safe for use
+ * by all threads; results come on a loop of the node.
+ */
+public final class Inspector implements ConflictsView, ShardService {
+  private static final Logger log = LoggerFactory.getLogger(Inspector.class);
+
+  /** Somebody is watching: a slower node is shown as silent. */
+  private static final int PATIENCE_MILLIS = 2_000;
+
+  /** As with other requests, a reachable node that is only busy gets this many timeouts. */
+  private static final int BUSY_TIMEOUTS = 12;
+
+  private final List<Shard> shards;
+
+  /** The shard that gets the messages which name no partition. */
+  private final Shard home;
+
+  private final ReplicaService replica;
+  private final List<ConflictIndex> indexes;
+  private final int partitions;
+  private final int requestTimeoutMillis;
+  private volatile Reporter reporter = (name, reply) -> {};
+
+  /** Writes this node's reports, whose names and contents are the caller's business. */
+  public interface Reporter {
+    /**
+     * Called on a loop, so it must not block.
+     *
+     * @param reply may be called once, on any thread, with up to 256 KB
+     */
+    void report(String name, Consumer<byte[]> reply);
+  }
+
+  public Inspector(
+      List<Shard> shards, ReplicaService replica, int partitions, int requestTimeoutMillis) {
+    this.shards = shards;
+    this.home = shards.get(0);
+    this.replica = replica;
+    this.indexes = shards.stream().map(shard -> replica.conflicts(shard.index())).toList();
+    this.partitions = partitions;
+    this.requestTimeoutMillis = requestTimeoutMillis;
+  }
+
+  @Override
+  public void list(int database, long cursor, int limit, Consumer<Result<ConflictPage>> done) {
+    BitSet all = new BitSet();
+    all.set(0, partitions);
+    ConflictIndex.Query query =
+        new ConflictIndex.Query(all, database, cursor, Math.min(limit, MAX_LIMIT));
+    long timeoutMillis = (long) BUSY_TIMEOUTS * requestTimeoutMillis;
+    home.loop()
+        .execute(
+            () -> {
+              if (home.ring().table() == null) {
+                done.accept(new Result<>(null, new Failure.NotReady("the ring has not formed")));
+              } else {
+                new ConflictListing(home, query, timeoutMillis, done).start();
+              }
+            });
+  }
+
+  /** The keys with siblings of which this node is the first reachable owner. */
+  public long conflictCount() {
+    Ring ring = home.ring();
+    Ownership ownership = ring.ownership();
+    if (ownership == null) {
+      return 0;
+    }
+    IntPredicate headed = p -> ownership.of(p).head(ring::isReachable).equals(ring.self());
+    return indexes.stream().mapToLong(index -> index.count(headed)).sum();
+  }
+
+  /** What each member that answers holds of a key. Only once the ring has formed. */
+  public void copiesOf(Key key, Consumer<SortedMap<NodeName, KeyCopy>> done) {
+    home.loop().execute(() -> KeyInspection.ask(home, key, PATIENCE_MILLIS, done));
+  }
+
+  /** How many hints this node holds for each other one. It does not look at the hints. */
+  public void hintCounts(Consumer<SortedMap<NodeName, Long>> done) {
+    countHints(0, new TreeMap<>(), done);
+  }
+
+  private void countHints(
+      int shard, SortedMap<NodeName, Long> counts, Consumer<SortedMap<NodeName, Long>> done) {
+    if (shard == shards.size()) {
+      done.accept(counts);
+      return;
+    }
+    HintTable hints = replica.hints(shard).table();
+    shards
+        .get(shard)
+        .loop()
+        .execute(
+            () -> {
+              hints.targets().forEach(to -> counts.merge(to, (long) hints.count(to), Long::sum));
+              countHints(shard + 1, counts, done);
+            });
+  }
+
+  /** From now on this node gives reports. */
+  public void serve(Reporter own) {
+    reporter = own;
+  }
+
+  /** Collects a report from each node that answers, this one among them. */
+  public void reports(String name, Consumer<SortedMap<NodeName, byte[]>> done) {
+    LongFunction<Message> question = Topic.REPORT.question(out -> out.writeString(name));
+    SortedSet<NodeName> nodes = new TreeSet<>(home.ring().reachable());
+    nodes.add(home.self());
+    home.loop()
+        .execute(
+            () ->
+                FanOut.ofTopic(home, in -> in.readRaw(in.remaining()), done)
+                    .ask(nodes, node -> question, PATIENCE_MILLIS));
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (!(message instanceof Message.Inspect asked)) {
+      return false;
+    }
+    Consumer<byte[]> reply =
+        answer ->
+            home.loop().execute(() -> home.send(from, new Message.Inspected(asked.id(), answer)));
+    try {
+      answer(new ByteReader(asked.question()), reply);
+    } catch (MalformedException e) {
+      log.warn("{} asked for an inspection with {}", from, e.getMessage());
+    }
+    return true;
+  }
+
+  /** Ignores a topic that only a later release knows. */
+  private void answer(ByteReader question, Consumer<byte[]> reply) {
+    int topic = question.readByte();
+    if (topic == Topic.CONFLICTS.code) {
+      ConflictListing.answer(home, indexes, question, reply);
+    } else if (topic == Topic.KEY.code) {
+      Key key = KeyInspection.readQuestion(question);
+      int shard = Share.shardOf(key.partition(partitions), shards.size());
+      shards.get(shard).loop().execute(() -> KeyInspection.answer(replica, shard, key, reply));
+    } else if (topic == Topic.REPORT.code) {
+      reporter.report(question.readString(), reply);
+    }
+  }
+}

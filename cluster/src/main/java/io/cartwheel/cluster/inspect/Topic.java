@@ -1,0 +1,31 @@
+package io.cartwheel.cluster.inspect;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** What a {@link Message.Inspect} asks about. */
+enum Topic {
+  /** A page of the keys that have siblings. */
+  CONFLICTS(1),
+  /** What the node holds of one key. */
+  KEY(2),
+  /** A report that the process around the node writes. */
+  REPORT(3);
+
+  /** The first byte of the question. */
+  final int code;
+
+  Topic(int code) {
+    this.code = code;
+  }
+
+  /** Makes the message for a call's id. */
+  LongFunction<Message> question(Consumer<ByteWriter> fields) {
+    ByteWriter out = new ByteWriter().writeByte(code);
+    fields.accept(out);
+    byte[] question = out.finish();
+    return id -> new Message.Inspect(id, question);
+  }
+}
