@@ -39,6 +39,10 @@ install_tools_for() { # the quick tier or a group
       fi
       fetch_redis_source
       ;;
+    console)
+      { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
+      { has prometheus && has promtool; } || apt_install "Prometheus is" prometheus
+      ;;
     migration) install_migration_servers ;;
     storage) install_databases ;;
   esac
@@ -66,9 +70,13 @@ install_node_clients() {
       die 3 "npm could not install Node 20; install it, or a later one"
     export PATH="$tools/node/node_modules/.bin:$PATH"
   fi
-  local clients="$home/conformance-tests/src/test/node"
-  if ! [ "$clients/node_modules/.package-lock.json" -nt "$clients/package-lock.json" ]; then
-    (cd "$clients" && npm ci --loglevel=error) || die 3 "npm could not install ioredis and node-redis"
+  npm_install conformance-tests/src/test/node "ioredis and node-redis"
+  npm_install deploy/src/test/browser "the linter and type checker of the console"
+}
+
+npm_install() { # directory, what it holds
+  if ! [ "$home/$1/node_modules/.package-lock.json" -nt "$home/$1/package-lock.json" ]; then
+    (cd "$home/$1" && npm ci --loglevel=error) || die 3 "npm could not install $2"
   fi
 }
 

@@ -76,6 +76,11 @@ final class TestNode {
     return port + 3_000;
   }
 
+  /** The console, {@code /metrics} and {@code /health/*} are below this. */
+  String httpAddress() {
+    return "127.0.0.1:" + (port + 2_000);
+  }
+
   Path dataDirectory() {
     return dataDirectory;
   }

@@ -14,13 +14,16 @@ import java.lang.management.ManagementFactory;
  */
 record FileBudget(long limit, long reserved) {
   /** Jars, listeners, log segments, and files that compactions and checkpoints open briefly. */
-  private static final int PROCESS_FILES = 96;
+  private static final int PROCESS_FILES = 108;
 
   /** A selector, a wake-up and a timer. */
   private static final int FILES_PER_LOOP = 3;
 
   /** The most connections that the peer port keeps before their handshake. */
   private static final int HANDSHAKES = 256;
+
+  /** Enough for scrapers, probes and a few browsers. */
+  private static final int MAX_HTTP_CONNECTIONS = 64;
 
   /** The fewest and the default of RocksDB's {@code max-open-files}. */
   private static final int MIN_ENGINE_FILES = 16;
@@ -46,6 +49,7 @@ record FileBudget(long limit, long reserved) {
         PROCESS_FILES
             + FILES_PER_LOOP * loops
             + peers
+            + httpConnections(limit)
             + Math.min(HANDSHAKES, limit / 4)
             + settings.engines().openFiles(perEngine(limit))
             + RespServer.MAX_REFUSALS
@@ -69,6 +73,14 @@ record FileBudget(long limit, long reserved) {
   /** How many clients the Sentinel port may have. A process needs only one connection there. */
   static int sentinelClients(long limit) {
     return (int) Math.min(Integer.MAX_VALUE / 2, limit / 8);
+  }
+
+  private static int httpConnections(long limit) {
+    return (int) Math.min(MAX_HTTP_CONNECTIONS, limit / 64);
+  }
+
+  int httpConnections() {
+    return httpConnections(limit);
   }
 
   int maxClients() {

@@ -7,6 +7,7 @@ import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;
 import io.cartwheel.cluster.transport.loop.LoopCounts;
 import io.cartwheel.cluster.transport.loop.PerLoop;
+import io.cartwheel.server.monitoring.Distribution;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,7 @@ final class HdrMetricRegistry extends MetricRegistry {
   }
 
   /** What is recorded is counted once, there, and not here as well. */
-  private static final class HdrHistogram extends Histogram {
+  private static final class HdrHistogram extends Histogram implements Distribution {
     private final HdrReservoir all;
 
     HdrHistogram(HdrReservoir all) {
@@ -66,6 +67,26 @@ final class HdrMetricRegistry extends MetricRegistry {
     @Override
     public long getCount() {
       return all.count();
+    }
+
+    @Override
+    public Buckets buckets(long[] upperBounds) {
+      org.HdrHistogram.Histogram values = all.merged();
+      long[] counts = new long[upperBounds.length + 1];
+      double sum = 0;
+      int bucket = 0;
+      for (HistogramIterationValue step : values.recordedValues()) {
+        // By the lowest value of its range, so that a value equal to a bound is never above it.
+        long lowest = values.lowestEquivalentValue(step.getValueIteratedTo());
+        while (bucket < upperBounds.length && lowest > upperBounds[bucket]) {
+          bucket++;
+        }
+        counts[bucket] += step.getCountAtValueIteratedTo();
+        sum +=
+            (double) step.getCountAtValueIteratedTo()
+                * (double) values.medianEquivalentValue(lowest);
+      }
+      return new Buckets(counts, sum);
     }
   }
 
@@ -100,9 +121,16 @@ final class HdrMetricRegistry extends MetricRegistry {
 
     @Override
     public Snapshot getSnapshot() {
-      org.HdrHistogram.Histogram all = ofOthers.copy();
+      return new HdrSnapshot(merged());
+    }
+
+    org.HdrHistogram.Histogram merged() {
+      org.HdrHistogram.Histogram all = new org.HdrHistogram.Histogram(MOST, DIGITS);
+      if (ofOthers.getTotalCount() > 0) {
+        all.add(ofOthers);
+      }
       ofLoops.all().forEach(all::add);
-      return new HdrSnapshot(all);
+      return all;
     }
   }
 

@@ -34,6 +34,10 @@ public final class Main {
     }
     sources.addEnvironment(System.getenv());
     overrides.forEach(sources::addOverride);
+    // Before the settings are checked, because a warning may explain what is wrong with them.
+    if ("json".equals(sources.texts().get("log.format"))) {
+      StandardLog.useJson();
+    }
     sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
 
     Server server = Server.start(new Settings(sources.texts()), file);

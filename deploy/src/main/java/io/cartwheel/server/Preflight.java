@@ -63,6 +63,13 @@ final class Preflight {
             "clients on", new InetSocketAddress(host, settings.number("sentinel.port")), "", taken);
       }
     }
+    // If the default port for HTTP is taken, the node only warns.
+    for (String host : settings.hosts("http")) {
+      if (settings.isSet("http.port") && settings.httpPort() != 0) {
+        String advice = " with cartwheel.http.port, 0 for none";
+        probe("HTTP on", new InetSocketAddress(host, settings.httpPort()), advice, taken);
+      }
+    }
     checkSecret(settings, data);
   }
 

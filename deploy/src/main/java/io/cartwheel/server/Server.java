@@ -7,6 +7,7 @@ import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
+import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -42,12 +43,15 @@ final class Server implements AutoCloseable {
   private final NettyNode node;
   private final RespServer resp;
   private final @Nullable SentinelServer sentinel;
+  private final HttpPort http;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private Server(NettyNode node, RespServer resp, @Nullable SentinelServer sentinel) {
+  private Server(
+      NettyNode node, RespServer resp, @Nullable SentinelServer sentinel, HttpPort http) {
     this.node = node;
     this.resp = resp;
     this.sentinel = sentinel;
+    this.http = http;
   }
 
   /**
@@ -123,6 +127,7 @@ final class Server implements AutoCloseable {
           new ServerProcess(
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
       node.checkpoints().serve(process);
+      CommandTable commands = Commands.table();
       RespServer resp =
           new RespServer(
               new Backend(
@@ -135,7 +140,7 @@ final class Server implements AutoCloseable {
                   process,
                   metrics,
                   new SystemClock()),
-              Commands.table(),
+              commands,
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));
       listen(settings, resp);
@@ -145,9 +150,10 @@ final class Server implements AutoCloseable {
           settings.clusterAnnounce(),
           settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
+      SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
+      HttpPort http = HttpPort.open(settings, node, resp.services(), commands, files);
       node.whenReady(() -> log.info("serving"));
-      return new Server(
-          node, resp, SentinelPort.open(settings, resp.backend(), node.loops(), files));
+      return new Server(node, resp, sentinel, http);
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
@@ -189,11 +195,13 @@ final class Server implements AutoCloseable {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       log.info("stopping");
+      http.onStopping();
       if (sentinel != null) {
         sentinel.close();
       }
       resp.close();
       node.close();
+      http.close();
       log.info("stopped");
     }
   }

@@ -118,6 +118,29 @@ final class SettingTable {
               "peer.announce",
               "",
               "host:port advertised to the other nodes; peer.bind and peer.port if empty"),
+          bind("http.bind", "addresses on which the console, metrics and health probes are served"),
+          new Setting(
+              "http.port",
+              NUMBER,
+              "",
+              0,
+              65535,
+              List.of(),
+              false,
+              "port for HTTP; resp.port + 2000 if empty, 0 for none"),
+          text(
+              "http.hosts",
+              "",
+              "further host names by which the HTTP port may be addressed, separated by commas"),
+          new Setting(
+              "log.format",
+              CHOICE,
+              "text",
+              0,
+              0,
+              List.of("text", "json"),
+              false,
+              "format of the lines that the node logs"),
           clusterWide(
               text(
                   "cluster.name",

@@ -139,6 +139,21 @@ final class Settings {
     return resp.substring(0, resp.lastIndexOf(':') + 1) + clusterPort();
   }
 
+  /** Whether a number that may be left empty has a value. */
+  boolean isSet(String name) {
+    return values.get(name) != null;
+  }
+
+  /** The port for HTTP; 0 for none, also where the default is out of range or otherwise in use. */
+  int httpPort() {
+    if (isSet("http.port")) {
+      return number("http.port");
+    }
+    int port = number("resp.port") + 2_000;
+    boolean isOwn = List.of(peerPort(), clusterPort(), number("sentinel.port")).contains(port);
+    return port > 65535 || isOwn ? 0 : port;
+  }
+
   String nodeName() {
     return text("node.name").isEmpty() ? respAnnounce() : text("node.name");
   }
@@ -227,6 +242,7 @@ final class Settings {
     shown.put("resp.announce", respAnnounce());
     shown.put("resp.cluster-port", Integer.toString(clusterPort()));
     shown.put("resp.cluster-announce", clusterAnnounce());
+    shown.put("http.port", Integer.toString(httpPort()));
     shown.put("peer.announce", peerAnnounce());
     shown.put("peer.port", Integer.toString(peerPort()));
     for (Keyspace k : keyspaces.all()) {

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a node logs, and how: a line for each event on standard output, without repeats. Logback
@@ -18,6 +19,18 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 public final class StandardLog extends ContextAwareBase implements Configurator {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %msg%n%xEx{full}";
+
+  /** The name of both appenders that this class makes. */
+  private static final String OUTPUT = "cartwheel-standard";
+
+  /** Switches to JSON, unless a file configures the log. Call it before other threads log. */
+  static void useJson() {
+    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root
+        && root.getAppender(OUTPUT) instanceof RepeatFilter repeats
+        && repeats.getAppender(OUTPUT) instanceof ConsoleAppender<ILoggingEvent> output) {
+      output.setEncoder(new JsonLogEncoder());
+    }
+  }
 
   @Override
   public ExecutionStatus configure(LoggerContext loggers) {
@@ -30,10 +43,12 @@ public final class StandardLog extends ContextAwareBase implements Configurator 
     lines.setPattern(PATTERN);
     lines.start();
     ConsoleAppender<ILoggingEvent> output = new ConsoleAppender<>();
+    output.setName(OUTPUT);
     output.setContext(loggers);
     output.setEncoder(lines);
     output.start();
     RepeatFilter repeats = new RepeatFilter();
+    repeats.setName(OUTPUT);
     repeats.setContext(loggers);
     repeats.addAppender(output);
     repeats.start();

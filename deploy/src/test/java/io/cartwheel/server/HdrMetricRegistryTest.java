@@ -1,10 +1,13 @@
 package io.cartwheel.server;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Snapshot;
+import io.cartwheel.server.monitoring.Distribution;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HdrMetricRegistryTest {
@@ -27,6 +30,18 @@ class HdrMetricRegistryTest {
     assertEquals(990, snapshot.get99thPercentile(), 10);
     assertEquals(1000, (double) snapshot.getMax(), 10);
     assertEquals(1, snapshot.getMin());
+  }
+
+  @Test
+  void buckets_includeTheirBounds() {
+    Histogram histogram = new HdrMetricRegistry().histogram("latency");
+    LongStream.of(0, 10, 11, 10_000, 10_200).forEach(histogram::update);
+
+    Distribution.Buckets buckets =
+        ((Distribution) histogram).buckets(new long[] {10, 50, 100, 10_000});
+
+    assertArrayEquals(new long[] {2, 1, 0, 1, 1}, buckets.counts());
+    assertEquals(20_221, buckets.sum(), 200);
   }
 
   @Test

@@ -10,8 +10,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * A node in this process, on free ports, that keeps its rows in memory, and has the default
@@ -28,26 +30,29 @@ final class OneNode implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
 
   final Server server;
-  private final int port = freePort();
+  private final int port;
 
   OneNode(Path directory) {
-    server =
-        Server.start(
-            new Settings(
-                Map.of(
-                    "resp.port",
-                    Integer.toString(port),
-                    "storage.engine",
-                    "memory",
-                    "node.data-dir",
-                    directory.toString())),
-            "");
+    this(directory, Map.of());
+  }
+
+  OneNode(Path directory, Map<String, String> more) {
+    Map<String, String> texts = new HashMap<>(more);
+    texts.putIfAbsent("resp.port", Integer.toString(freePort()));
+    texts.put("storage.engine", "memory");
+    texts.put("node.data-dir", directory.toString());
+    port = Integer.parseInt(texts.get("resp.port"));
+    server = Server.start(new Settings(texts), "");
+  }
+
+  int httpPort() {
+    return port + 2_000;
   }
 
   static int freePort() {
     while (true) {
       int candidate = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
-      if (isFree(candidate) && isFree(candidate + 1_000) && isFree(candidate + 10_000)) {
+      if (IntStream.of(0, 1_000, 2_000, 10_000).allMatch(offset -> isFree(candidate + offset))) {
         return candidate;
       }
     }
@@ -63,6 +68,17 @@ final class OneNode implements AutoCloseable {
 
   Connection connect() throws IOException {
     return new Connection(port);
+  }
+
+  /** Returns once the ring has formed. */
+  Connection connectWhenServing() throws IOException {
+    long deadline = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000L;
+    while (HttpCall.get(httpPort(), "/health/ready").status() != 200) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the node does not serve");
+      }
+    }
+    return connect();
   }
 
   @Override
@@ -96,6 +112,8 @@ final class OneNode implements AutoCloseable {
         for (int i = 2 * Integer.parseInt(answer.substring(1)); i > 0; i--) {
           answer.append(' ').append(in.readLine());
         }
+      } else if (answer.charAt(0) == '$' && answer.charAt(1) != '-') {
+        answer.append(' ').append(in.readLine());
       }
       return answer.toString();
     }

@@ -2,6 +2,9 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.node.NodeMetrics;
+import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.server.monitoring.PrometheusName;
+import io.cartwheel.server.monitoring.StateGauges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The generated pages of the manual; {@code deploy/bin/reference} runs this. Each page has a
@@ -94,11 +98,27 @@ enum Reference {
   }
 
   private static String metrics() {
-    MarkdownTable table = new MarkdownTable("Metric", "Kind", "Meaning");
+    MarkdownTable node = new MarkdownTable("In `INFO ring`", "For Prometheus", "Kind", "Meaning");
     for (Metric metric : NodeMetrics.ALL) {
       String kind = metric.type() + (metric.unit() == Metric.Unit.NONE ? "" : ", " + metric.unit());
-      table.add(MarkdownTable.code(metric.field()), kind.toLowerCase(Locale.ROOT), metric.help());
+      node.add(
+          MarkdownTable.code(metric.field()),
+          prometheusName(metric),
+          kind.toLowerCase(Locale.ROOT),
+          metric.help());
     }
-    return table.toString();
+    MarkdownTable other = new MarkdownTable("For Prometheus", "Kind", "Meaning");
+    for (Metric metric :
+        Stream.of(StateGauges.ALL, FrontMetrics.ALL).flatMap(List::stream).toList()) {
+      other.add(
+          prometheusName(metric), metric.type().name().toLowerCase(Locale.ROOT), metric.help());
+    }
+    return "\n## Node metrics\n" + node + "\n## State and clients\n" + other;
+  }
+
+  private static String prometheusName(Metric metric) {
+    String label = PrometheusName.label(metric);
+    return MarkdownTable.code(
+        PrometheusName.of(metric) + (label.isEmpty() ? "" : "{" + label + "}"));
   }
 }

@@ -27,6 +27,7 @@ final class LocalCommand implements Callable<Integer> {
   /** The default in a node's settings. */
   private static final int CLUSTER_PORT_OFFSET = 1_000;
 
+  private static final int HTTP_PORT_OFFSET = 2_000;
   private static final int PEER_PORT_OFFSET = 10_000;
 
   private static final int SENTINEL_PORT_OFFSET = 20_000;
@@ -45,7 +46,7 @@ final class LocalCommand implements Callable<Integer> {
       converter = WholeNumber.Port.class,
       description =
           "Port of the first node; the others follow. Each node also uses its port + 1000 for"
-              + " Redis Cluster clients, and + 10000 for its peers. Default: 7001.")
+              + " Redis Cluster clients, + 2000 for HTTP, and + 10000 for its peers. Default: 7001.")
   private int port = 7001;
 
   @Option(
@@ -99,6 +100,7 @@ final class LocalCommand implements Callable<Integer> {
     }
     directory = directory.toAbsolutePath().normalize();
     prepare();
+    String console = consoleAddress();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     System.out.println(
         "starting "
@@ -115,7 +117,7 @@ final class LocalCommand implements Callable<Integer> {
     for (LocalNode node : started) {
       node.awaitServing();
     }
-    report();
+    report(console);
     CountDownLatch left = new CountDownLatch(nodes);
     for (LocalNode node : started) {
       node.process()
@@ -170,10 +172,7 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private static void requireFree(int port) {
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.setReuseAddress(true);
-      probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-    } catch (IOException e) {
+    if (!isFree(port)) {
       throw new UserError(
           UserError.OTHER,
           "port " + port + " is in use; stop what uses it, or choose other ports with --port");
@@ -192,6 +191,26 @@ final class LocalCommand implements Callable<Integer> {
     return overrides;
   }
 
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Any node serves it, and one whose port is taken starts without. Ask before they start. */
+  private String consoleAddress() {
+    for (int http = port + HTTP_PORT_OFFSET; http < port + HTTP_PORT_OFFSET + nodes; http++) {
+      if (isFree(http)) {
+        return "http://127.0.0.1:" + http + "/";
+      }
+    }
+    return "none, because port " + (port + HTTP_PORT_OFFSET) + " is in use";
+  }
+
   private List<String> seeds() {
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
@@ -200,7 +219,7 @@ final class LocalCommand implements Callable<Integer> {
     return seeds;
   }
 
-  private void report() {
+  private void report(String console) {
     for (LocalNode node : started) {
       System.out.println();
       System.out.println(
@@ -218,6 +237,7 @@ final class LocalCommand implements Callable<Integer> {
               + (port + SENTINEL_PORT_OFFSET)
               + " SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
     }
+    System.out.println("web console:          " + console);
     if (!onPath("redis-cli")) {
       System.out.println(
           "redis-cli is not installed; get it with: sudo apt-get install -y redis-tools");

@@ -15,10 +15,8 @@ public final class FreePorts {
 
   private static final int RANGE = 10_000;
 
-  /**
-   * From a node's port to itself, to that for clients of Redis Cluster, of Sentinel, and for peers.
-   */
-  private static final List<Integer> OFFSETS = List.of(0, 1_000, 3_000, 10_000);
+  /** From a node's port to itself, and to those for Redis Cluster, HTTP, Sentinel and peers. */
+  private static final List<Integer> OFFSETS = List.of(0, 1_000, 2_000, 3_000, 10_000);
 
   private FreePorts() {}
 

@@ -1,0 +1,108 @@
+# Alert rules for Prometheus. They expect the nodes to be scraped by a job named cartwheel.
+# docs/operating/monitoring.md explains how to load them.
+groups:
+  - name: cartwheel-availability
+    rules:
+      - alert: CartwheelNodeDown
+        expr: up{job="cartwheel"} == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes"
+          description: Restart the node. If it will not come back, use RING REPLACE or RING REMOVE.
+      - alert: CartwheelMembersUnreachable
+        expr: cartwheel_members - cartwheel_members_reachable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} of the members"
+          description: RING NODES names them. If they answer scrapes, check the network between the nodes.
+      - alert: CartwheelNotReady
+        expr: cartwheel_ready == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve all requests"
+          description: /health/ready on that node gives the reason.
+      - alert: CartwheelQuorumErrors
+        expr: rate(cartwheel_coordinator_no_quorums_total[2m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Clients of {{ $labels.instance }} get -NOQUORUM"
+          description: Check the other nodes and the network.
+      - alert: CartwheelSlowWrites
+        expr: histogram_quantile(0.99, rate(cartwheel_coordinator_put_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of writes at {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          description: Look at the slow log, the disks' commit times and garbage collection.
+      - alert: CartwheelClientsNearLimit
+        expr: cartwheel_clients_connected / cartwheel_clients_limit > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of maxclients"
+          description: Raise maxclients and the limit on open files, or find the client that leaks connections.
+
+  - name: cartwheel-storage
+    rules:
+      - alert: CartwheelDiskLow
+        expr: cartwheel_storage_disk_low == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} stores no more values"
+          description: Add disk space or nodes, or delete keys.
+      - alert: CartwheelDiskFilling
+        expr: predict_linear(cartwheel_storage_disk_free_bytes[6h], 24 * 3600) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within a day"
+          description: Add disk space or nodes, or delete keys.
+      - alert: CartwheelStorageStalled
+        expr: cartwheel_storage_stalled > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The storage engine of {{ $labels.instance }} accepts no writes"
+          description: Check the disk.
+      - alert: CartwheelDatabaseUnreachable
+        expr: cartwheel_storage_unreachable == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach its JDBC database"
+          description: Restore the database before the write log fills.
+
+  - name: cartwheel-replication
+    rules:
+      - alert: CartwheelRepairBehind
+        expr: cartwheel_ring_partitions_not_current > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.instance }} wait for repair"
+          description: RING SYNC shows which comparison does not finish.
+      - alert: CartwheelHintsDropped
+        expr: increase(cartwheel_hints_dropped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops hints"
+          description: A node has been away too long for hints. Bring it back; anti-entropy repairs it.
+      - alert: CartwheelClockWrong
+        expr: max by (job) (cartwheel_clock_wrong_members) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A node's clock is off by more than clock.tolerance
+          description: Fix NTP on the node that RING NODES names.
+      - alert: CartwheelUnmergedSiblings
+        expr: sum by (job) (cartwheel_conflicting_keys) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $value }} keys have siblings"
+          description: RING CONFLICTS lists them. Merge them in the application, or in the console.

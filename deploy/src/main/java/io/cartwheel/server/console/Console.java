@@ -1,0 +1,63 @@
+package io.cartwheel.server.console;
+
+import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.resp.command.Services;
+import io.cartwheel.server.http.Access;
+import io.cartwheel.server.http.Handler;
+import io.cartwheel.server.http.Request;
+import io.cartwheel.server.http.Router;
+import io.cartwheel.server.http.Workers;
+import java.net.InetSocketAddress;
+import java.util.function.Function;
+
+/** The console's routes. */
+public final class Console {
+  /** Each holds at most one connection to the node, and one reply. */
+  private static final int KEY_THREADS = 2;
+
+  private final Services node;
+  private final Inspector inspector;
+  private final RespPort port;
+
+  /**
+   * Slow commands on keys must delay neither the status nor the page, so each has its own threads.
+   */
+  private final Workers statusWorkers = new Workers("cartwheel-console-status", 1);
+
+  private final Workers keyWorkers = new Workers("cartwheel-console-keys", KEY_THREADS);
+  private final Workers fileWorkers = new Workers("cartwheel-console-files", 1);
+
+  /**
+   * @param respAddress at which this process reaches its own port for clients
+   */
+  public Console(Services node, Inspector inspector, InetSocketAddress respAddress) {
+    this.node = node;
+    this.inspector = inspector;
+    this.port = new RespPort(respAddress, node.config());
+  }
+
+  public void addTo(Router router) {
+    Reports reports = new Reports(inspector);
+    ClusterStatus status = new ClusterStatus(node, reports);
+    KeySearch search = new KeySearch(inspector, port);
+    KeyContents contents = new KeyContents(port);
+    Replicas replicas = new Replicas(node, inspector);
+    Merge merge = new Merge(port);
+
+    router.get("/", Access.DATA, fileWorkers.running(request -> Assets.file("index.html")));
+    router.get("/assets/*", Access.DATA, fileWorkers.running(Assets::serve));
+    router.get("/api/cluster", Access.DATA, json(statusWorkers, request -> status.current()));
+    router.get("/api/ring", Access.DATA, json(statusWorkers, request -> RingMap.of(node.ring())));
+    router.get(
+        "/api/slowlog", Access.DATA, json(keyWorkers, request -> SlowCommands.of(node, reports)));
+    router.get("/api/keys", Access.DATA, json(keyWorkers, search::keys));
+    router.get("/api/conflicts", Access.DATA, json(keyWorkers, search::conflicts));
+    router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
+    router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
+    router.post("/api/merge", json(keyWorkers, merge::write));
+  }
+
+  private static Handler json(Workers workers, Function<Request, Object> answer) {
+    return workers.running(request -> Json.response(answer.apply(request)));
+  }
+}

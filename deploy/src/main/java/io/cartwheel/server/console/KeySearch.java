@@ -1,0 +1,115 @@
+package io.cartwheel.server.console;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.server.http.HttpException;
+import io.cartwheel.server.http.Request;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lists of keys. Each request reads one page of bounded size, and the browser asks for more. */
+final class KeySearch {
+  /** A longer key would not fit into the URL that opens it. */
+  private static final int MAX_KEY_BYTES = 4 << 10;
+
+  private static final int PAGE_KEYS = 50;
+
+  /** How many keys one step of a search looks at. */
+  private static final int SEARCH_KEYS = 500;
+
+  private static final int TYPE_BYTES = 64;
+
+  private final Inspector inspector;
+  private final RespPort port;
+
+  /**
+   * @param type null where it was not asked for
+   */
+  record ListedKey(int database, Bytes key, @Nullable String type) {}
+
+  record KeyPage(List<ListedKey> keys, String cursor) {}
+
+  KeySearch(Inspector inspector, RespPort port) {
+    this.inspector = inspector;
+    this.port = port;
+  }
+
+  /** Searches for a glob pattern, or for a text that the key contains. */
+  KeyPage keys(Request request) {
+    int database = Parameters.database(request);
+    String text = request.parameter("text", "");
+    String type = request.parameter("type", "");
+    String cursor = request.parameter("cursor", "0");
+    return port.use(
+        request,
+        database,
+        client -> {
+          List<ListedKey> keys = new ArrayList<>();
+          // In a large store the scan would take long to reach the very key that was typed.
+          if (cursor.equals("0") && !text.isEmpty()) {
+            String exact = client.call("TYPE", text).text();
+            if (type.isEmpty() ? !exact.equals("none") : exact.equals(type)) {
+              Bytes key = Bytes.cut(text.getBytes(ISO_8859_1), MAX_KEY_BYTES);
+              keys.add(new ListedKey(database, key, exact));
+            }
+          }
+          RespValue page = client.callKeeping(MAX_KEY_BYTES, scan(cursor, text, type));
+          keys.addAll(withTypes(client, database, page.item(1).items()));
+          return new KeyPage(keys, page.item(0).text());
+        });
+  }
+
+  private static Object[] scan(String cursor, String text, String type) {
+    boolean isGlob = text.chars().anyMatch(c -> c == '*' || c == '?' || c == '[');
+    String pattern = isGlob ? text : "*" + text.replace("\\", "\\\\") + "*";
+    int count = text.isEmpty() ? PAGE_KEYS : SEARCH_KEYS;
+    List<Object> words = new ArrayList<>(List.of("SCAN", cursor, "MATCH", pattern, "COUNT", count));
+    if (!type.isEmpty()) {
+      words.addAll(List.of("TYPE", type));
+    }
+    return words.toArray();
+  }
+
+  /** TYPE reads a key's value, so it is asked of the first keys only. */
+  private static List<ListedKey> withTypes(RespClient client, int database, List<RespValue> keys)
+      throws IOException {
+    List<RespValue> asked =
+        keys.stream()
+            .filter(key -> key.prefix().length == key.length())
+            .limit(2L * PAGE_KEYS)
+            .toList();
+    for (RespValue key : asked) {
+      client.send("TYPE", key.prefix());
+    }
+    List<ListedKey> listed = new ArrayList<>();
+    for (RespValue key : keys) {
+      String type = asked.contains(key) ? client.receive(TYPE_BYTES).text() : null;
+      listed.add(new ListedKey(database, key.bytes(), type));
+    }
+    return listed;
+  }
+
+  /** The keys with siblings, in all databases. */
+  KeyPage conflicts(Request request) {
+    long cursor = Parameters.number(request, "cursor", ConflictPage.END);
+    Result<ConflictPage> page =
+        Waiting.forResult(done -> inspector.list(Database.ALL, cursor, PAGE_KEYS, done));
+    Failure failure = page.failure();
+    if (failure != null) {
+      throw new HttpException(502, Failures.reply(failure).text());
+    }
+    return new KeyPage(
+        page.value().keys().stream()
+            .map(key -> new ListedKey(key.database(), Bytes.cut(key.bytes(), MAX_KEY_BYTES), null))
+            .toList(),
+        Long.toString(page.value().clientCursor()));
+  }
+}

@@ -1,0 +1,82 @@
+package io.cartwheel.server.console;
+
+import io.cartwheel.server.http.HttpException;
+import io.cartwheel.server.http.Request;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the siblings that the user has seen with one value. It writes with their token, so a
+ * value that was written meanwhile stays, as a sibling of the merge.
+ */
+final class Merge {
+  private final RespPort port;
+
+  /**
+   * The body of the request. It has either {@code value} or {@code keep}.
+   *
+   * @param key in Base64
+   * @param value in Base64
+   * @param keep the index of a sibling, which may be too long or too odd for the browser to send
+   */
+  record Order(
+      @Nullable Integer database,
+      @Nullable String key,
+      @Nullable String token,
+      @Nullable String value,
+      @Nullable Integer keep) {}
+
+  Merge(RespPort port) {
+    this.port = port;
+  }
+
+  Object write(Request request) {
+    Order order = Json.read(request.body(), Order.class);
+    if (order == null
+        || order.key == null
+        || order.token == null
+        || (order.value == null) == (order.keep == null)) {
+      throw new HttpException(400, "the body needs key, token, and either value or keep");
+    }
+    byte[] key = decoded(order.key);
+    String token = order.token;
+    return port.use(
+        request,
+        order.database == null ? 0 : order.database,
+        client -> {
+          byte[] value =
+              order.keep != null
+                  ? sibling(client, key, token, order.keep)
+                  : decoded(String.valueOf(order.value));
+          long expiryMillis = client.call("PEXPIRETIME", key).number();
+          if (expiryMillis == -2) {
+            throw new HttpException(409, "the key has expired or was deleted meanwhile");
+          } else if (expiryMillis > 0) {
+            client.call("SET", key, value, "CONTEXT", token, "PXAT", expiryMillis);
+          } else {
+            client.call("SET", key, value, "CONTEXT", token);
+          }
+          return Map.of();
+        });
+  }
+
+  private static byte[] sibling(RespClient client, byte[] key, String token, int index)
+      throws IOException {
+    List<RespValue> read = client.callForFirstAnd(index + 1, "GET", key, "CONTEXT");
+    if (read.size() < 2 || !read.get(0).text().equals(token)) {
+      throw new HttpException(409, "the key has changed since it was shown; reload it");
+    }
+    return read.get(1).prefix();
+  }
+
+  private static byte[] decoded(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException e) {
+      throw new HttpException(400, "key and value must be in Base64");
+    }
+  }
+}

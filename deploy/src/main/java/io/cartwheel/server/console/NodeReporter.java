@@ -1,0 +1,114 @@
+package io.cartwheel.server.console;
+
+import com.codahale.metrics.Counting;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Metric;
+import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.metrics.SlowLog;
+import io.cartwheel.server.console.Reports.NodeStatus;
+import io.cartwheel.server.console.Reports.SlowCommand;
+import io.cartwheel.server.console.Reports.StatusReport;
+import io.cartwheel.server.http.Workers;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes this node's {@link Reports}, for the console of whichever node asks. */
+public final class NodeReporter implements Inspector.Reporter {
+  private static final Logger log = LoggerFactory.getLogger(NodeReporter.class);
+
+  /** With these limits a report of the slow log stays below 128 KB. */
+  private static final int SLOW_COMMANDS = 50;
+
+  private static final int SLOW_WORDS = 10;
+  private static final byte[] ELLIPSIS = {'.', '.', '.'};
+
+  private final Services node;
+  private final CommandTable commands;
+  private final Inspector inspector;
+  private final Workers worker = new Workers("cartwheel-report", 1);
+
+  public NodeReporter(Services node, CommandTable commands, Inspector inspector) {
+    this.commands = commands;
+    this.node = node;
+    this.inspector = inspector;
+  }
+
+  @Override
+  public void report(String name, Consumer<byte[]> reply) {
+    try {
+      if (name.equals(Reports.STATUS)) {
+        worker.execute(() -> reply.accept(Json.write(statusReport())));
+      } else if (name.equals(Reports.SLOW_LOG)) {
+        worker.execute(() -> reply.accept(Json.write(slowCommands())));
+      }
+    } catch (RejectedExecutionException e) {
+      log.debug("too many reports are waiting; a console shows this node as silent");
+    }
+  }
+
+  private StatusReport statusReport() {
+    SortedMap<NodeName, Long> counts = Waiting.forResult(inspector::hintCounts);
+    Map<String, Long> hints = new TreeMap<>();
+    counts.forEach((target, count) -> hints.put(target.value(), count));
+    return new StatusReport(
+        status(), Traffic.of(node.frontMetrics(), commands), hints, node.ring().hints().isPaused());
+  }
+
+  private NodeStatus status() {
+    RingView ring = node.ring();
+    File data = new File(node.facts().dataDirectory());
+    return new NodeStatus(
+        node.facts().cartwheelVersion(),
+        (System.currentTimeMillis() - node.facts().startMillis()) / 1000,
+        ring.unavailableReason(),
+        node.clients().count(),
+        data.getUsableSpace(),
+        data.getTotalSpace(),
+        metric("storage.stalled") + metric("storage.unreachable") > 0,
+        metric("clock.wrong.members"),
+        inspector.conflictCount(),
+        ring.repair().notCurrent(),
+        metric("antientropy.rows"),
+        null);
+  }
+
+  private long metric(String name) {
+    Metric metric = node.metrics().getMetrics().get(name);
+    if (metric instanceof Gauge<?> gauge) {
+      return ((Number) gauge.getValue()).longValue();
+    }
+    return metric instanceof Counting counter ? counter.getCount() : 0;
+  }
+
+  private List<SlowCommand> slowCommands() {
+    return node.frontMetrics().slowLog.latest(SLOW_COMMANDS).stream().map(this::shown).toList();
+  }
+
+  private SlowCommand shown(SlowLog.Entry entry) {
+    List<Bytes> words = new ArrayList<>();
+    entry.words().stream()
+        .limit(SLOW_WORDS)
+        .forEach(word -> words.add(Bytes.of(word, word.length)));
+    if (entry.words().size() > SLOW_WORDS) {
+      words.add(Bytes.of(ELLIPSIS, ELLIPSIS.length));
+    }
+    return new SlowCommand(
+        node.ring().self().value(),
+        entry.endSeconds() * 1000,
+        entry.micros(),
+        words,
+        entry.client());
+  }
+}

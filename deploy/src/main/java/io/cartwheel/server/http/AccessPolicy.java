@@ -1,0 +1,89 @@
+package io.cartwheel.server.http;
+
+import io.cartwheel.server.http.Request.Exposure;
+import io.netty.util.NetUtil;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a request may reach its handler. */
+public final class AccessPolicy {
+  private final Authenticator authenticator;
+  private final Set<String> hostNames;
+
+  /**
+   * @param hostNames allowed in the Host header, besides IP addresses and {@code localhost}
+   */
+  public AccessPolicy(Authenticator authenticator, Collection<String> hostNames) {
+    this.authenticator = authenticator;
+    this.hostNames = hostNames.stream().map(AccessPolicy::normalized).collect(Collectors.toSet());
+  }
+
+  /** The response that refuses a request, or null if it is admitted. */
+  @Nullable Response refusal(Request request, Access access) {
+    if (access == Access.PUBLIC) {
+      return null;
+    }
+    if (!isKnownHost(request.header("Host"))) {
+      return Response.text(
+          403, "this node does not know the name in the Host header; add it to http.hosts");
+    }
+    if (request.method().equals("POST") && isCrossSite(request)) {
+      return Response.text(
+          403, "a POST must have the content type application/json, and come from this origin");
+    }
+    if (!authenticator.isEnabled()) {
+      return request.exposure() == Exposure.REMOTE_CLIENT
+          ? Response.text(403, "other machines are served only with a password; set requirepass")
+          : null;
+    }
+    if (access == Access.MONITORING && request.exposure() == Exposure.LOOPBACK_LISTENER) {
+      return null;
+    }
+    Credentials credentials = request.credentials();
+    return credentials != null && authenticator.accepts(credentials)
+        ? null
+        : Response.text(401, "sign in as the user default, with the node's password")
+            .with("WWW-Authenticate", "Basic realm=\"Cartwheel\", charset=\"UTF-8\"");
+  }
+
+  /**
+   * Guards against DNS rebinding, by which a foreign page points its own name at this node. An IP
+   * address cannot be rebound. The port is ignored, because tunnels and proxies change it.
+   */
+  private boolean isKnownHost(@Nullable String header) {
+    if (header == null) {
+      return false;
+    }
+    String host = normalized(header.replaceFirst(":\\d+$", ""));
+    return host.equals("localhost")
+        || hostNames.contains(host)
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host);
+  }
+
+  private static String normalized(String host) {
+    String lowerCase = host.toLowerCase(Locale.ROOT);
+    return lowerCase.endsWith(".") ? lowerCase.substring(0, lowerCase.length() - 1) : lowerCase;
+  }
+
+  /**
+   * A foreign page can send JSON only after a CORS preflight, which this server never grants. The
+   * browser's own statement of the origin is checked as well.
+   */
+  private static boolean isCrossSite(Request request) {
+    String type = request.header("Content-Type");
+    if (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
+      return true;
+    }
+    String site = request.header("Sec-Fetch-Site");
+    if (site != null) {
+      return !site.equals("same-origin");
+    }
+    String origin = request.header("Origin");
+    return origin != null
+        && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(request.header("Host"));
+  }
+}

@@ -1,0 +1,81 @@
+package io.cartwheel.server.monitoring;
+
+import static io.cartwheel.cluster.metric.Metric.Unit.BYTES;
+import static io.cartwheel.cluster.metric.Metric.gauge;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.metric.Metric;
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.Load;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.resp.command.Services;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Gauges of what INFO and RING NODES compute on demand, and the registry therefore lacks. */
+public final class StateGauges {
+  private record Computed(Metric metric, ToLongFunction<Services> value) {}
+
+  private static final List<Computed> COMPUTED =
+      List.of(
+          new Computed(
+              gauge("ready", "1 if the node can serve the quorums of all keyspaces, else 0"),
+              node -> node.ring().unavailableReason() == null ? 1 : 0),
+          new Computed(
+              gauge("members", "nodes that belong to the cluster"),
+              node -> node.ring().members().size()),
+          new Computed(
+              gauge("members.reachable", "members that this node can reach, itself included"),
+              node -> node.ring().members().stream().filter(RingView.Peer::reachable).count()),
+          new Computed(
+              gauge("ring.partitions.owned", "partitions of which this node keeps a copy"),
+              node -> ownedPartitions(node.ring())),
+          new Computed(
+              gauge(
+                  "ring.copies.moving", "copies of partitions that are yet to move to new owners"),
+              node -> node.ring().admin().progress().left()),
+          new Computed(
+              gauge("keys", "live keys of which this node keeps a copy"),
+              node -> ownLoad(node.ring()).keys()),
+          new Computed(
+              gauge("storage.used", "about how much this node's rows take on the disk").in(BYTES),
+              node -> ownLoad(node.ring()).bytes()),
+          new Computed(
+              gauge("clients.connected", "open connections of clients"),
+              node -> node.clients().count()),
+          new Computed(
+              gauge("clients.blocked", "clients that wait in a blocking command"),
+              node -> node.clients().blocked()),
+          new Computed(gauge("clients.limit", "maxclients"), node -> node.config().maxClients()),
+          new Computed(
+              gauge("clients.memory", "memory that clients' requests and replies take").in(BYTES),
+              node -> node.clients().memoryBytes()));
+
+  public static final List<Metric> ALL = COMPUTED.stream().map(Computed::metric).toList();
+
+  private StateGauges() {}
+
+  static MetricRegistry of(Services node) {
+    MetricRegistry registry = new MetricRegistry();
+    for (Computed gauge : COMPUTED) {
+      registry.register(gauge.metric.name(), (Gauge<Long>) () -> gauge.value.applyAsLong(node));
+    }
+    return registry;
+  }
+
+  private static long ownedPartitions(RingView ring) {
+    Ownership ownership = ring.ownership();
+    return ownership == null
+        ? 0
+        : ownership.all().filter(owners -> owners.include(ring.self())).count();
+  }
+
+  private static Load ownLoad(RingView ring) {
+    return ring.members().stream()
+        .filter(peer -> peer.member().name().equals(ring.self()))
+        .map(RingView.Peer::load)
+        .findFirst()
+        .orElse(Load.NONE);
+  }
+}

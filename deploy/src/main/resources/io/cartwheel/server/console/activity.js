@@ -1,0 +1,102 @@
+// The background work of the cluster, with its progress: hints, repairs, moves and imports.
+
+import { h } from "./dom.js";
+import { count, duration, plural, size, sum } from "./format.js";
+import { badge, bar, card, muted } from "./widgets.js";
+
+/** @import {Cluster, ClusterNode, HintBacklog} from "./api.js" */
+/** @typedef {{text: string, detail: string, done: number, total: number, tone?: string}} Task */
+
+/** Further tasks of one kind are only counted. */
+const MAX_TASKS = 4;
+
+/** @param {Cluster} cluster */
+export function activityCard(cluster) {
+  const repaired = sum(cluster.nodes, (node) => node.status?.rowsRepaired ?? 0);
+  const hints = cluster.hints.map((backlog) => hintTask(backlog, cluster.nodes));
+  return card(
+    "Background work",
+    null,
+    h(
+      "div",
+      { class: "activities" },
+      activity("Hints", hints, "No node holds writes for another."),
+      activity(
+        "Repairs",
+        cluster.nodes.flatMap(repairTasks),
+        `No copy waits for repair. ${plural(repaired, "row")} repaired.`,
+      ),
+      activity("Moves", moveTasks(cluster), "Every partition is where it belongs."),
+      activity("Imports", cluster.nodes.flatMap(importTasks), "No import has been started."),
+    ),
+  );
+}
+
+/** @type {(title: string, tasks: Task[], whenIdle: string) => HTMLElement} */
+function activity(title, tasks, whenIdle) {
+  const isActive = tasks.some((task) => !task.tone || task.tone === "warning");
+  return h(
+    "section",
+    { "data-activity": title },
+    h("h3", {}, title, isActive ? badge("Active", "accent") : badge("Idle")),
+    tasks.length === 0 && muted(whenIdle),
+    tasks
+      .slice(0, MAX_TASKS)
+      .map(({ text, detail, done, total, tone }) =>
+        h("div", { class: "task" }, h("span", {}, text), muted(detail), bar(text, done, total, tone)),
+      ),
+    tasks.length > MAX_TASKS && muted(`and ${plural(tasks.length - MAX_TASKS, "more node")}`),
+  );
+}
+
+/** @type {(backlog: HintBacklog, nodes: ClusterNode[]) => Task} */
+function hintTask({ target, pending, peak, paused }, nodes) {
+  const task = { text: `${plural(pending, "hint")} for ${target}`, done: peak - pending, total: peak };
+  if (!nodes.some((node) => node.name === target && node.reachable)) {
+    return { ...task, detail: "waiting for the node", tone: "warning" };
+  }
+  return paused
+    ? { ...task, detail: "delivery is paused", tone: "warning" }
+    : { ...task, detail: `${count(peak - pending)} delivered` };
+}
+
+/** @type {(node: ClusterNode) => Task[]} */
+function repairTasks({ name, partitions, status }) {
+  if (!status?.partitionsNotCurrent) {
+    return [];
+  }
+  const done = Math.max(0, partitions - status.partitionsNotCurrent);
+  return [
+    { text: name, detail: `${count(done)} of ${plural(partitions, "partition")} current`, done, total: partitions },
+  ];
+}
+
+/** @type {(cluster: Cluster) => Task[]} */
+function moveTasks({ moves: { moved, left, millis } }) {
+  if (left === 0) {
+    return [];
+  }
+  const text = `${count(moved)} of ${plural(moved + left, "copy", "copies")} moved`;
+  const detail = moved > 0 ? `about ${duration((millis * left) / moved)} left` : "starting";
+  return [{ text, detail, done: moved, total: moved + left }];
+}
+
+/** @type {(node: ClusterNode) => Task[]} */
+function importTasks({ status }) {
+  const job = status?.importStatus;
+  if (!job) {
+    return [];
+  }
+  const done = Number(job.keys ?? 0);
+  const secondsLeft = Number(job["seconds-left"]);
+  const detail = [
+    job.error ?? job.state,
+    plural(done, "key"),
+    size(Number(job.bytes ?? 0)),
+    job.state === "copying" && secondsLeft >= 0 && `about ${duration(1000 * secondsLeft)} left`,
+    Number(job.problems) > 0 && plural(Number(job.problems), "problem"),
+  ];
+  const total = job.state === "done" || job.state === "following" ? done : Number(job["keys-total"] ?? 0);
+  const tone = { done: "ok", stopped: "neutral", failed: "critical" }[job.state ?? ""];
+  return [{ text: job.source ?? "", detail: detail.filter(Boolean).join(" · "), done, total, ...(tone && { tone }) }];
+}

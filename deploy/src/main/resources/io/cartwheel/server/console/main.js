@@ -1,0 +1,105 @@
+// The frame around the pages: navigation, theme, and the loop that polls the cluster's state.
+
+import { getCluster } from "./api.js";
+import { conflictsPage } from "./conflicts.js";
+import { byId, h, patch } from "./dom.js";
+import { shortCount, timeOfDay } from "./format.js";
+import { keysPage } from "./keys.js";
+import { conflictCount } from "./nodes.js";
+import { overviewPage } from "./overview.js";
+import { ringPage } from "./ring.js";
+import { currentRoute } from "./route.js";
+import { slowLogPage } from "./slowlog.js";
+import { startTheme } from "./theme.js";
+import { badge, icon, muted, notice } from "./widgets.js";
+
+/** @import {Cluster} from "./api.js" */
+/** @import {Page} from "./route.js" */
+
+const POLL_MILLIS = 2_000;
+
+const PAGES = /** @type {const} */ ([
+  { name: "overview", title: "Overview", create: overviewPage },
+  { name: "ring", title: "Ring", create: ringPage },
+  { name: "keys", title: "Keys", create: keysPage },
+  { name: "conflicts", title: "Conflicts", create: conflictsPage },
+  { name: "slowlog", title: "Slow log", create: slowLogPage },
+]);
+
+/** @type {{name: string, title: string, page: Page} | null} */
+let shown = null;
+
+/** @type {Cluster | null} */
+let cluster = null;
+
+function navigate() {
+  const route = currentRoute();
+  const { name, title, create } = PAGES.find((page) => page.name === route.page) ?? PAGES[0];
+  if (shown?.name !== name) {
+    shown?.page.dispose?.();
+    shown = { name, title, page: create() };
+    byId("page").replaceChildren(shown.page.element);
+    scrollTo(0, 0);
+  }
+  shown.page.onRoute?.(route);
+  render();
+}
+
+function render() {
+  const conflicts = cluster ? conflictCount(cluster) : 0;
+  patch(
+    byId("navigation"),
+    PAGES.map(({ name, title }) =>
+      h(
+        "a",
+        { href: `#/${name}`, "aria-current": name === shown?.name && "page" },
+        icon(name),
+        h("span", {}, title),
+        name === "conflicts" && conflicts > 0 && badge(shortCount(conflicts), "warning"),
+      ),
+    ),
+  );
+  document.title = [shown?.title, cluster?.name, "Cartwheel"].filter(Boolean).join(" · ");
+  if (cluster) {
+    const { level, summary } = cluster.health;
+    patch(
+      byId("identity"),
+      h("strong", {}, h("span", { class: `dot ${level}`, role: "img", "aria-label": summary }), cluster.name),
+      muted(`via ${cluster.self}`),
+      muted(`version ${cluster.version}`),
+    );
+    shown?.page.onCluster?.(cluster);
+  }
+}
+
+async function refresh() {
+  try {
+    cluster = await getCluster();
+  } catch (error) {
+    const age = cluster ? ` The page shows the state at ${timeOfDay(cluster.timeMillis)}.` : "";
+    const reason = error instanceof Error ? error.message : error;
+    patch(byId("offline"), notice("critical", `No update: ${reason}.${age} Any other node serves this console too.`));
+    document.body.classList.add("offline");
+    return;
+  }
+  patch(byId("offline"));
+  document.body.classList.remove("offline");
+  render();
+}
+
+async function poll() {
+  try {
+    // A hidden tab costs the cluster nothing.
+    if (!document.hidden) {
+      await refresh();
+    }
+  } finally {
+    setTimeout(poll, POLL_MILLIS);
+  }
+}
+
+startTheme(byId("theme"));
+byId("skip").addEventListener("click", () => byId("main").focus());
+addEventListener("hashchange", navigate);
+navigate();
+poll();

@@ -1,0 +1,36 @@
+// What several pages say about nodes.
+
+import { sum } from "./format.js";
+
+/** @import {Cluster, ClusterNode} from "./api.js" */
+
+const byName = new Intl.Collator("en", { numeric: true });
+
+/** @type {(nodes: ClusterNode[]) => ClusterNode[]} */
+export const inOrder = (nodes) => nodes.toSorted((a, b) => byName.compare(a.name, b.name));
+
+/** @param {Cluster} cluster */
+export const members = (cluster) => inOrder(cluster.nodes.filter((node) => node.role !== "waiting"));
+
+/** @param {Cluster} cluster */
+export const conflictCount = (cluster) => sum(cluster.nodes, (node) => node.status?.conflicts ?? 0);
+
+/** @param {string} name */
+export const nodeLink = (name) => `#/ring?node=${encodeURIComponent(name)}`;
+
+/** @type {(node: ClusterNode) => {label: string, tone: "ok" | "warning" | "critical" | "neutral"}} */
+export function stateOf(node) {
+  if (node.role === "waiting") {
+    return { label: "Not joined", tone: "neutral" };
+  }
+  if (!node.reachable) {
+    return { label: "Down", tone: "critical" };
+  }
+  if (node.status?.unavailable) {
+    return { label: "No quorum", tone: "warning" };
+  }
+  if (node.diskLow) {
+    return { label: "Disk low", tone: "warning" };
+  }
+  return node.role === "leaving" ? { label: "Leaving", tone: "warning" } : { label: "Up", tone: "ok" };
+}

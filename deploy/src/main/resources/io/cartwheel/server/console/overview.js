@@ -1,0 +1,115 @@
+// Overview: the cluster's health, its main figures, and its traffic.
+
+import { chart } from "./chart.js";
+import { h, patch } from "./dom.js";
+import { count, latency, plural, shortCount, size, sum } from "./format.js";
+import { conflictCount, members, nodeLink, stateOf } from "./nodes.js";
+import { badge, card, icon, muted, pageHeading } from "./widgets.js";
+
+/** @import {Cluster, ClusterNode, Health} from "./api.js" */
+
+/** With more nodes, each is a small square without text. */
+const MAX_NAMED_NODES = 8;
+
+/** @returns {import("./route.js").Page} */
+export function overviewPage() {
+  const health = h("div", { id: "health", role: "status" });
+  const figures = h("div", { class: "figures" });
+  const nodes = h("div");
+  const charts = [
+    chart("Requests", [{ label: "per second", tone: "accent", value: (s) => s.requestsPerSecond }], {
+      format: shortCount,
+    }),
+    chart(
+      "Latency",
+      [
+        { label: "p50", tone: "colour-1", value: (s) => s.p50Micros },
+        { label: "p99", tone: "colour-0", value: (s) => s.p99Micros },
+        { label: "p99.9", tone: "colour-2", value: (s) => s.p999Micros },
+      ],
+      { format: latency, logarithmic: true },
+    ),
+    chart("Errors", [{ label: "per second", tone: "critical", value: (s) => s.errorsPerSecond }], {
+      format: shortCount,
+    }),
+  ];
+  return {
+    element: h(
+      "div",
+      { class: "stack" },
+      pageHeading("Overview", "Health and traffic of the whole cluster."),
+      health,
+      figures,
+      h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
+    ),
+    onCluster(cluster) {
+      patch(health, healthBanner(cluster.health));
+      patch(figures, mainFigures(cluster));
+      patch(nodes, nodesCard(members(cluster)));
+      for (const { show } of charts) {
+        show(cluster.samples);
+      }
+    },
+    dispose() {
+      for (const { dispose } of charts) {
+        dispose();
+      }
+    },
+  };
+}
+
+/** @param {Health} health */
+function healthBanner({ level, summary, findings }) {
+  const items = findings.map((text) => h("li", {}, text));
+  return h(
+    "section",
+    { class: `health ${level}` },
+    h("span", { class: "symbol" }, icon(level)),
+    h("div", {}, h("h2", {}, summary), items.length > 0 && h("ul", {}, items)),
+  );
+}
+
+/** @param {Cluster} cluster */
+function mainFigures(cluster) {
+  const all = members(cluster);
+  const up = all.filter((node) => node.reachable).length;
+  const total = (/** @type {(node: ClusterNode) => number} */ value) => sum(all, value);
+  const hints = sum(cluster.hints, (backlog) => backlog.pending);
+  /** @type {(label: string, value: string, detail: string, page: string) => HTMLElement} */
+  const figure = (label, value, detail, page) =>
+    h("a", { class: "figure", href: `#/${page}` }, muted(label), h("strong", {}, value), muted(detail));
+  return [
+    figure(
+      "Nodes up",
+      `${up} / ${all.length}`,
+      plural(
+        total((n) => n.status?.clients ?? 0),
+        "client",
+      ),
+      "ring",
+    ),
+    figure("Keys", cluster.keys === null ? "–" : shortCount(cluster.keys), "in all databases", "keys"),
+    figure("Data", size(total((n) => n.bytes)), "on all nodes' disks", "ring"),
+    figure("Conflicts", count(conflictCount(cluster)), "keys with siblings", "conflicts"),
+    figure("Hints", shortCount(hints), "writes to hand over", "ring"),
+  ];
+}
+
+/** @param {ClusterNode[]} nodes */
+function nodesCard(nodes) {
+  const named = nodes.length <= MAX_NAMED_NODES;
+  const links = nodes.map((node) => {
+    const { label, tone } = stateOf(node);
+    const link = { href: nodeLink(node.name), "data-node": node.name, "data-state": tone };
+    if (!named) {
+      return h("a", { ...link, class: tone, title: `${node.name}: ${label}`, "aria-label": `${node.name}: ${label}` });
+    }
+    const load = node.reachable ? `${shortCount(node.requestsPerSecond)} req/s · ${size(node.bytes)}` : "";
+    return h("a", link, h("strong", {}, node.name), muted(load), badge(label, tone));
+  });
+  return card(
+    "Nodes",
+    h("a", { href: "#/ring" }, "Ring"),
+    h("div", { class: named ? "node-list" : "node-grid" }, links),
+  );
+}

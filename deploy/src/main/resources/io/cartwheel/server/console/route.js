@@ -1,0 +1,33 @@
+// The part of the URL after #, such as `#/keys?db=0&key=basket`. It names all that a link can share.
+
+import { fromLatin1 } from "./bytes.js";
+
+/** @import {Cluster, KeyId} from "./api.js" */
+
+/** @typedef {{page: string, node: string | null, key: KeyId | null}} Route */
+
+/**
+ * @typedef {object} Page
+ * @property {HTMLElement} element
+ * @property {(route: Route) => void} [onRoute] called at once, and when the parameters change
+ * @property {(cluster: Cluster) => void} [onCluster] called with each new state of the cluster
+ * @property {() => void} [dispose]
+ */
+
+/** @returns {Route} */
+export function currentRoute() {
+  const [page = "", query = ""] = location.hash.replace(/^#\/?/, "").split("?");
+  /** Decodes to one character for each byte, since a key need not be UTF-8. */
+  const parameter = (/** @type {string} */ name) =>
+    query
+      .split("&")
+      .find((pair) => pair.startsWith(`${name}=`))
+      ?.slice(name.length + 1)
+      .replace(/%([0-9a-f]{2})/gi, (_, digits) => String.fromCharCode(Number.parseInt(digits, 16))) ?? null;
+  const key = parameter("key");
+  return {
+    page,
+    node: parameter("node"),
+    key: key === null ? null : { database: Number(parameter("db")), key: fromLatin1(key) },
+  };
+}

@@ -1,0 +1,196 @@
+package io.cartwheel.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The interface that the console's pages call. {@code ConsoleTest} runs the pages themselves. */
+class ConsoleApiTest {
+  private static OneNode node;
+  private static OneNode.Connection client;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    node = new OneNode(directory, Map.of("slowlog-log-slower-than", "0"));
+    client = node.connectWhenServing();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    client.close();
+    node.close();
+  }
+
+  private static HttpCall get(String path) throws IOException {
+    return HttpCall.get(node.httpPort(), path);
+  }
+
+  private static String text(JsonElement bytes) {
+    String base64 = bytes.getAsJsonObject().get("base64").getAsString();
+    return new String(Base64.getDecoder().decode(base64), ISO_8859_1);
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(ISO_8859_1));
+  }
+
+  /** Returns the token that covers the siblings. */
+  private static String writeSiblings(String key, String... values) throws IOException {
+    String none = client.ask("GET", key, "CONTEXT").split(" ", -1)[2];
+    for (String value : values) {
+      assertEquals("+OK", client.ask("SET", key, value, "CONTEXT", none, "EX", "1000"));
+    }
+    return client.ask("GET", key, "CONTEXT").split(" ", -1)[2];
+  }
+
+  private static HttpCall merge(String key, String token, String choice) throws IOException {
+    String json = "{\"key\": \"%s\", \"token\": \"%s\", %s}".formatted(base64(key), token, choice);
+    return HttpCall.post(node.httpPort(), "/api/merge", json);
+  }
+
+  private static List<JsonElement> siblings(String query) throws IOException {
+    return get("/api/key?" + query).json().getAsJsonArray("siblings").asList().stream()
+        .map(sibling -> sibling.getAsJsonObject().get("value"))
+        .toList();
+  }
+
+  /** Follows the cursor to its end. */
+  private static List<String> listed(String path) throws IOException {
+    TreeSet<String> keys = new TreeSet<>();
+    String cursor = "0";
+    do {
+      JsonObject page = get(path + "&cursor=" + cursor).json();
+      for (JsonElement each : page.getAsJsonArray("keys")) {
+        JsonObject key = each.getAsJsonObject();
+        keys.add(key.get("database") + " " + text(key.get("key")) + " " + key.get("type"));
+      }
+      cursor = page.get("cursor").getAsString();
+    } while (!cursor.equals("0"));
+    return List.copyOf(keys);
+  }
+
+  @Test
+  void files_areServedWithASecurityPolicy_andNothingBesideThem() throws IOException {
+    assertTrue(get("/").head().contains("Content-Security-Policy: default-src 'none';"));
+    assertTrue(get("/assets/uplot.js").body().contains("export { uPlot as default }"));
+    for (String path :
+        List.of("/assets/Console.class", "/assets/../version.properties", "/assets/no.js", "/no")) {
+      assertEquals(404, get(path).status(), path);
+    }
+    assertEquals(405, get("/api/merge").status());
+  }
+
+  @Test
+  void search_findsByTextPatternTypeAndDatabase() throws IOException {
+    client.line("SET find:a 1");
+    client.line("SADD find:b 1");
+    try (OneNode.Connection other = node.connect()) {
+      other.line("SELECT 2");
+      other.line("SET find:c 1");
+    }
+
+    assertEquals(List.of("0 find:a \"string\"", "0 find:b \"set\""), listed("/api/keys?text=ind:"));
+    assertEquals(List.of("0 find:a \"string\""), listed("/api/keys?text=fin?:a"));
+    assertEquals(List.of("0 find:b \"set\""), listed("/api/keys?text=find&type=set"));
+    assertEquals(List.of("2 find:c \"string\""), listed("/api/keys?db=2"));
+    assertEquals("ERR DB index is out of range\n", get("/api/keys?db=99").body());
+    assertEquals(400, get("/api/keys?db=x").status());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hash, HSET hash e# v, 0",
+    "set, SADD set e#, 0",
+    "zset, ZADD zset # e#, 0",
+    "list, RPUSH list e#, 1",
+    "stream, XADD stream 1-# e# v, 1"
+  })
+  void collection_isReadPageByPage(String type, String add, int column) throws IOException {
+    List<String> names = IntStream.range(0, 130).mapToObj(i -> "e" + i).toList();
+    for (String name : names) {
+      client.line(add.replace("#", name.substring(1)));
+    }
+
+    List<String> read = new ArrayList<>();
+    for (String cursor = "0"; cursor != null; ) {
+      JsonObject page = get("/api/key?key=" + type + "&cursor=" + cursor).json();
+      assertEquals(type + " 130", page.get("type").getAsString() + " " + page.get("size"));
+      page.getAsJsonArray("rows").forEach(row -> read.add(text(row.getAsJsonArray().get(column))));
+      cursor = page.get("cursor").isJsonNull() ? null : page.get("cursor").getAsString();
+    }
+
+    assertEquals(names.stream().sorted().toList(), read.stream().sorted().toList());
+  }
+
+  @Test
+  void merge_keepsALongBinarySiblingWhole_andTheExpiry() throws IOException {
+    String key = "\0\u00ff+ k";
+    String value = "\u0080".repeat(100_000);
+    String token = writeSiblings(key, "short", value);
+    String query = "key=%00%ff%2b%20k";
+    assertTrue(listed("/api/conflicts?").contains("0 " + key + " null"));
+    List<JsonElement> shown = siblings(query);
+    int index = text(shown.get(0)).equals("short") ? 1 : 0;
+    assertEquals(64 << 10, text(shown.get(index)).length());
+    String expiry = client.ask("PEXPIRETIME", key);
+
+    assertEquals(200, merge(key, token, "\"keep\": " + index).status());
+
+    assertTrue(client.ask("GET", key, "CONTEXT").endsWith(" $100000 " + value));
+    assertEquals(1, siblings(query).size());
+    assertEquals(expiry, client.ask("PEXPIRETIME", key));
+  }
+
+  @Test
+  void merge_neverReplacesAValueThatTheUserHasNotSeen() throws IOException {
+    String token = writeSiblings("cart", "a", "b");
+    client.line("SET cart unseen");
+
+    assertEquals(409, merge("cart", token, "\"keep\": 0").status());
+    assertEquals(200, merge("cart", token, "\"value\": \"" + base64("a,b") + "\"").status());
+
+    assertEquals(
+        List.of("a,b", "unseen"),
+        siblings("key=cart").stream().map(ConsoleApiTest::text).sorted().toList());
+  }
+
+  @Test
+  void merge_refusesWrongOrders() throws IOException {
+    String token = writeSiblings("wrong", "a", "b");
+
+    assertEquals(400, HttpCall.post(node.httpPort(), "/api/merge", "[1").status());
+    assertEquals(400, merge("wrong", token, "\"value\": \"?\"").status());
+    assertEquals(400, merge("wrong", token, "\"value\": \"\", \"keep\": 0").status());
+    assertEquals(409, merge("wrong", token, "\"keep\": -1").status());
+    assertEquals(409, merge("wrong", token, "\"keep\": 2").status());
+    assertEquals(502, merge("wrong", "no-token", "\"value\": \"\"").status());
+    assertEquals(2, siblings("key=wrong").size());
+  }
+
+  @Test
+  void slowLog_showsCommands_butNoPassword() throws IOException {
+    client.line("AUTH hunter2");
+    client.line("EXISTS slow");
+
+    String log = get("/api/slowlog").json().toString();
+
+    assertTrue(log.contains(base64("slow")) && !log.contains(base64("hunter2")), log);
+  }
+}

@@ -1,0 +1,59 @@
+package io.cartwheel.server.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.cartwheel.server.console.ClusterHealth.Level;
+import io.cartwheel.server.console.Reports.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClusterHealthTest {
+  private static final NodeStatus WELL =
+      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null);
+
+  private static ClusterNode node(String name, String role, boolean isUp, boolean diskLow) {
+    return new ClusterNode(name, "", role, isUp, diskLow, 1, 0, 0, 0, isUp ? WELL : null);
+  }
+
+  private static List<ClusterNode> nodes(int count, int down) {
+    return new ArrayList<>(
+        IntStream.range(0, count)
+            .mapToObj(i -> node("n" + i, "member", i >= down, false))
+            .toList());
+  }
+
+  @Test
+  void nodeThatWaitsToJoin_isNoProblem() {
+    List<ClusterNode> nodes = nodes(3, 0);
+    nodes.add(node("new", ClusterNode.WAITING, false, false));
+
+    assertEquals(
+        new ClusterHealth(Level.OK, "The cluster is healthy: all 3 nodes are up.", List.of()),
+        ClusterHealth.of(nodes, null));
+  }
+
+  @Test
+  void fewNodesAreNamed_andManyCounted() {
+    String rest = " down, but the others serve all requests.";
+    assertEquals("Node n0 is" + rest, ClusterHealth.of(nodes(3, 1), null).summary());
+    assertEquals("Nodes n0, n1 and n2 are" + rest, ClusterHealth.of(nodes(100, 3), null).summary());
+    assertEquals("4 of 100 nodes are" + rest, ClusterHealth.of(nodes(100, 4), null).summary());
+  }
+
+  @Test
+  void gravestProblem_isTheSummary() {
+    List<ClusterNode> nodes = nodes(2, 2);
+    nodes.add(node("self", "member", true, true));
+
+    assertEquals(
+        new ClusterHealth(
+            Level.CRITICAL,
+            "This node cannot serve all requests: no quorum.",
+            List.of(
+                "Nodes n0 and n1 are down.",
+                "Node self is low on disk space, and refusing new values.")),
+        ClusterHealth.of(nodes, "no quorum"));
+  }
+}
