@@ -134,7 +134,11 @@ final class Grant {
             asked.attempt().id(),
             shard.hybrid().expiry().nowMillis());
     StoredRow.Mint mint = new Draft(key, replicas.keyspace(), context).mint();
-    snapshot = key.snapshot(Objects.requireNonNull(key.find(key.key(), StoredKey.Use.READ)));
+    StoredRow head = key.find(key.key(), StoredKey.Use.READ);
+    if (head == null) {
+      throw new CacheMiss();
+    }
+    snapshot = key.snapshot(head);
     dot = new Dot(mint.actor(), mint.counter());
     process = mint.process();
   }
