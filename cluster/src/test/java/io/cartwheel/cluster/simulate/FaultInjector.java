@@ -2,6 +2,8 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -52,6 +54,12 @@ final class FaultInjector {
   private static final Set<Fault> OF_LINKS =
       EnumSet.of(Fault.SPLIT, Fault.CUT, Fault.ONE_WAY, Fault.SLOW_LINK, Fault.SILENCED);
 
+  /** So many faults of a storm are aimed at transactions, at one in so many of these messages. */
+  private static final int MAX_AIMED = 4;
+
+  private static final int COMMITS_ONE_IN = 6;
+  private static final int REQUESTS_ONE_IN = 40;
+
   private final Plan plan;
   private final SimulatedTime time;
   private final SplittableRandom random;
@@ -69,6 +77,7 @@ final class FaultInjector {
   private final List<Fault> lasting = new ArrayList<>();
 
   private boolean storm;
+  private int aimed;
   private boolean ended;
 
   /** Which storm or lull it is: what one has planned the next forgets. */
@@ -162,6 +171,7 @@ final class FaultInjector {
     log.accept("a storm begins");
     season++;
     storm = true;
+    aimed = 0;
     network.setWeather(weather);
     int present = season;
     if (plan.has(Fault.HELD_TURN)) {
@@ -171,7 +181,9 @@ final class FaultInjector {
       machine.disk.mood.coldPercent = plan.has(Fault.COLD_READ) ? 30 : 0;
       machine.stallPercent = plan.has(Fault.HELD_TURN) ? 20 : 0;
     }
-    time.after(STORM_MILLIS * MILLI, () -> ifIn(present, this::beginLull));
+    // Locks are broken only after three seconds of silence.
+    time.after(
+        (plan.transactions() ? 2 : 1) * STORM_MILLIS * MILLI, () -> ifIn(present, this::beginLull));
     if (plan.mayForgetTombstones()) {
       // Just after the lull in which they were reaped.
       strike(Fault.CRASH, present);
@@ -231,7 +243,7 @@ final class FaultInjector {
     if (lasting.isEmpty()) {
       return;
     }
-    long gap = random.nextLong(50, 1_600 / plan.intensity());
+    long gap = random.nextLong(50, (plan.transactions() ? 6_000 : 1_600) / plan.intensity());
     time.after(
         gap * MILLI,
         () ->
@@ -243,10 +255,52 @@ final class FaultInjector {
                 }));
   }
 
+  /**
+   * A transaction takes milliseconds, so faults at random moments would seldom meet one. In a
+   * storm, some of its messages are therefore followed by a fault at their sender or their
+   * receiver.
+   *
+   * @return whether a fault follows
+   */
+  boolean mayStrikeAt(Message message, Machine from, Machine to) {
+    List<Message> all =
+        message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+    boolean isCommit = all.stream().anyMatch(TransactionMessages.StoreRecord.class::isInstance);
+    if (!storm
+        || lasting.isEmpty()
+        || aimed == MAX_AIMED
+        || !(isCommit || all.stream().anyMatch(Message.TransactionRequest.class::isInstance))) {
+      return false;
+    }
+    Machine target = random.nextInt(3) == 0 ? to : from;
+    if (!mayFail(target) || random.nextInt(isCommit ? COMMITS_ONE_IN : REQUESTS_ONE_IN) > 0) {
+      return false;
+    }
+    aimed++;
+    int present = season;
+    Fault fault = lasting.get(random.nextInt(lasting.size()));
+    time.after(
+        random.nextLong(random.nextBoolean() ? 1 : 3 * MILLI),
+        () -> ifIn(present, () -> strike(fault, target, present)));
+    return true;
+  }
+
+  private boolean mayFail(Machine machine) {
+    return plan.victim() == TransactionPlans.ANY_NODE || plan.victim() == machine.index;
+  }
+
   private void strike(Fault fault, int ofSeason) {
-    Machine machine = machines.get(random.nextInt(machines.size()));
+    Machine drawn = machines.get(random.nextInt(machines.size()));
+    strike(
+        fault,
+        mayFail(drawn) || fault == Fault.MOVED ? drawn : machines.get(plan.victim()),
+        ofSeason);
+  }
+
+  private void strike(Fault fault, Machine machine, int ofSeason) {
     Machine other = machines.get(random.nextInt(machines.size()));
-    long lasts = random.nextInt(4) == 0 ? random.nextLong(20, 200) : random.nextLong(200, 2_500);
+    long longest = plan.transactions() && random.nextInt(3) == 0 ? 6_000 : 2_500;
+    long lasts = random.nextInt(4) == 0 ? random.nextLong(20, 200) : random.nextLong(200, longest);
     switch (fault) {
       case SPLIT -> links.split();
       case CUT -> links.cutOff(machine);

@@ -24,6 +24,8 @@ import java.util.SplittableRandom;
  * @param bounds so tight in some runs that they are reached
  * @param timeouts at the edges of each other in a few runs
  * @param collections whether clients work on these, and not on strings
+ * @param transactions whether they do so in transactions
+ * @param victim the only node that fails, or {@link TransactionPlans#ANY_NODE}
  */
 record Plan(
     long seed,
@@ -42,7 +44,9 @@ record Plan(
     Bounds bounds,
     NodeSettings.Timeouts timeouts,
     Layout layout,
-    boolean collections) {
+    boolean collections,
+    boolean transactions,
+    int victim) {
 
   /**
    * What a command says of all plans.
@@ -51,13 +55,20 @@ record Plan(
    * @param steps 0 for as many as usual
    * @param moves whether partitions move in every run that is not calm, and dead nodes are removed
    * @param collections whether every run is one of collections
+   * @param transactions whether every run is one of transactions
    * @param faults those of every run; empty to draw them
    */
-  record Given(int nodes, int steps, boolean moves, boolean collections, Set<Fault> faults) {
+  record Given(
+      int nodes,
+      int steps,
+      boolean moves,
+      boolean collections,
+      boolean transactions,
+      Set<Fault> faults) {
     static final Given NOTHING = new Given(0, 0, false);
 
     Given(int nodes, int steps, boolean moves) {
-      this(nodes, steps, moves, false, Set.of());
+      this(nodes, steps, moves, false, false, Set.of());
     }
   }
 
@@ -309,7 +320,9 @@ record Plan(
             ? EDGES.get(drawing.nextInt(EDGES.size()))
             : NodeSettings.Timeouts.DEFAULTS,
         layout(drawing, size),
-        collections);
+        collections,
+        false,
+        TransactionPlans.ANY_NODE);
   }
 
   private static Bounds tight(SplittableRandom random) {
@@ -409,7 +422,7 @@ record Plan(
 
   /** Whether clients only count; some counters are elements, so it is a run of collections. */
   boolean counters() {
-    return isOfCounters(seed);
+    return isOfCounters(seed) && !transactions;
   }
 
   /** Whether clients send several writes at once now and then. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.replica.RowProbe;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.version.Row;
 
 /** What nodes still have that is to go by itself once all is well. */
@@ -43,6 +44,9 @@ final class Remains {
   void checkNothingIsLeft() {
     for (Machine machine : run.machines()) {
       String left = machine.isRunning() ? machine.leftovers() : null;
+      if (left == null && machine.isRunning() && !machine.disk.rows(NodeStore.RECORDS).isEmpty()) {
+        left = "a commit record";
+      }
       if (left != null) {
         throw new Violation("all is quiet, but " + machine + " has left: " + left);
       }

@@ -39,6 +39,11 @@ final class Run implements Disks {
   /** After healing: connections, hints of lateness and all requests of before are over. */
   private static final long SETTLE_MILLIS = 3_000;
 
+  /** After a fault in the midst of a transaction, so many requests come within this time. */
+  private static final int AMBUSH_REQUESTS = 8;
+
+  private static final long AMBUSH_NANOS = 400_000_000;
+
   private final Plan plan;
   private final Convergence convergence;
   private final Consumer<String> log;
@@ -55,6 +60,8 @@ final class Run implements Disks {
   private final ElementOracle elements;
   private final ElementWorkload elementWorkload;
   private final CounterWorkload counters;
+  private final TransactionOracle transactionOracle;
+  private final TransactionWorkload transactions;
 
   /** Row keys of the clients' keys, as disks have them. */
   private final Map<String, byte[]> rowKeys = new HashMap<>();
@@ -76,6 +83,8 @@ final class Run implements Disks {
     this.elements = new ElementOracle(this, time, calm);
     this.elementWorkload = new ElementWorkload(this, time, elements);
     this.counters = new CounterWorkload(this, time);
+    this.transactionOracle = new TransactionOracle(plan, oracle.excuses());
+    this.transactions = new TransactionWorkload(this, time, transactionOracle);
     network.observe(plan.collections() ? this::onSent : oracle.merges());
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < plan.nodes(); i++) {
@@ -90,7 +99,16 @@ final class Run implements Disks {
     SplittableRandom asking = time.newRandom();
     this.requests = new Requests(plan, time, asking, machines, oracle, calm, counts, this.log);
     this.workload =
-        new Workload(plan, time, asking, machines, oracle, requests, elementWorkload, counters);
+        new Workload(
+            plan,
+            time,
+            asking,
+            machines,
+            oracle,
+            requests,
+            elementWorkload,
+            counters,
+            transactions);
     this.faults =
         new FaultInjector(
             plan,
@@ -128,6 +146,7 @@ final class Run implements Disks {
               public void onLost(Excuse how) {
                 elements.copies.onLost(index, how);
                 counters.onLost(how);
+                transactionOracle.onLost(how);
               }
             },
             counts);
@@ -140,7 +159,9 @@ final class Run implements Disks {
             time,
             network,
             oracle,
-            plan.counters() ? place -> counters : elements::decoder,
+            plan.transactions()
+                ? place -> transactions
+                : plan.counters() ? place -> counters : elements::decoder,
             () -> faults.onDiskFailed(machines.get(index)),
             counts));
   }
@@ -169,6 +190,9 @@ final class Run implements Disks {
     long acknowledged =
         run.oracle.history().requests.stream().filter(Request::isAcknowledged).count()
             + run.counters.acknowledged()
+            + run.transactionOracle.requests.stream()
+                .filter(request -> request.outcome == Request.Outcome.OK)
+                .count()
             + run.elements.history.requests.stream()
                 .filter(request -> request.outcome == Request.Outcome.OK)
                 .count();
@@ -178,7 +202,8 @@ final class Run implements Disks {
         run.oracle.excuses(),
         run.oracle.history().requests.size()
             + run.elements.history.requests.size()
-            + run.counters.requests(),
+            + run.counters.requests()
+            + run.transactionOracle.requests.size(),
         acknowledged,
         MachineClock.millis(run.time.monotonicNanos()),
         run.time.trace(),
@@ -231,7 +256,9 @@ final class Run implements Disks {
     awaitInSteps(() -> remains.heldForOthers() == null, remains::heldForOthers);
     convergence.demand(this);
     oracle.checkNothingIsLost(nowMillis());
-    if (plan.counters()) {
+    if (plan.transactions()) {
+      transactions.judge();
+    } else if (plan.counters()) {
       counters.judge();
     } else if (plan.collections()) {
       ElementRemains left = new ElementRemains(this, elements);
@@ -368,7 +395,14 @@ final class Run implements Disks {
   }
 
   private void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
-    if (arrives && !(message instanceof Control.Heartbeat)) {
+    if (plan.transactions()) {
+      if (faults.mayStrikeAt(
+          message,
+          machines.get(ObservedRing.number(from)),
+          machines.get(ObservedRing.number(to)))) {
+        transactions.burst(AMBUSH_REQUESTS, AMBUSH_NANOS);
+      }
+    } else if (arrives && !(message instanceof Control.Heartbeat)) {
       elements.history.onSent(ObservedRing.number(from), ObservedRing.number(to));
     }
   }
@@ -399,6 +433,9 @@ final class Run implements Disks {
     }
     // Whoever stores knows them; when rows are lost, nobody may run who could tell them.
     ownersOf(key);
+    if (plan.transactions()) {
+      return;
+    }
     if (plan.counters()) {
       counters.onStored(Disk.entryAt(rowKey), row);
     } else if (plan.collections()) {

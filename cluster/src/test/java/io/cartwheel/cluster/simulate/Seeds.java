@@ -52,7 +52,8 @@ record Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> lo
 
   /** Runs a seed, perhaps again; differing traces are a failure. */
   Report one(long seed) {
-    Plan plan = Plan.draw(seed, given);
+    Plan drawn = Plan.draw(seed, given);
+    Plan plan = given.transactions() ? TransactionPlans.of(drawn, given) : drawn;
     Report once = Run.of(plan, engine, log);
     if (!twice) {
       return once;

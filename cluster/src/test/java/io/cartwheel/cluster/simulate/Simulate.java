@@ -18,7 +18,7 @@ public final class Simulate {
   private static final String USAGE =
       """
       usage: deploy/bin/simulate [--seed S | --seeds FROM..TO] [--nodes N] [--steps M] [--moves] \
-      [--collections] [--faults F,...] [--once] [--first] [--engine E] [--log]
+      [--collections] [--transactions] [--faults F,...] [--once] [--first] [--engine E] [--log]
              deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
              deploy/bin/simulate claim""";
 
@@ -33,6 +33,7 @@ public final class Simulate {
         --moves           partitions move in all runs but calm ones, else in one of five
         --collections     clients work on collections in all runs, else in one of five; with seeds
                           that end in 3 they always work on counters
+        --transactions    clients run transactions across slots among plain commands; else never
         --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
         --engine E        storage engine behind the logs of the machines, with real files; else all
                           is in memory
@@ -60,6 +61,7 @@ public final class Simulate {
   private boolean first;
   private boolean moves;
   private boolean collections;
+  private boolean transactions;
   private boolean records;
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
@@ -107,6 +109,7 @@ public final class Simulate {
         case "--first" -> first = true;
         case "--moves" -> moves = true;
         case "--collections" -> collections = true;
+        case "--transactions" -> transactions = true;
         case "--record" -> records = true;
         case "--seed", "--seeds", "--nodes", "--steps", "--engine", "--faults" -> {
           i++;
@@ -205,7 +208,7 @@ public final class Simulate {
     long begunNanos = System.nanoTime();
     Seeds seeds =
         new Seeds(
-            new Plan.Given(nodes, steps, moves, collections, faults),
+            new Plan.Given(nodes, steps, moves, collections, transactions, faults),
             engine,
             !once,
             logs ? System.out::println : Run.SILENT);
@@ -236,6 +239,7 @@ public final class Simulate {
         + (steps == 0 ? "" : " --steps " + steps)
         + (moves ? " --moves" : "")
         + (collections ? " --collections" : "")
+        + (transactions ? " --transactions" : "")
         + (faults.isEmpty() ? "" : " --faults " + labels(faults))
         + (engine.equals(Backing.IN_MEMORY) ? "" : " --engine " + engine);
   }

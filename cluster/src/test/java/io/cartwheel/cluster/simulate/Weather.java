@@ -26,6 +26,8 @@ final class Weather implements VirtualNetwork.Weather {
   /** A slow link is at times slower by this share of its delay. */
   private static final int JITTER_PART = 8;
 
+  private static final long JITTER_MILLIS = 6;
+
   private final Plan plan;
   private final SplittableRandom random;
   private final Calm calm;
@@ -57,7 +59,10 @@ final class Weather implements VirtualNetwork.Weather {
     if (delayNanos > fairDelayNanos) {
       calm.holdBack(LinkFaults.way(from, to), delayNanos);
     }
-    delays.add(slow(from, to) + delayNanos);
+    // No fault: it only lets the messages of transactions on different links overtake each other.
+    long jitterNanos =
+        plan.transactions() && random.nextInt(4) == 0 ? random.nextLong(JITTER_MILLIS * MILLI) : 0;
+    delays.add(slow(from, to) + delayNanos + jitterNanos);
     if (hits(Fault.DOUBLED)) {
       if (plan.mayReviveTheReaped() && Wire.bringsRows(message) && random.nextBoolean()) {
         delays.add(random.nextLong(1, LATEST_DOUBLE_MILLIS) * MILLI);

@@ -43,6 +43,7 @@ final class Workload {
   private final Requests requests;
   private final ElementWorkload elements;
   private final CounterWorkload counters;
+  private final TransactionWorkload transactions;
   private int stepsLeft;
   private int busyClients;
 
@@ -54,7 +55,9 @@ final class Workload {
       Oracle oracle,
       Requests requests,
       ElementWorkload elements,
-      CounterWorkload counters) {
+      CounterWorkload counters,
+      TransactionWorkload transactions) {
+    this.transactions = transactions;
     this.plan = plan;
     this.time = time;
     this.random = random;
@@ -88,7 +91,7 @@ final class Workload {
   }
 
   boolean isDone() {
-    return busyClients == 0;
+    return busyClients == 0 && transactions.isDone();
   }
 
   private void step(int home) {
@@ -104,6 +107,8 @@ final class Workload {
     Runnable next = () -> time.after(thinkNanos, () -> step(home));
     if (!at.takesRequests()) {
       time.after(50 * MILLI, () -> step(home));
+    } else if (plan.transactions()) {
+      transactions.one(at, next);
     } else if (plan.counters()) {
       counters.one(at, next);
     } else if (plan.collections()) {
@@ -130,7 +135,7 @@ final class Workload {
     if (plan.mayForgetTombstones()) {
       return 3_200;
     }
-    return plan.reaps() ? 1_600 : 400;
+    return plan.reaps() || plan.transactions() ? 1_600 : 400;
   }
 
   private void one(Machine at, Runnable next) {
