@@ -1,6 +1,7 @@
 package io.cartwheel.resp.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Database;
@@ -9,6 +10,7 @@ import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.resp.push.KeyEvent;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,6 +184,7 @@ class DatabasesTest {
         "-ERR Copying to another database is not allowed in cluster mode\r\n",
         console.line("COPY k k DB 1"));
     assertEquals(":1\r\n", console.line("COPY k {k}2 DB 0"));
-    assertTrue(!console.line("INFO keyspace").contains("db1"));
+    assertFalse(console.line("INFO keyspace").contains("db1"));
+    assertEquals(List.of("databases", "1"), console.bulks("CONFIG GET databases"));
   }
 }

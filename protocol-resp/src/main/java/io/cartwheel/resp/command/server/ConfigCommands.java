@@ -89,6 +89,9 @@ final class ConfigCommands {
     }
     List<Reply> pairs = new ArrayList<>();
     Map<String, String> all = new TreeMap<>(call.services().config().all());
+    if (call.databases().isClusterPort()) {
+      all.put("databases", "1");
+    }
     if (call.services().mode() == ServerMode.STANDALONE) {
       all.put("cluster-enabled", "no");
     }
