@@ -32,6 +32,7 @@ final class NodeConfig implements ServerConfig {
   /** Settings of ours that {@link #set} takes. */
   private static final List<String> CHANGEABLE =
       withEncodingLimits(
+          "busy-reply-threshold",
           "client-output-buffer-limit",
           "client-query-buffer-limit",
           "clients.max-memory",
@@ -50,6 +51,7 @@ final class NodeConfig implements ServerConfig {
   /** Those of them that are numbers, and concern nothing here. */
   private static final List<String> NUMBERS =
       withEncodingLimits(
+          "busy-reply-threshold",
           "client-query-buffer-limit",
           "latency-monitor-threshold",
           "proto-max-bulk-len",
@@ -60,6 +62,8 @@ final class NodeConfig implements ServerConfig {
   /** Further names that Redis has for settings of ours. */
   private static final Map<String, String> ALIASES =
       Map.of(
+          "lua-time-limit",
+          "busy-reply-threshold",
           "maxmemory-clients",
           "clients.max-memory",
           "hash-max-ziplist-entries",
@@ -300,6 +304,16 @@ final class NodeConfig implements ServerConfig {
   @Override
   public int databases() {
     return settings.number("databases");
+  }
+
+  @Override
+  public long scriptTimeLimitMillis() {
+    return number("busy-reply-threshold");
+  }
+
+  @Override
+  public long transactionMaxBytes() {
+    return settings.bytes("transaction.max-memory");
   }
 
   @Override

@@ -4,13 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.NettyNode;
-import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
-import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
+import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.sentinel.SentinelServer;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
@@ -75,7 +74,7 @@ final class Server implements AutoCloseable {
             settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     HdrMetricRegistry metrics = new HdrMetricRegistry();
-    Update.Decoder updates = Commands.updates();
+    Commands.Catalogue commands = Commands.forNode(new PooledThreads());
     NettyNode node;
     try {
       settings = StoredNames.withOwner(settings, engine.owner());
@@ -86,7 +85,7 @@ final class Server implements AutoCloseable {
                   .withRestore(
                       new Restore.Settings(checkpointMillis, settings.yes("cluster.rejoin"))),
               tables -> engine.get(),
-              updates,
+              commands.updates(),
               new NettyNode.Host(
                   settings.loops(),
                   Io.named(settings.text("node.io")),
@@ -127,7 +126,6 @@ final class Server implements AutoCloseable {
           new ServerProcess(
               data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
       node.checkpoints().serve(process);
-      CommandTable commands = Commands.table();
       RespServer resp =
           new RespServer(
               new Backend(
@@ -140,7 +138,7 @@ final class Server implements AutoCloseable {
                   process,
                   metrics,
                   new SystemClock()),
-              commands,
+              commands.table(),
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));
       listen(settings, resp);
@@ -151,7 +149,7 @@ final class Server implements AutoCloseable {
           settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
-      HttpPort http = HttpPort.open(settings, node, resp.services(), commands, files);
+      HttpPort http = HttpPort.open(settings, node, resp.services(), commands.table(), files);
       node.whenReady(() -> log.info("serving"));
       return new Server(node, resp, sentinel, http);
     } catch (IOException | IllegalStateException e) {

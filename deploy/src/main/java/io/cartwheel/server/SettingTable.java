@@ -333,6 +333,21 @@ final class SettingTable {
               1L << 40,
               "a client that announces a longer argument is disconnected, and no string"
                   + " grows longer"),
+          new Setting(
+              "transaction.max-memory",
+              MEMORY,
+              "20%",
+              1 << 20,
+              Long.MAX_VALUE,
+              List.of(),
+              false,
+              "memory that one transaction or script may take at its client's node"),
+          duration(
+              "busy-reply-threshold",
+              "5s",
+              0,
+              DAY_MILLIS,
+              "processor time after which a script is ended and undone; 0 for no limit"),
           number(
               "timeout",
               0,

@@ -221,7 +221,8 @@ final class Settings {
             (Long) Setting.value(values, "clock.tolerance"),
             (Long) Setting.value(values, "row-cache-size"),
             (Long) Setting.value(values, "version-cache-size"),
-            waitingBytes),
+            waitingBytes,
+            bytes("transaction.max-memory")),
         new NodeSettings.Repair(
             (Long) Setting.value(values, "hints.max-bytes"),
             (Long) Setting.value(values, "hints.max-age"),

@@ -162,6 +162,7 @@ class NodeConfigTest {
                       "requirepass",
                       "slowlog-log-slower-than",
                       "slowlog-max-len",
+                      "busy-reply-threshold",
                       "tcp-keepalive",
                       "timeout")
                   .contains(setting.name())

@@ -102,7 +102,7 @@ class ArchitectureTest {
   /**
    * Order, slots and coordination go by the same {@code Key}. Keys that are not among the arguments
    * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, from a pattern of
-   * SORT, or from a peer.
+   * SORT, or from the KEYS of a script.
    */
   @Test
   void aKeyIsHashedOnce_whenItsCommandArrives() {
@@ -110,7 +110,7 @@ class ArchitectureTest {
         .that()
         .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
-        .haveNameNotMatching(".*\\.(MoveCommands|KeyPattern|ResultCodec)")
+        .haveNameNotMatching(".*\\.(MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -1,12 +1,14 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One command as a client has sent it. */
 public interface Call {
@@ -86,6 +88,19 @@ public interface Call {
   default EncodingLimits encodingLimits() {
     return services().config().encodingLimits();
   }
+
+  /** As {@link Coordinator#scan}. In a script it also shows what that has written. */
+  default void scan(Coordinator.ScanRequest request, Consumer<Result<Coordinator.ScanPage>> done) {
+    services().coordinator().scan(request, done);
+  }
+
+  /**
+   * The command has begun, and goes on as a transaction on a script thread, which may take seconds.
+   * It no longer counts against its loop's concurrency limit. If it is a script and the next
+   * command is one too, that may begin; the caller keeps the two in order. On the connection's
+   * loop.
+   */
+  default void detach() {}
 
   /** As {@link Coordinator#nowMillis}. */
   default long nowMillis() {

@@ -57,6 +57,12 @@ public interface ServerConfig {
     return Math.min(maxValueSizeBytes(), protoMaxBulkLenBytes());
   }
 
+  /** How much processor time a script may use; 0 for no limit. */
+  long scriptTimeLimitMillis();
+
+  /** How much memory a transaction may take for its keys, and a script for its values. */
+  long transactionMaxBytes();
+
   int maxClients();
 
   /** How many databases clients can select. */

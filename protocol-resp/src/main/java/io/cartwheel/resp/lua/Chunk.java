@@ -30,19 +30,31 @@ public final class Chunk {
   final LuaValue[] constants;
   final Chunk[] functions;
 
+  /** Of the whole source that it is a part of. */
+  final int sourceBytes;
+
+  /** Whether it belongs to one run, and so counts as memory of that run. */
+  final boolean isLoadedByScript;
+
   private final long sizeBytes;
 
-  private Chunk(String name, Prototype prototype, Map<String, LuaString> strings) {
-    this.name = name;
+  /** What the functions of one source share. */
+  private record Origin(
+      String name, int sourceBytes, boolean isLoadedByScript, Map<String, LuaString> strings) {}
+
+  private Chunk(Origin origin, Prototype prototype) {
+    this.name = origin.name;
+    this.sourceBytes = origin.sourceBytes;
+    this.isLoadedByScript = origin.isLoadedByScript;
     this.prototype = prototype;
     code = prototype.code().toArray(new Instruction[0]);
     constants = new LuaValue[prototype.constants().size()];
     functions = new Chunk[prototype.functions().size()];
     for (int i = 0; i < constants.length; i++) {
-      constants[i] = valueOf(prototype.constants().get(i), strings);
+      constants[i] = valueOf(prototype.constants().get(i), origin.strings);
     }
     for (int i = 0; i < functions.length; i++) {
-      functions[i] = new Chunk(name, prototype.functions().get(i), strings);
+      functions[i] = new Chunk(origin, prototype.functions().get(i));
     }
     sizeBytes = measure();
   }
@@ -63,23 +75,31 @@ public final class Chunk {
    * @throws ScriptError with a string, if it is no Lua
    * @throws Halt beyond a bound
    */
-  public static Chunk compile(byte[] source, Meter meter) {
+  public static Chunk compile(byte[] source) {
     String text = new String(source, ISO_8859_1);
     int from = text.startsWith("#!") ? Math.max(0, text.indexOf('\n')) : 0;
-    return compile(text.substring(from), SCRIPT, 0, meter);
+    return compile(text.substring(from), SCRIPT, 0, false);
   }
 
   /**
+   * Compiles a source that a running script has made.
+   *
    * @param nesting of the calls that are on the thread's stack; as in Lua, the source may nest that
    *     much less
    */
-  static Chunk compile(String source, String name, int nesting, Meter meter) {
+  static Chunk load(String source, String name, int nesting, Meter meter) {
+    meter.onWork((long) WORK_PER_SOURCE_BYTE * source.length());
+    return compile(source, name, nesting, true);
+  }
+
+  private static Chunk compile(String source, String name, int nesting, boolean isLoadedByScript) {
     if (source.length() > MAX_SOURCE_BYTES) {
       throw Halt.beyond(MAX_SOURCE_BYTES + " bytes of source");
     }
-    meter.onWork((long) WORK_PER_SOURCE_BYTE * source.length());
     try {
-      return new Chunk(name, LuaCompiler.compile(source, nesting), new HashMap<>());
+      return new Chunk(
+          new Origin(name, source.length(), isLoadedByScript, new HashMap<>()),
+          LuaCompiler.compile(source, nesting));
     } catch (SyntaxError wrong) {
       throw new ScriptError(LuaValue.valueOf(name + ":" + wrong.getMessage()), 0);
     }

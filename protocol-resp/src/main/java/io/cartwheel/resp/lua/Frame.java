@@ -21,7 +21,7 @@ final class Frame {
   final long sizeBytes;
 
   /** None for a builtin. */
-  private final @Nullable Chunk chunk;
+  final @Nullable Chunk chunk;
 
   final Instruction[] code;
   final LuaValue[] registers;
@@ -34,8 +34,14 @@ final class Frame {
   /** How many calls have given up their frames for this one. */
   int tailCalls;
 
+  /** Allocated while it was the top frame. */
+  long allocatedBytes;
+
+  /** Of a builtin, all its arguments. */
   Varargs varargs = Varargs.none();
-  private Varargs pending = Varargs.none();
+
+  /** The results of a call whose number the code does not know. */
+  Varargs pending = Varargs.none();
 
   /** The upvalues that point at registers, by register. */
   private @Nullable Upvalue[] captured = NO_UPVALUES;

@@ -1,6 +1,8 @@
 package io.cartwheel.resp.lua;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,6 +153,23 @@ public sealed class LuaTable extends LuaValue permits ReadOnlyTable {
       }
     }
     return NIL;
+  }
+
+  /** The size of its arrays. */
+  final long cellBytes() {
+    return Meter.OBJECT_BYTES + (long) Integer.BYTES * (array.length + 3L * keys.length);
+  }
+
+  /** Visits its metatable, keys and values, including the keys of removed entries. */
+  final void forEachReference(Consumer<LuaValue> action) {
+    if (metatable != null) {
+      action.accept(metatable);
+    }
+    for (LuaValue[] cells : List.of(array, keys, values)) {
+      for (LuaValue cell : cells) {
+        action.accept(cell);
+      }
+    }
   }
 
   /** The key if it is a positive int, else a number beyond any array. */

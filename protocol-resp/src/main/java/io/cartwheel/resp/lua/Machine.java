@@ -7,6 +7,8 @@ import io.cartwheel.resp.lua.Coroutine.Status;
 import io.cartwheel.resp.lua.compiler.Instruction;
 import io.cartwheel.resp.lua.compiler.Opcode;
 import io.cartwheel.resp.lua.compiler.Prototype;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Executes instructions and keeps the call stack. A call from Lua to Lua takes none of the thread's
  * stack; only a call from Java does, as of a metamethod or by {@code pcall}.
  */
-final class Machine {
+final class Machine implements Meter.Heap {
   /** Both are Lua's own bounds. The second leaves room on the thread's stack for any command. */
   private static final int MAX_CALLS = 20_000;
 
@@ -33,6 +35,9 @@ final class Machine {
   private int nesting;
 
   private @Nullable Coroutine running;
+
+  /** The top frames of the stacks that wait for a coroutine which they have resumed. */
+  private final Deque<Frame> resumers = new ArrayDeque<>(0);
 
   /** Of the frames of all coroutines. Frames come and go, so only a new peak is charged. */
   private long stackBytes;
@@ -57,6 +62,21 @@ final class Machine {
     return running;
   }
 
+  @Override
+  public void onAllocated(long bytes) {
+    top.allocatedBytes += bytes;
+  }
+
+  @Override
+  public long reachableBytes() {
+    Reachability reachable = new Reachability();
+    reachable.add(globals);
+    reachable.addStack(top);
+    resumers.forEach(reachable::addStack);
+    peakStackBytes = stackBytes;
+    return reachable.bytes();
+  }
+
   Varargs call(LuaValue callee, Varargs arguments) {
     if (!(callee instanceof LuaFunction function)) {
       return call(operators.callHandler(callee, false), arguments.after(callee));
@@ -78,7 +98,7 @@ final class Machine {
   /** Runs a suspended coroutine until it yields or ends. */
   Varargs resume(Coroutine coroutine, Varargs arguments) {
     nest();
-    Frame resumerTop = top;
+    resumers.push(top);
     Coroutine resumer = running;
     if (resumer != null) {
       resumer.status = Status.NORMAL;
@@ -100,7 +120,7 @@ final class Machine {
         unwindTo(coroutine.bottom);
       }
       coroutine.top = top;
-      top = resumerTop;
+      top = resumers.pop();
       running = resumer;
       if (resumer != null) {
         resumer.status = Status.RUNNING;
@@ -233,7 +253,9 @@ final class Machine {
   private Varargs invoke(Builtin builtin, Varargs arguments) {
     meter.onInstruction();
     meter.onWork(arguments.count());
-    push(new Frame(top, null, arguments.count()));
+    Frame frame = new Frame(top, null, arguments.count());
+    frame.varargs = arguments;
+    push(frame);
     Varargs results = builtin.body.apply(new Passed(sandbox, arguments));
     pop();
     return results;
@@ -266,8 +288,9 @@ final class Machine {
     top = frame;
     stackBytes += frame.sizeBytes;
     if (stackBytes > peakStackBytes) {
-      meter.onBytes(stackBytes - peakStackBytes);
+      long grownBytes = stackBytes - peakStackBytes;
       peakStackBytes = stackBytes;
+      meter.onBytes(grownBytes);
     }
   }
 

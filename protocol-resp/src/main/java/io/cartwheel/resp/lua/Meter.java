@@ -3,115 +3,108 @@ package io.cartwheel.resp.lua;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what one run of a script uses, and throws {@link Halt} beyond a bound. Instructions and
- * bytes count the same on every machine; the {@link Allowance} of time is for what they do not
- * show, such as keys that collide in a table. For one thread, which must close it.
+ * Counts the work and the memory of one run of a script, and reports both to a {@link Supervisor},
+ * which may end the run. The counts are the same on every machine. For one thread.
+ *
+ * <p>Garbage does not count as memory. As a collector would, the meter adds up allocations until
+ * they pass a threshold, then measures what the script can still reach, and sets the next threshold
+ * in proportion to that. So measuring costs a constant amount per allocated byte.
  */
-public final class Meter implements AutoCloseable {
-  public static final long MAX_INSTRUCTIONS = 10_000_000;
-
+public final class Meter {
   /** About what the objects take that are behind an entry, a string without its bytes, a table. */
   public static final int OBJECT_BYTES = 48;
 
-  /** Of all that a script makes, garbage included: nobody can tell what it still holds. */
-  private static final long MAX_BYTES = Math.max(4 << 20, Math.min(64 << 20, shareOfHeapBytes()));
+  /** So much memory a run may use without asking. */
+  public static final int FREE_BYTES = 256 << 10;
+
+  private static final int REPORT_EVERY_WORK = 1_024;
+  private static final int SLOW_CALL_WORK = 128;
 
   /**
-   * An instruction goes at worst through all that the script has made. The clock is read when so
-   * many bytes may have been gone through: never for most scripts, always for a huge one.
+   * An instruction can compare two long strings, or walk a chain of colliding keys. So it counts
+   * one more unit of work for every 16 KB that the script holds.
    */
-  private static final long UNTIMED_BYTES = 16 << 20;
+  private static final int HELD_BYTES_PER_WORK_BITS = 14;
 
-  private static final int UNTIMED_INSTRUCTIONS = 1_024;
-  private static final int UNTIMED_CALLS = 8;
+  /** Keeps a script with a large heap from reporting after each instruction. */
+  private static final int MAX_INSTRUCTION_WORK = 256;
 
-  /**
-   * A run is small up to so many instructions of its step, and so many bytes gone through at worst.
-   */
-  private static final int SMALL_INSTRUCTIONS = 50_000;
+  /** Longer arrays cannot be allocated. */
+  private static final long MAX_ALLOCATION_BYTES = 1 << 30;
 
-  private static final long SMALL_BYTES = 256 << 20;
+  /** Decides whether a run may go on. Its methods throw {@link Halt} if not. */
+  public interface Supervisor {
+    /**
+     * Called about every thousand units of work.
+     *
+     * @param work in all, where a simple instruction counts 1
+     */
+    void onWork(long work);
 
-  /** Whether earlier scripts of its step have had what is granted to short ones. */
-  private final boolean isLate;
+    /** The run may hold up to so many bytes until the next call. */
+    default void onMemory(long bytes) {}
+  }
 
-  private final long instructionsBefore;
-  private long left;
-  private long instructions;
+  /** The values of a run. */
+  interface Heap {
+    void onAllocated(long bytes);
+
+    long reachableBytes();
+  }
+
+  private final Supervisor supervisor;
+  private @Nullable Heap heap;
+  private long work;
+  private long nextReportWork = REPORT_EVERY_WORK;
   private long bytes;
-  private long untimedBytes;
-  private long goneThroughBytes;
-  private @Nullable Allowance allowance;
+  private long nextMeasureBytes = FREE_BYTES;
 
-  /**
-   * @param instructionsBefore of earlier scripts that share the bound
-   */
-  public Meter(long instructionsBefore) {
-    this.instructionsBefore = instructionsBefore;
-    left = MAX_INSTRUCTIONS - instructionsBefore;
-    isLate = instructionsBefore > UNTIMED_INSTRUCTIONS;
-    untimedBytes = isLate ? UNTIMED_BYTES : 0;
+  public Meter(Supervisor supervisor) {
+    this.supervisor = supervisor;
   }
 
-  /** A script may run on each processor, and its reply is copied several times. */
-  private static long shareOfHeapBytes() {
-    return Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors();
+  /** Without a heap, everything that was allocated counts as held. */
+  void measure(Heap ofRun) {
+    heap = ofRun;
   }
 
-  public long instructions() {
-    return instructions;
-  }
-
-  /** From now on no more than so many are left. */
-  public void leave(long count) {
-    left = Math.min(count, MAX_INSTRUCTIONS - instructions);
+  public long work() {
+    return work;
   }
 
   /** One instruction, which may look into a table or compare strings. */
   public void onInstruction() {
-    untimedBytes += bytes;
-    goneThroughBytes += bytes;
-    onWork(1);
+    onWork(Math.min(1 + (bytes >> HELD_BYTES_PER_WORK_BITS), MAX_INSTRUCTION_WORK));
   }
 
   /** Work that takes about as long as so many simple instructions. */
   public void onWork(long count) {
-    instructions += count;
-    left -= count;
-    if (left < 0) {
-      throw Halt.beyond(MAX_INSTRUCTIONS + " instructions");
-    }
-    untimedBytes += count * (UNTIMED_BYTES / UNTIMED_INSTRUCTIONS);
-    if (untimedBytes >= UNTIMED_BYTES) {
-      untimedBytes = 0;
-      if (allowance == null) {
-        allowance = Allowance.begin(!isLate);
-      }
-      allowance.check(
-          instructionsBefore + instructions <= SMALL_INSTRUCTIONS
-              && goneThroughBytes <= SMALL_BYTES);
+    work += count;
+    if (work >= nextReportWork) {
+      nextReportWork = work + REPORT_EVERY_WORK;
+      supervisor.onWork(work);
     }
   }
 
-  /** Something is about to be done of which nobody knows how long it takes. */
+  /** A command is about to be called, or an error to be caught. */
   public void onSlowCall() {
-    untimedBytes += UNTIMED_BYTES / UNTIMED_CALLS;
-    onWork(100);
+    onWork(SLOW_CALL_WORK);
   }
 
-  /** So many bytes are about to be taken. */
+  /** So many bytes are about to be allocated. */
   public void onBytes(long count) {
-    bytes += count;
-    if (bytes > MAX_BYTES) {
-      throw Halt.beyond((MAX_BYTES >> 20) + " MB of memory");
-    }
     onWork(count >> 6);
-  }
-
-  @Override
-  public void close() {
-    if (allowance != null) {
-      allowance.end();
+    bytes += count;
+    if (bytes > nextMeasureBytes) {
+      bytes = heap == null ? bytes : heap.reachableBytes() + count;
+      nextMeasureBytes = bytes + Math.max(FREE_BYTES, bytes / 2);
+      supervisor.onMemory(nextMeasureBytes);
+      if (count > MAX_ALLOCATION_BYTES) {
+        throw Halt.beyond("1 GB in one string");
+      }
+    }
+    if (heap != null) {
+      heap.onAllocated(count);
     }
   }
 }

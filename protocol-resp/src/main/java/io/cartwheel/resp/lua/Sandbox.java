@@ -34,6 +34,7 @@ public final class Sandbox {
     this.seed = seed;
     this.operators = new Operators(this, meter, stringMetatable);
     this.machine = new Machine(this, meter, operators);
+    meter.measure(machine);
   }
 
   /**
@@ -44,10 +45,15 @@ public final class Sandbox {
    * @throws Halt if it was ended
    */
   public LuaValue run(Chunk chunk, LuaTable globals) {
-    // Its constants are among what an instruction may go through.
-    meter.onBytes(chunk.sizeBytes());
+    // Its constants are among what an instruction may compare.
+    meter.onBytes(chunk.sourceBytes);
     machine.globals = globals;
-    return call(new Closure(chunk), Varargs.none()).first();
+    // What the caller has allocated is reachable from the globals, and must not count twice.
+    frame().allocatedBytes = 0;
+    Varargs results = call(new Closure(chunk), Varargs.none());
+    // The result stays in memory while the caller converts it.
+    frame().pending = results;
+    return results.first();
   }
 
   /**
@@ -57,7 +63,7 @@ public final class Sandbox {
    * @throws ScriptError if it is no Lua
    */
   public LuaFunction load(String source, String name) {
-    Chunk chunk = Chunk.compile(source, name, machine.nesting(), meter);
+    Chunk chunk = Chunk.load(source, name, machine.nesting(), meter);
     meter.onBytes(chunk.sizeBytes() + name.length());
     return new Closure(chunk);
   }

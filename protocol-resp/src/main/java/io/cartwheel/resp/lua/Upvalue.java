@@ -18,6 +18,11 @@ final class Upvalue {
     cells[index] = value;
   }
 
+  /** What it keeps from being collected. */
+  LuaValue[] cells() {
+    return cells;
+  }
+
   void close() {
     cells = new LuaValue[] {get()};
     index = 0;

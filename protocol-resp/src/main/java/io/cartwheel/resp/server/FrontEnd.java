@@ -85,7 +85,8 @@ public final class FrontEnd {
     for (ChannelLoop loop : loops) {
       ConcurrencyLimiter window =
           new ConcurrencyLimiter(limits.window(), backend.clock().monotonicNanos());
-      SessionScheduler scheduler = new SessionScheduler(loop, backend.clock(), budget, window);
+      SessionScheduler scheduler =
+          new SessionScheduler(loop, backend.clock(), budget, window, limits.stallMillis());
       shares.add(scheduler);
       sweepLater(scheduler);
     }

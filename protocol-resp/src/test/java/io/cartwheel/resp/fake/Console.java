@@ -25,6 +25,7 @@ import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.PlanExecutor;
 import io.cartwheel.resp.command.plan.Recipient;
 import io.cartwheel.resp.command.plan.WriteLedger;
+import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
@@ -73,7 +74,7 @@ public final class Console implements Services {
     this.version = version;
     this.coordinator =
         new InMemoryCoordinator(
-            Commands.updates(),
+            Commands.forNode(new PooledThreads()).updates(),
             new Keyspaces(
                 List.of(
                     keyspace("", Keyspace.Conflicts.SIBLINGS, 0),

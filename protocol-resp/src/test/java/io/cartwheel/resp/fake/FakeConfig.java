@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
@@ -12,6 +13,8 @@ import java.util.TreeMap;
 /** Settings that a test changes as it goes. */
 public class FakeConfig implements ServerConfig {
   public volatile EventFilter keyspaceEvents = new EventFilter("");
+  public volatile long scriptTimeLimitMillis = 5_000;
+  public volatile long transactionMaxBytes = 100 << 20;
   public volatile String password;
   public volatile long maxValueSizeBytes = 1 << 20;
   public volatile long protoMaxBulkLenBytes = 4 << 20;
@@ -72,6 +75,16 @@ public class FakeConfig implements ServerConfig {
   @Override
   public int databases() {
     return 16;
+  }
+
+  @Override
+  public long scriptTimeLimitMillis() {
+    return scriptTimeLimitMillis;
+  }
+
+  @Override
+  public long transactionMaxBytes() {
+    return transactionMaxBytes;
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** A coordinator that fails requests for some keys, always or a few times. */
@@ -32,6 +33,9 @@ public final class PartlyFailing implements Coordinator {
 
   /** Is given each read of a key, and may hold it back. */
   public volatile Executor reads = Runnable::run;
+
+  public final AtomicInteger transactions = new AtomicInteger();
+  public final AtomicInteger endedTransactions = new AtomicInteger();
 
   public PartlyFailing(Coordinator healthy) {
     this.healthy = healthy;
@@ -73,7 +77,11 @@ public final class PartlyFailing implements Coordinator {
 
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
-    run(request.keys(), to -> healthy.transact(request, to), done);
+    transactions.incrementAndGet();
+    run(
+        request.keys(),
+        to -> healthy.transact(request, to),
+        done.andThen(result -> endedTransactions.incrementAndGet()));
   }
 
   private <R> void run(

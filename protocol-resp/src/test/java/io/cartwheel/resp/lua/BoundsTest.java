@@ -1,14 +1,11 @@
 package io.cartwheel.resp.lua;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.lua.library.Libraries;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,28 +18,66 @@ class BoundsTest {
   /** Three quarters of what a thread has by default. */
   private static final long STACK_BYTES = 768 << 10;
 
+  private static final Meter.Supervisor LITTLE_MEMORY =
+      new Meter.Supervisor() {
+        @Override
+        public void onWork(long work) {}
+
+        @Override
+        public void onMemory(long bytes) {
+          if (bytes > 6 << 20) {
+            throw Halt.beyond("its memory");
+          }
+        }
+      };
+
   @Test
   void sizeOfAChunk_includesTheNamesOfItsVariables() {
-    try (Meter meter = new Meter(0)) {
-      String name = "a".repeat(5_000);
-      byte[] source = ("local " + name + " return " + name + ".x").getBytes(ISO_8859_1);
+    String name = "a".repeat(5_000);
+    byte[] source = ("local " + name + " return " + name + ".x").getBytes(ISO_8859_1);
 
-      assertTrue(Chunk.compile(source, meter).sizeBytes() > 5_000);
-    }
+    assertTrue(Chunk.compile(source).sizeBytes() > 5_000);
   }
 
-  @Test
-  void smallRun_mayBeSlow() {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    try (Meter meter = new Meter(0)) {
-      meter.onWork(2_000);
-      long untilNanos = threads.getCurrentThreadCpuTime() + 250_000_000;
-      while (threads.getCurrentThreadCpuTime() < untilNanos) {
-        Thread.onSpinWait();
-      }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local s = big(i)",
+        "local t = {big(i)} t.self = t",
+        "pcall(function() error(big(i)) end)",
+        "coroutine.wrap(function(s) coroutine.yield() end)(big(i))",
+        "cjson.decode(cjson.encode({big(i)}))"
+      })
+  void garbage_doesNotCountAsMemory(String body) throws Exception {
+    assertEquals("done", runOnASmallStack(repeating(body)));
+  }
 
-      assertDoesNotThrow(() -> meter.onWork(2_000));
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kept[i] = big(i)",
+        "kept[big(i)] = true",
+        "kept = setmetatable({big(i)}, kept)",
+        "local s = big(i) kept[i] = function() return s end",
+        "kept[i] = big(i):gmatch('x')",
+        "kept[i] = loadstring('return \"' .. big(i) .. '\"')",
+        "kept[i] = coroutine.create(function(s) coroutine.yield() end) coroutine.resume(kept[i], big(i))",
+        "kept[i] = coroutine.wrap(function(...) coroutine.yield() end) kept[i](big(i))",
+        "coroutine.wrap(function() for k = 1, 600 do kept[k] = big(k) end end)()",
+        "local function f(n, s) return n > 0 and f(n - 1, big(n)) and s end f(600)",
+        "('x'):rep(600):gsub('x', function() return big(i) end)"
+      })
+  void whatAScriptHolds_countsAsMemory(String body) throws Exception {
+    assertEquals(
+        "ERR script exceeds its memory; nothing was written", runOnASmallStack(repeating(body)));
+  }
+
+  /** Its strings add up to twice the limit. */
+  private static String repeating(String body) {
+    return "local kept, pad = {}, ('x'):rep(2e4) local function big(i) return pad .. i end"
+        + " for i = 1, 600 do "
+        + body
+        + " end return 'done'";
   }
 
   @ParameterizedTest
@@ -68,12 +103,14 @@ class BoundsTest {
           LuaValue.TRUE,
           () -> {});
     }
-    try (Meter meter = new Meter(0)) {
-      meter.leave(1_000);
-      Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
+    Meter meter =
+        new Meter(
+            work -> {
+              throw Halt.beyond("its time");
+            });
+    Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
 
-      assertThrows(Halt.class, () -> sandbox.put(table, LuaValue.TRUE, LuaValue.TRUE));
-    }
+    assertThrows(Halt.class, () -> sandbox.put(table, LuaValue.TRUE, LuaValue.TRUE));
   }
 
   @ParameterizedTest
@@ -135,13 +172,13 @@ class BoundsTest {
         runOnASmallStack("return select(2, loadstring('return " + source + "', '=x'))"));
   }
 
-  /** A new thread also has its full allowance of time. */
   private static String runOnASmallStack(String script) throws Exception {
     FutureTask<String> run =
         new FutureTask<>(
             () -> {
-              try (Meter meter = new Meter(0)) {
-                Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1), meter);
+              Meter meter = new Meter(LITTLE_MEMORY);
+              try {
+                Chunk chunk = Chunk.compile(script.getBytes(ISO_8859_1));
                 Sandbox sandbox = new Sandbox(meter, 0, Libraries.STRING_METATABLE);
                 return Coercion.text(sandbox.run(chunk, Libraries.globals()));
               } catch (Halt halt) {

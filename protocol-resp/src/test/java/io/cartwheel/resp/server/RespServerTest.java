@@ -311,7 +311,7 @@ class RespServerTest {
 
   @Test
   void onlySoManyCommandsOfAConnectionAreTakenAtOnce() throws Exception {
-    ServerLimits few = new ServerLimits(4, 1 << 20, 1 << 20, 1 << 22, WIDE);
+    ServerLimits few = new ServerLimits(4, 1 << 20, 1 << 20, 1 << 22, WIDE, 0);
     TestServer server = server(new TestServer(few));
     RawClient client = client(server);
     StringBuilder commands = new StringBuilder();

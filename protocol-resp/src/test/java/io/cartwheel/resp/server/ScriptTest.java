@@ -57,10 +57,11 @@ class ScriptTest {
         "local t = {} t[1] = t return t",
         "local s = ('x'):rep(1e4) while true do redis.pcall('publish', 'c', s) end",
         "while true do redis.pcall('incr', KEYS[1]) end",
-        "redis.pcall('keys', '*')",
-        "for i = 1, 2000 do redis.pcall('get', '{k}' .. i) end"
+        "redis.call('set', 'undeclared', 1) redis.pcall('flushall')"
       })
   void scriptThatBreaksABound_changesNothing(String script) throws IOException {
+    server.config.scriptTimeLimitMillis = 20;
+    server.config.transactionMaxBytes = 16 << 20;
     try (RawClient listener = server.client()) {
       listener.ask("SUBSCRIBE", "c");
 
@@ -68,14 +69,14 @@ class ScriptTest {
           eval("redis.call('set', KEYS[1], 1) redis.call('publish', 'c', 'm') " + script);
 
       assertTrue(reply.endsWith("; nothing was written"), reply);
-      assertEquals(":0", client.ask("EXISTS", "k"));
+      assertEquals(":0", client.ask("EXISTS", "k", "undeclared"));
       assertEquals("*2 $4 pong $0 ", listener.ask("PING"));
       assertEquals(":1", eval("return redis.call('incr', KEYS[1])"));
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"string.rep('x', 2^30)", "redis.call('get', '{k}undeclared')"})
+  @ValueSource(strings = {"string.rep('x', 2^30)", "redis.call('flushall')"})
   void scriptThatCannotBeDone_takesItsTransactionAlong(String script) throws IOException {
     client.ask("MULTI");
     client.ask("SET", "k", "1");
@@ -138,12 +139,12 @@ return {count > 10, open}
         "'zadd', 'k', i, i | redis.call('zpopmin', 'k')[1]",
         "'set', '{k}' .. i, i | redis.call('get', '{k}' .. i)"
       })
-  void loopOverWhatIsNotAtHand_isRunAFewTimes(String write, String read) throws IOException {
+  void loopOverColdRowsOrUndeclaredKeys_leavesTheShortPath(String write, String read)
+      throws IOException {
     assertEquals("$-1", eval("for i = 1, 50 do redis.call(" + write + ") end"));
     assertEquals(":1275", eval("local n = 0 for i = 1, 50 do n = n + " + read + " end return n"));
 
-    assertTrue(
-        server.coordinator.runsOnDrafts.get() < 20, server.coordinator.runsOnDrafts + " runs");
+    assertEquals(2, server.faults.transactions.get());
   }
 
   /** None may ask for the connection or the node, which a coordinator does not have. */
@@ -220,7 +221,7 @@ return f(198)
 
   @Test
   void watchedKey_isChangedOnlyByAScriptThatCounts() throws IOException {
-    for (String end : List.of("while true do end", "error('ordinary')")) {
+    for (String end : List.of("redis.call('flushall')", "error('ordinary')")) {
       client.ask("WATCH", "k");
       eval("redis.call('hincrby', KEYS[1], 'f', 1) redis.call('get', '{k}undeclared') " + end);
       client.ask("MULTI");

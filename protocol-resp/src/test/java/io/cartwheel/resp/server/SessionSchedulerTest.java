@@ -34,7 +34,7 @@ class SessionSchedulerTest {
 
   private TestServer server(ConcurrencyLimiter.Limits window, long maxMemoryBytes)
       throws IOException {
-    TestServer started = new TestServer(ServerLimits.with(window), maxMemoryBytes);
+    TestServer started = new TestServer(ServerLimits.with(window, 0), maxMemoryBytes);
     open.add(started);
     return started;
   }
@@ -87,6 +87,24 @@ class SessionSchedulerTest {
     server.answer(1, "4");
     server.answer(0, "3");
     client.expect("$1\r\n1\r\n$1\r\n2\r\n$1\r\n3\r\n+PONG\r\n$1\r\n4\r\n");
+  }
+
+  @Test
+  void commandsThatWaitForLong_doNotHoldUpOtherKeys() throws Exception {
+    TestServer server =
+        new TestServer(
+            ServerLimits.with(new ConcurrencyLimiter.Limits(2, 2, TARGET_NANOS, TARGET_NANOS), 10));
+    open.add(server);
+    List<RawClient> clients = clients(server, 2);
+    clients.get(0).send(holds("locked", 6));
+    server.awaitHeld(6);
+
+    assertEquals("+OK", clients.get(1).ask("SET", "free", "1"));
+
+    for (int i = 0; i < 6; i++) {
+      server.answer(0, "x");
+    }
+    clients.get(0).expect("$1\r\nx\r\n".repeat(6));
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.fake.FakeConfig;
 import io.cartwheel.resp.fake.FakeProcess;
 import io.cartwheel.resp.fake.FixedRing;
@@ -49,7 +50,8 @@ final class TestServer implements AutoCloseable {
   final FakeConfig config = new FakeConfig();
   final FakeProcess process = new FakeProcess();
   final MetricRegistry metrics = new MetricRegistry();
-  final InMemoryCoordinator coordinator = new InMemoryCoordinator(Commands.updates());
+  final InMemoryCoordinator coordinator =
+      new InMemoryCoordinator(Commands.forNode(new PooledThreads()).updates());
   final PartlyFailing faults = new PartlyFailing(coordinator);
   final FixedRing ring = new FixedRing(3, InMemoryCoordinator.PARTITIONS);
   final AtomicReference<Throwable> broken = new AtomicReference<>();
@@ -109,7 +111,7 @@ final class TestServer implements AutoCloseable {
   }
 
   private List<CommandSpec> commands(CommandTable table) {
-    List<CommandSpec> all = new ArrayList<>(Commands.specs(table));
+    List<CommandSpec> all = new ArrayList<>(Commands.table().all());
     all.add(CommandSpec.command("hold", 2).flags("write").key("RW").build("", this::hold));
     all.add(
         CommandSpec.command("holdmany", -2)

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -232,16 +231,26 @@ class TransactionTest {
   }
 
   @Test
-  void shortCommandsThatWouldWriteOrAnswerTooMuch_doNothing() throws Exception {
+  void blockThatIsTooLargeForOneStep_runsAsATransaction() throws Exception {
     server.config.maxValueSizeBytes = 1_000_000;
-    for (String command : List.of("GET k", "SETRANGE {k}# 999999 x")) {
-      client.send("MULTI\r\nSETRANGE k 999999 x\r\n").expect("+OK\r\n" + QUEUED);
-      for (int i = 0; i < 5; i++) {
-        client.send(command.replace("#", "" + i) + "\r\n").expect(QUEUED);
-      }
-      assertTrue(client.send("EXEC\r\n").line().startsWith("-ERR too large for one step"));
-      client.send("DBSIZE\r\n").expect(":0\r\n");
+    client.ask("MULTI");
+    for (int i = 0; i < 6; i++) {
+      client.ask("SETRANGE", "{k}" + i, "999999", "x");
     }
+
+    assertEquals("*6" + " :1000000".repeat(6), client.ask("EXEC"));
+    assertEquals(1, server.faults.transactions.get());
+  }
+
+  @Test
+  void shortCommandsThatWouldAnswerTooMuch_doNothing() throws Exception {
+    server.config.maxValueSizeBytes = 1_000_000;
+    client.send("MULTI\r\nSETRANGE k 999999 x\r\n").expect("+OK\r\n" + QUEUED);
+    for (int i = 0; i < 80; i++) {
+      client.send("GET k\r\n").expect(QUEUED);
+    }
+    assertTrue(client.send("EXEC\r\n").line().startsWith("-ERR too large for one step"));
+    client.send("DBSIZE\r\n").expect(":0\r\n");
   }
 
   @Test

@@ -13,7 +13,6 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A machine with its disk, on which a server process comes and goes. */
 final class SimulatedNode {
-  private static final CommandTable COMMANDS = Commands.table();
   private static final int PARTITIONS = 16;
   private static final Keyspaces KEYSPACES =
       new Keyspaces(
@@ -56,6 +54,7 @@ final class SimulatedNode {
   private final VirtualNetwork network;
   private final StorageEngine disk;
   private @Nullable ServerProcess process;
+  private SimulatedThreads scriptThreads;
 
   /** One run of the server, from its start until it is killed. */
   record ServerProcess(
@@ -120,6 +119,8 @@ final class SimulatedNode {
                     task.run();
                   }
                 });
+    scriptThreads = new SimulatedThreads(time);
+    Commands.Catalogue commands = Commands.forNode(scriptThreads);
     MetricRegistry metrics = new MetricRegistry();
     NodePorts ports =
         new NodePorts(
@@ -136,7 +137,7 @@ final class SimulatedNode {
         new Node(
             settings(),
             ports,
-            Commands.updates(),
+            commands.updates(),
             metrics,
             cause -> {
               throw new AssertionError(name + " has stopped itself", cause);
@@ -170,7 +171,7 @@ final class SimulatedNode {
     process =
         new ServerProcess(
             node,
-            new FrontEnd(backend, COMMANDS, loops, limits),
+            new FrontEnd(backend, commands.table(), loops, limits),
             loops,
             control,
             new ArrayList<>());
@@ -194,6 +195,7 @@ final class SimulatedNode {
   void kill() {
     if (process != null) {
       process.forEachLoop(FakeEventLoop::stop);
+      scriptThreads.kill();
       process.onKilled.forEach(Runnable::run);
       network.kill(address);
       process = null;
@@ -204,7 +206,12 @@ final class SimulatedNode {
   Runnable pause() {
     ServerProcess paused = process();
     paused.forEachLoop(FakeEventLoop::pause);
-    return () -> paused.forEachLoop(FakeEventLoop::resume);
+    SimulatedThreads threads = scriptThreads;
+    threads.pause();
+    return () -> {
+      paused.forEachLoop(FakeEventLoop::resume);
+      threads.resume();
+    };
   }
 
   void close() {

@@ -41,6 +41,8 @@ final class Simulation {
               QueueWorkload::popping,
               "blmove",
               QueueWorkload::moving,
+              "undeclared",
+              UndeclaredWorkload::new,
               "pipeline",
               PipelineWorkload::new,
               "overwrite",

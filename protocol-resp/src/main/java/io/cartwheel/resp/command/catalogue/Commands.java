@@ -15,7 +15,9 @@ import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.list.ListCommands;
 import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
+import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.command.script.ScriptCommands;
+import io.cartwheel.resp.command.script.ScriptThreads;
 import io.cartwheel.resp.command.server.ServerCommands;
 import io.cartwheel.resp.command.set.MemberCommands;
 import io.cartwheel.resp.command.sortedset.SortedSetCommands;
@@ -31,20 +33,38 @@ import java.util.List;
 public final class Commands {
   private Commands() {}
 
-  /** All commands. */
-  public static CommandTable table() {
-    return new CommandTable(Commands::specs);
+  /**
+   * The commands of one node.
+   *
+   * @param updates reads the updates that they make, which may have travelled from another node
+   */
+  public record Catalogue(CommandTable table, Updates updates) {}
+
+  /** Table and updates share one cache of compiled scripts. */
+  public static Catalogue forNode(ScriptThreads threads) {
+    List<Opcode> opcodes = opcodes();
+    CommandTable table =
+        new CommandTable(
+            unfinished -> {
+              ScriptCommands scripts = new ScriptCommands(unfinished, threads);
+              opcodes.addAll(scripts.opcodes());
+              return specs(unfinished, scripts);
+            });
+    opcodes.addAll(CollectionCommand.opcodes(table.all()));
+    return new Catalogue(table, new Updates(opcodes));
   }
 
-  /**
-   * @param table the one that they will be in
-   */
-  public static List<CommandSpec> specs(CommandTable table) {
+  /** All commands, for a program that needs no updates. */
+  public static CommandTable table() {
+    return forNode(new PooledThreads()).table();
+  }
+
+  private static List<CommandSpec> specs(CommandTable table, ScriptCommands scripts) {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
     all.addAll(TransactionCommands.specs(table));
     all.addAll(PubSubCommands.specs());
-    all.addAll(ScriptCommands.specs(table));
+    all.addAll(scripts.specs());
     all.addAll(StringCommands.specs());
     all.addAll(BitmapCommands.specs());
     all.addAll(HyperLogLogCommands.specs());
@@ -63,8 +83,7 @@ public final class Commands {
     return all;
   }
 
-  /** Reads the updates that they make, which may have travelled from another node. */
-  public static Updates updates() {
+  private static List<Opcode> opcodes() {
     List<Opcode> all = new ArrayList<>();
     all.addAll(StringCommands.opcodes());
     all.addAll(BitmapCommands.opcodes());
@@ -72,9 +91,6 @@ public final class Commands {
     all.addAll(KeyCommands.opcodes());
     all.addAll(DumpCommands.opcodes());
     all.addAll(TransactionCommands.opcodes());
-    CommandTable table = table();
-    all.addAll(CollectionCommand.opcodes(table.all()));
-    all.addAll(ScriptCommands.opcodes(table));
-    return new Updates(all);
+    return all;
   }
 }

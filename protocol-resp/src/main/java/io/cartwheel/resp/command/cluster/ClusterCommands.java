@@ -285,7 +285,7 @@ public final class ClusterCommands {
         done -> {
           AtomicLong count = new AtomicLong();
           KeyspaceScan.gather(
-              coordinator,
+              coordinator::scan,
               part(call, slot),
               Long.MAX_VALUE,
               key -> {
@@ -306,7 +306,7 @@ public final class ClusterCommands {
     return new Plan.Task(
         done ->
             KeyspaceScan.gather(
-                coordinator,
+                coordinator::scan,
                 part(call, slot),
                 atMost,
                 key -> true,

@@ -63,12 +63,11 @@ final class WalkCommands {
 
   private static Plan keys(Call call) {
     GlobPattern pattern = new GlobPattern(call.arg(1));
-    Coordinator coordinator = call.services().coordinator();
     KeyspaceScan.Part part = new KeyspaceScan.Part(call.database(), 0, 0, call.services().scope());
     return new Plan.Task(
         done ->
             KeyspaceScan.gather(
-                coordinator,
+                call::scan,
                 part,
                 Long.MAX_VALUE,
                 pattern::matches,
@@ -103,7 +102,6 @@ final class WalkCommands {
 
   private static Plan page(
       Call call, long cursor, int count, Predicate<byte[]> wanted, IntPredicate types) {
-    Coordinator coordinator = call.services().coordinator();
     long from = cursor << (64 - KeyspaceScan.CURSOR_BITS);
     ScanRequest request =
         new ScanRequest(
@@ -117,7 +115,7 @@ final class WalkCommands {
             types);
     return new Plan.Task(
         done ->
-            coordinator.scan(
+            call.scan(
                 request,
                 page -> done.accept(Failures.orReply(page, found -> reply(found, wanted)))));
   }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
   private static final String UNSURE = "; the write may still take effect";
 
+  /** What an aborted run ends with. It reaches no client: the transaction runs again, or fails. */
+  public static final Reply.Error ABORTED = Reply.err("the transaction was aborted");
+
   private Failures() {}
 
   /** The error of a command whose step has failed so, after others had been carried out. */
@@ -69,11 +72,13 @@ public final class Failures {
               + " elements to read or "
               + ExecutionContext.MAX_CHANGED
               + " to change; nothing was written");
+    } else if (failure instanceof Failure.Aborted) {
+      return ABORTED;
     } else if (failure instanceof Failure.TransactionTooLarge large) {
       return Reply.err(
-          "the transaction needs more than "
+          "transaction exceeds transaction.max-memory ("
               + large.limitBytes()
-              + " bytes of memory; nothing was written");
+              + " bytes); nothing was written");
     }
     throw new AssertionError(failure);
   }

@@ -219,6 +219,19 @@ public sealed interface Plan {
    *
    * @param write what is done instead in a transaction; it may have no key
    * @param ending follows the result of that write, once it is stored
+   * @param runner for a transaction in which the script cannot take the short path
    */
-  record Script(Task alone, Write write, Function<UpdateResult, Task> ending) implements Plan {}
+  record Script(Task alone, Write write, Function<UpdateResult, Task> ending, ScriptRunner runner)
+      implements Plan {}
+
+  /** Runs the steps of a transaction on a script thread, where its scripts can wait. */
+  @FunctionalInterface
+  interface ScriptRunner {
+    /**
+     * @param w as for a {@link Write}
+     * @param done gets the {@code Sequence} of their results, or the result that has ended the
+     *     transaction; on the connection's loop
+     */
+    void run(List<Write> steps, int w, Consumer<UpdateResult> done);
+  }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.request.ClusterBus;
+import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -48,7 +49,7 @@ final class Effects {
   }
 
   /** Carries out the effects of a script that has ended, and then answers. */
-  static Plan.Task ending(UpdateResult result, ClusterBus notices) {
+  static Plan.Task ending(UpdateResult result, Call call) {
     if (!(result instanceof Evaluated script)) {
       return new Plan.Task(done -> done.accept(result.reply()));
     }
@@ -64,7 +65,8 @@ final class Effects {
                   it ->
                       LOG.atLevel(it.isWarning() ? Level.WARN : Level.INFO)
                           .log("script: {}", it.line()));
-          sendAll(script.messages(), notices, () -> done.accept(reply));
+          sendAll(
+              script.messages(), call.services().switchboard().notices(), () -> done.accept(reply));
         });
   }
 

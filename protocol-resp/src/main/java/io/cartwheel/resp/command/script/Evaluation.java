@@ -1,7 +1,5 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.argument.OneSlot;
@@ -11,82 +9,76 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A script at its client's node. One that uses keys which it has not declared changes nothing, and
- * is sent again with these too. On the connection's loop.
- */
+/** A client's call of a script, from its plan to its reply. On the connection's loop. */
 final class Evaluation {
-  /** A key may be named by what another holds, and that may change between two rounds. */
-  private static final int MAX_ROUNDS = 32;
-
-  private static final int MAX_UNDECLARED = 1_024;
-
   /** A message between nodes has room for so much beside values. */
   private static final int BESIDE_VALUES_BYTES = 512 << 10;
 
-  private static final Reply TOO_MANY =
-      Reply.err("script keeps using further keys that it has not declared; nothing was written");
-
-  private final Call call;
-  private final ScriptUpdate update;
+  final Call call;
+  final ScriptUpdate update;
+  final Plan.Write write;
   private final Consumer<Reply> done;
-  private final Set<Key> keys;
-  private int rounds;
 
-  private Evaluation(Call call, ScriptUpdate update, Consumer<Reply> done) {
+  /** Whether it must have a transaction of its own, since one that it shared has failed. */
+  boolean runsAlone;
+
+  /** Set if it was killed or ran out of time while earlier scripts still have to run again. */
+  @Nullable UpdateResult verdict;
+
+  Evaluation(Call call, ScriptUpdate update, Plan.Write write, Consumer<Reply> done) {
     this.call = call;
     this.update = update;
+    this.write = write;
     this.done = done;
-    this.keys = new LinkedHashSet<>(call.keys());
   }
 
-  static Plan plan(Call call, ScriptUpdate update) {
-    return new Plan.Script(
-        new Plan.Task(done -> new Evaluation(call, update, done).send()),
-        new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0),
-        outcome -> ending(call, outcome));
-  }
-
-  private void send() {
-    List<Key> all = List.copyOf(keys);
-    long bytes = update.valueBytes() + all.stream().mapToLong(key -> key.bytes().length).sum();
-    if (++rounds > MAX_ROUNDS || all.size() > call.keys().size() + MAX_UNDECLARED) {
-      done.accept(TOO_MANY);
-    } else if (bytes > OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES) {
-      done.accept(Failures.reply(new Failure.TooLarge()));
-    } else if (all.isEmpty()) {
-      onOutcome(update.runWithoutKeys(call.nowMillis()));
-    } else {
-      CommandUpdate sent =
-          update.isQuery() ? update : NoLoopUpdate.of(update, call.client().tracker());
-      sent.send(
-          call.services().coordinator(),
-          all,
-          0,
-          result -> call.client().run(() -> onWritten(all, result)));
+  /** Whether its declared keys have one coordinator, and it fits into a message to that node. */
+  boolean fitsShortPath() {
+    List<Key> keys = write.keys();
+    long bytes = update.valueBytes();
+    for (Key key : keys) {
+      bytes += key.bytes().length;
     }
+    return (keys.isEmpty() || OneSlot.holds(keys))
+        && bytes <= OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
   }
 
-  private void onWritten(List<Key> all, Result<UpdateResult> result) {
-    call.ledger().note(all, result);
-    onOutcome(Failures.orFailed(result));
-  }
-
-  private void onOutcome(UpdateResult outcome) {
-    if (outcome instanceof UpdateResult.Undeclared undeclared) {
-      keys.addAll(undeclared.keys());
-      send();
-    } else {
-      ending(call, outcome).begin().accept(done);
+  /**
+   * @param then called on the connection's loop
+   */
+  void runShort(Consumer<UpdateResult> then) {
+    if (write.keys().isEmpty()) {
+      then.accept(update.runWithoutKeys(call.nowMillis()));
+      return;
     }
+    CommandUpdate sent =
+        update.isQuery() ? update : NoLoopUpdate.of(update, call.client().tracker());
+    sent.send(
+        call.services().coordinator(),
+        write.keys(),
+        0,
+        result -> {
+          call.ledger().note(write.keys(), result);
+          call.client().run(() -> then.accept(Failures.orFailed(result)));
+        });
   }
 
-  private static Plan.Task ending(Call call, UpdateResult outcome) {
-    return Effects.ending(outcome, call.services().switchboard().notices());
+  /**
+   * Carries out the script's effects, and answers.
+   *
+   * @param then run afterwards, on any thread
+   */
+  void end(UpdateResult outcome, Runnable then) {
+    Effects.ending(outcome, call)
+        .begin()
+        .accept(
+            reply -> {
+              done.accept(reply);
+              then.run();
+            });
   }
 }

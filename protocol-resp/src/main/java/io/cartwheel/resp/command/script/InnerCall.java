@@ -17,7 +17,7 @@ record InnerCall(
     List<Key> keys,
     int protocolVersion,
     Caller caller,
-    ScriptKeys drafts)
+    ScriptKeys data)
     implements Call {
   @Override
   public Client client() {
@@ -51,12 +51,12 @@ record InnerCall(
 
   @Override
   public long nowMillis() {
-    return drafts.nowMillis();
+    return data.nowMillis();
   }
 
   @Override
   public Keyspace keyspaceOf(Key key) {
-    return drafts.draft(key).keyspace();
+    return data.keyspaceOf(key);
   }
 
   @Override

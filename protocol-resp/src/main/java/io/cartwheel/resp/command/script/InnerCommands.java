@@ -1,7 +1,5 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -11,6 +9,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.Set;
 
 /** The commands of one run of a script: which are allowed, and what they answer. */
 final class InnerCommands {
@@ -20,22 +19,34 @@ final class InnerCommands {
       Reply.err("Write commands are not allowed from read-only scripts.");
   private static final long THOUSAND = 1_000;
 
+  /** Commands without keys that change nothing and do not use the connection. */
+  private static final Set<String> AT_NODE =
+      Set.of(
+          "keys",
+          "scan",
+          "randomkey",
+          "dbsize",
+          "info",
+          "lastsave",
+          "cluster|keyslot",
+          "pubsub|channels",
+          "pubsub|numpat",
+          "pubsub|numsub",
+          "pubsub|shardchannels",
+          "pubsub|shardnumsub");
+
   private final CommandTable table;
   private final ScriptCall script;
   private final ScriptKeys keys;
-  private final Scout scout;
   private final Effects effects;
-  private int commands;
 
   /** A script's SELECT holds until it ends, and not for its client. */
   private int database;
 
-  InnerCommands(
-      CommandTable table, ScriptCall script, ScriptKeys keys, Scout scout, Effects effects) {
+  InnerCommands(CommandTable table, ScriptCall script, ScriptKeys keys, Effects effects) {
     this.table = table;
     this.script = script;
     this.keys = keys;
-    this.scout = scout;
     this.effects = effects;
     this.database = script.caller().database();
   }
@@ -45,7 +56,8 @@ final class InnerCommands {
   }
 
   /**
-   * @throws Halt if it needs what no step has: the script must not be left half done for that
+   * @throws Halt if it needs what no transaction has: the script must not be left half done for
+   *     that
    */
   Reply run(byte[][] argv, int protocolVersion) {
     CommandSpec spec = table.resolve(argv);
@@ -78,7 +90,11 @@ final class InnerCommands {
             script.caller(),
             keys);
     if (spec.hasKeys() && !isMessage) {
-      return onKeys(spec, call);
+      keys.beginCommand(call.keys());
+      return ScriptExecutor.run(spec.plan(call), keys);
+    } else if (AT_NODE.contains(spec.name())) {
+      keys.beginCommand(List.of());
+      return keys.runAtNode(spec, call);
     }
     return switch (spec.name()) {
       case "publish", "spublish" -> publish(call);
@@ -86,7 +102,7 @@ final class InnerCommands {
           argv.length > 2
               ? Arguments.wrongArity("ping")
               : argv.length == 2 ? Reply.bulk(argv[1]) : Reply.PONG;
-      case "echo" -> keys.run(spec.plan(call));
+      case "echo" -> ScriptExecutor.run(spec.plan(call), keys);
       case "select" -> select(call);
       case "time" ->
           new Reply.Array(
@@ -95,27 +111,8 @@ final class InnerCommands {
                   Reply.bulk(Args.of(keys.nowMillis() % THOUSAND * THOUSAND))));
       default ->
           throw new Halt(
-              "ERR '"
-                  + spec.name()
-                  + "' is not possible in a script, which has only the keys of one slot; nothing was written");
+              "ERR '" + spec.name() + "' is not possible in a script; nothing was written");
     };
-  }
-
-  private Reply onKeys(CommandSpec spec, Call call) {
-    boolean hasAll = true;
-    for (Key key : call.keys()) {
-      if (!keys.all().contains(key)) {
-        scout.onUndeclared(key);
-        hasAll = false;
-      }
-    }
-    commands += scout.isOut() ? 0 : 1;
-    try {
-      return hasAll ? keys.run(spec.plan(call)) : Scout.madeUp(spec);
-    } catch (CacheMiss missing) {
-      scout.onCacheMiss(call.keys(), commands);
-      return Scout.madeUp(spec);
-    }
   }
 
   private Reply select(Call call) {

@@ -1,10 +1,8 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Chunk;
-import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Meter;
@@ -22,69 +20,36 @@ final class Interpreter {
   private final ScriptCall call;
   private final ScriptKeys keys;
   private final Meter meter;
-  private final Scout scout;
 
   Interpreter(Engine engine, ScriptCall call, ScriptKeys keys, Meter meter) {
     this.engine = engine;
     this.call = call;
     this.keys = keys;
     this.meter = meter;
-    this.scout = new Scout(keys, meter);
   }
 
   /**
-   * @throws ReplyException if it is no script
-   */
-  static Chunk compile(Engine engine, Source source) throws ReplyException {
-    Chunk chunk = engine.compiled().get(source.sha());
-    if (chunk == null) {
-      List<String> unused = source.flags();
-      try (Meter meter = new Meter(0)) {
-        chunk = Chunk.compile(source.body(), meter);
-      } catch (ScriptError wrong) {
-        throw new ReplyException(
-            Reply.err("Error compiling script (new function): " + Coercion.text(wrong.value())));
-      } catch (Halt halt) {
-        throw new ReplyException(replyTo(halt));
-      }
-      engine.compiled().put(source.sha(), chunk);
-    }
-    return chunk;
-  }
-
-  /**
-   * Throws what a draft does.
+   * Throws what its {@link ScriptKeys} do.
    *
-   * @return {@code Evaluated}; or, and then nothing may be stored, {@code Aborted} or {@code
-   *     Undeclared}
+   * @return {@code Evaluated}; or {@code Aborted}, and then nothing may be stored
    */
   UpdateResult run() {
-    UpdateResult outcome;
     try {
-      outcome = evaluate(compile(engine, call.source()));
+      return evaluate(engine.compile(call.source()));
     } catch (ReplyException refused) {
-      outcome = new UpdateResult.Aborted(refused.reply());
+      return new UpdateResult.Aborted(refused.reply());
     } catch (Halt halt) {
-      // What follows from made-up replies means nothing.
-      outcome = new UpdateResult.Aborted(scout.isOut() ? Reply.NULL : replyTo(halt));
+      if (halt.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      return new UpdateResult.Aborted(new Reply.Error(String.valueOf(halt.getMessage())));
     }
-    if (scout.hasMissedRows()) {
-      throw new CacheMiss();
-    }
-    return scout.isOut() ? new UpdateResult.Undeclared(List.copyOf(scout.undeclared())) : outcome;
-  }
-
-  private static Reply replyTo(Halt halt) {
-    if (halt.getCause() instanceof RuntimeException cause) {
-      throw cause;
-    }
-    return new Reply.Error(String.valueOf(halt.getMessage()));
   }
 
   private UpdateResult evaluate(Chunk chunk) {
     Effects effects = new Effects();
     RedisLibrary redis =
-        new RedisLibrary(new InnerCommands(engine.commands(), call, keys, scout, effects), effects);
+        new RedisLibrary(new InnerCommands(engine.commands(), call, keys, effects), effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
     ReplyToLua values = new ReplyToLua(sandbox, false);
     List<Reply> words = call.words().stream().map(Reply::bulk).toList();

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.Args;
@@ -15,6 +16,13 @@ import java.util.List;
  */
 record ScriptCall(
     Source source, List<byte[]> words, int keyCount, boolean isReadOnly, Caller caller) {
+  /** Its KEYS, with any repeats. */
+  List<Key> keys() {
+    return words.subList(0, keyCount).stream()
+        .map(name -> new Key(caller.database(), name))
+        .toList();
+  }
+
   long sizeBytes() {
     return 64
         + caller.sizeBytes()

@@ -12,11 +12,14 @@ import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,29 +33,34 @@ public final class ScriptCommands {
   private static final int FIRST_KEY = 3;
 
   private final Engine engine;
+  private final ScriptResources resources;
 
-  private ScriptCommands(CommandTable table) {
-    engine = new Engine(table);
-  }
+  /** Of the connections that have a script under way. */
+  private final Map<Client, ScriptPipeline> pipelines = new ConcurrentHashMap<>();
 
   /**
+   * For one node.
+   *
    * @param table has the commands that scripts may call
    */
-  public static List<CommandSpec> specs(CommandTable table) {
-    ScriptCommands commands = new ScriptCommands(table);
+  public ScriptCommands(CommandTable table, ScriptThreads threads) {
+    this.engine = new Engine(table);
+    this.resources = new ScriptResources(threads);
+  }
+
+  public List<CommandSpec> specs() {
     return List.of(
-        commands.evaluating("eval", "Runs a Lua script on keys of one slot, in one step."),
-        commands.evaluating("evalsha", "Runs a script that the cluster knows."),
-        commands.evaluating("eval_ro", "Runs a Lua script that only reads."),
-        commands.evaluating(
-            "evalsha_ro", "Runs a script that the cluster knows, and that only reads."),
+        evaluating("eval", "Runs a Lua script atomically, on any keys."),
+        evaluating("evalsha", "Runs a script that the cluster knows."),
+        evaluating("eval_ro", "Runs a Lua script that only reads."),
+        evaluating("evalsha_ro", "Runs a script that the cluster knows, and that only reads."),
         CommandSpec.command("script", -2, "scripting", "2.6.0")
-            .subcommands(commands.subcommands())
+            .subcommands(subcommands())
             .build("Keeps scripts for EVALSHA.", null));
   }
 
-  public static List<Opcode> opcodes(CommandTable table) {
-    return List.of(ScriptUpdate.opcode(new Engine(table)));
+  public List<Opcode> opcodes() {
+    return List.of(ScriptUpdate.opcode(engine));
   }
 
   /** Whether a call is an EVAL or EVALSHA whose script is not known to be {@code no-writes}. */
@@ -116,8 +124,8 @@ public final class ScriptCommands {
             .flags("noscript", "allow_busy")
             .tips("request_policy:all_shards", "response_policy:one_succeeded")
             .build(
-                "Finds nothing to kill: a script that takes long is ended anyway.",
-                Handler.local(call -> NOT_BUSY)),
+                "Ends the longest-running script of this node, and undoes its writes.",
+                Handler.local(call -> resources.longScripts.killOldest() ? Reply.OK : NOT_BUSY)),
         subcommand("help", 2)
             .flags("loading", "stale")
             .since("5.0.0")
@@ -130,7 +138,7 @@ public final class ScriptCommands {
                     "FLUSH [ASYNC|SYNC]",
                     "Have all nodes forget their scripts.",
                     "KILL",
-                    "Never needed: a script that takes long is ended anyway.",
+                    "End the longest-running script of this node, and undo its writes.",
                     "LOAD <script>",
                     "Give a script to all nodes, for EVALSHA.")));
   }
@@ -161,7 +169,22 @@ public final class ScriptCommands {
     ScriptCall script =
         new ScriptCall(
             source, words, (int) keyCount, source.isReadOnly(isReadOnly), Caller.of(call));
-    return Evaluation.plan(call, new ScriptUpdate(engine, script, false));
+    return plan(call, new ScriptUpdate(engine, script));
+  }
+
+  private Plan plan(Call call, ScriptUpdate update) {
+    Plan.Write write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
+    return new Plan.Script(
+        new Plan.Task(
+            done -> pipelineOf(call.client()).add(new Evaluation(call, update, write, done))),
+        write,
+        outcome -> Effects.ending(outcome, call),
+        (steps, w, done) -> new ScriptTransaction(resources, call, steps).start(w, done));
+  }
+
+  private ScriptPipeline pipelineOf(Client client) {
+    return pipelines.computeIfAbsent(
+        client, absent -> new ScriptPipeline(resources, () -> pipelines.remove(client)));
   }
 
   /**
@@ -193,7 +216,7 @@ public final class ScriptCommands {
   /** While the plan is made, so that an EVALSHA later in the same transaction finds it. */
   private Source learn(Call call, byte[] body) throws ReplyException {
     Source source = new Source(ScriptCache.sha1(body), body);
-    Interpreter.compile(engine, source);
+    engine.compile(source);
     call.services().scripts().remember(source.sha(), body);
     return source;
   }

@@ -1,74 +1,63 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.ExecutionContext;
-import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Meter;
-import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
-import java.util.Objects;
 
-/** Runs a script at the coordinator of its keys, and yields what {@link Interpreter#run} does. */
-record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
-    implements CommandUpdate.OfElements {
+/**
+ * A call of a script. As an update it takes the {@link ShortPath}, and yields what {@link
+ * Interpreter#run} does, or {@code NeedsTransaction}.
+ */
+record ScriptUpdate(Engine engine, ScriptCall call) implements CommandUpdate.OfElements {
   private static final int CODE = 51;
-  private static final Reply UNDECLARED =
-      Reply.err(
-          "a script in a transaction can use only the keys that it declares; nothing was written");
 
   static Opcode opcode(Engine engine) {
-    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), in.readBoolean()));
+    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in)));
+  }
+
+  /** As {@link Interpreter#run}. */
+  UpdateResult run(ScriptKeys keys, Meter meter) {
+    return new Interpreter(engine, call, keys, meter).run();
   }
 
   /** A script without keys needs no coordinator. */
   UpdateResult runWithoutKeys(long nowMillis) {
-    try (Meter meter = new Meter(0)) {
-      return new Interpreter(engine, call, new ScriptKeys(List.of(), nowMillis, false), meter)
-          .run();
-    }
+    ShortPath path = new ShortPath(WorkingSet.ofDrafts(List.of(), nowMillis, false), 0);
+    return runShort(path, new Meter(path));
   }
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
-    ExecutionContext execution = keys.drafts().get(0).execution();
-    List<Event> events = keys.events();
-    ScriptKeys own =
-        new ScriptKeys(
-            isInTransaction && call.keyCount() == 0 ? List.of() : keys.drafts(),
-            keys.nowMillis(),
-            events != null);
-    Meter meter = new Meter(execution.instructions());
+    ExecutionContext context = keys.drafts().get(0).execution();
+    ShortPath path = new ShortPath(keys, context.instructions());
+    Meter meter = new Meter(path);
     UpdateResult result;
-    execution.mayAssume(true);
-    try (meter) {
-      result = new Interpreter(engine, call, own, meter).run();
+    try {
+      result = runShort(path, meter);
     } finally {
-      execution.mayAssume(false);
-      execution.onInstructions(meter.instructions());
+      context.onInstructions(meter.work());
     }
     if (!(result instanceof UpdateResult.Evaluated)) {
-      execution.abandon();
-    } else if (execution.hasAssumed()) {
-      throw new CacheMiss();
-    } else if (events != null) {
-      events.addAll(Objects.requireNonNull(own.events()));
+      context.abandon();
     }
-    return isInTransaction && result instanceof UpdateResult.Undeclared
-        ? new UpdateResult.Aborted(UNDECLARED)
-        : result;
+    return result;
+  }
+
+  private UpdateResult runShort(ShortPath path, Meter meter) {
+    try {
+      return run(path, meter);
+    } catch (ShortPath.Exceeded exceeded) {
+      return new UpdateResult.NeedsTransaction();
+    }
   }
 
   @Override
   public Access access() {
     return call.isReadOnly() ? Access.QUERY : Access.READ_MODIFY_WRITE;
-  }
-
-  @Override
-  public CommandUpdate inTransaction() {
-    return new ScriptUpdate(engine, call, true);
   }
 
   @Override
@@ -78,6 +67,6 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isInTransaction)
 
   @Override
   public byte[] encode() {
-    return call.write(opcode(engine).begin(valueBytes())).writeBoolean(isInTransaction).finish();
+    return call.write(opcode(engine).begin(valueBytes())).finish();
   }
 }

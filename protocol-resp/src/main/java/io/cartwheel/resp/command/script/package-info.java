@@ -1,11 +1,20 @@
 /**
- * EVAL and SCRIPT. Like a transaction, a script is one update of keys of one slot. The client's
- * node sends it with its source to their coordinator ({@code Evaluation}, {@code ScriptUpdate}),
- * where its commands work on drafts ({@code Interpreter}, {@code InnerCommands}). It may be run
- * several times, so it has no other effect there: what it publishes and logs comes back with its
- * reply ({@code Effects}).
+ * EVAL and SCRIPT. A script runs in one of two ways:
  *
- * <p>May import {@code command}, its {@code argument}, {@code plan} and {@code update}, and {@code
- * lua}, which is not loaded before the first script. Start with {@code ScriptCommands}.
+ * <ul>
+ *   <li>On the {@code ShortPath}, as one update at the coordinator of its declared keys, on that
+ *       node's event loop ({@code ScriptUpdate}). This needs keys of one slot and little work. A
+ *       script that turns out to need more is dropped there, having changed nothing.
+ *   <li>As a {@code ScriptTransaction} on a script thread of the client's node, which is suspended
+ *       whenever a command needs a lock or a row ({@code TransactionKeys}).
+ * </ul>
+ *
+ * <p>Either way {@code Interpreter} runs the Lua code, and every command that it calls passes
+ * through {@code InnerCommands}. A run may be repeated, so it has no effect but on its keys: what
+ * it publishes and logs comes back with its reply ({@code Effects}).
+ *
+ * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session} and {@code
+ * update}, and {@code lua}, which is not loaded before the first script. Start with {@code
+ * ScriptCommands}, then {@code ScriptPipeline}.
  */
 package io.cartwheel.resp.command.script;

@@ -1,7 +1,5 @@
 package io.cartwheel.resp.command.transaction;
 
-import io.cartwheel.cluster.request.Coordinator;
-import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -18,11 +16,13 @@ import io.cartwheel.resp.command.update.NoLoopUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the conditions and commands of EXEC or TXN as steps, and has the cluster execute them
@@ -46,7 +46,10 @@ final class TransactionBuilder extends AtomicExecutor {
   private final List<Integer> conditions = new ArrayList<>(0);
 
   private List<UpdateResult> results = List.of();
-  private boolean hasScript;
+
+  /** Null unless one of the commands is a script. */
+  private Plan.@Nullable ScriptRunner scriptRunner;
+
   private boolean mayWrite;
 
   /** The greatest W that a command asks for, and the greatest of those that ask for none. */
@@ -78,7 +81,7 @@ final class TransactionBuilder extends AtomicExecutor {
       return task;
     }
     if (plan instanceof Plan.Script script) {
-      hasScript = true;
+      scriptRunner = script.runner();
       // One without keys goes along with some key, so that the limits of the step hold for it too.
       Supplier<UpdateResult> result =
           !script.write().keys().isEmpty() && accepts(script.write())
@@ -92,7 +95,7 @@ final class TransactionBuilder extends AtomicExecutor {
 
   /** Whether a command that has been added so far may change a key. */
   boolean mayWrite() {
-    return mayWrite || hasScript;
+    return mayWrite || scriptRunner != null;
   }
 
   /** After the commit: the first condition that was not met, counted from 1; else 0. */
@@ -109,44 +112,78 @@ final class TransactionBuilder extends AtomicExecutor {
    * @param onCommitted also if a condition was not met
    */
   void commit(Runnable onCommitted, Consumer<Reply> onFailed) {
-    if (indices.isEmpty() && hasScript) {
+    if (indices.isEmpty() && scriptRunner != null) {
       indexOf(Key.EMPTY);
     }
     if (indices.isEmpty()) {
       onCommitted.run();
       return;
     }
-    WriteLedger ledger = call.ledger();
-    send(
-        result -> {
-          ledger.note(written, result);
-          call.client().run(() -> onResult(Failures.orFailed(result), onCommitted, onFailed));
-        });
+    send(result -> onResult(result, onCommitted, onFailed));
   }
 
-  private void send(Consumer<Result<UpdateResult>> done) {
-    Coordinator cluster = call.services().coordinator();
+  private void send(Consumer<UpdateResult> done) {
     List<Key> keys = List.copyOf(indices.keySet());
-    // A command's own W must not weaken what the keyspaces promise to the others.
-    int quorum = w == 0 ? 0 : Math.max(w, keyspaceW);
-    long maxBytes = OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+    long maxBytes = maxStepBytes();
     CommandUpdate update =
         NoLoopUpdate.of(new TransactionUpdate(steps, maxBytes), call.client().tracker());
-
-    if (!OneSlot.holds(keys) || update.usesUndeclaredKeys()) {
-      long maxResultBytes = Math.max(maxBytes, call.client().transaction().maxBytes());
-      Consumer<TransactionRun<UpdateResult>> body =
-          run -> {
-            update.onNamed(run.id());
-            new TransactionDriver(run, keys, steps, maxResultBytes).proceed();
-          };
-      cluster.transact(new TransactionRequest<>(keys, quorum, body), done);
-    } else if (hasScript && update.valueBytes() > maxBytes) {
-      // EVALSHA is short, but brings its script along.
-      done.accept(new Result<>(null, new Failure.TooLarge()));
-    } else {
-      update.send(cluster, keys, quorum, done);
+    // EVALSHA is short, but brings its script along.
+    boolean fitsMessage = scriptRunner == null || update.valueBytes() <= maxBytes;
+    if (!OneSlot.holds(keys) || update.usesUndeclaredKeys() || !fitsMessage) {
+      transact(keys, update, done);
+      return;
     }
+    update.send(
+        call.services().coordinator(),
+        keys,
+        quorum(),
+        onLoop(
+            result -> {
+              if (result.needsTransaction()) {
+                transact(keys, update, done);
+              } else {
+                done.accept(result);
+              }
+            }));
+  }
+
+  private void transact(List<Key> keys, CommandUpdate update, Consumer<UpdateResult> done) {
+    if (scriptRunner != null) {
+      call.detach();
+      scriptRunner.run(steps.stream().map(step -> writeOf(step, keys)).toList(), quorum(), done);
+      return;
+    }
+    long maxResultBytes = Math.max(maxStepBytes(), call.client().transaction().maxBytes());
+    Consumer<TransactionRun<UpdateResult>> body =
+        run -> {
+          update.onNamed(run.id());
+          new TransactionDriver(run, keys, steps, maxResultBytes).proceed();
+        };
+    call.services()
+        .coordinator()
+        .transact(new TransactionRequest<>(keys, quorum(), body), onLoop(done));
+  }
+
+  private static Plan.Write writeOf(AtomicStep step, List<Key> keys) {
+    return new Plan.Write(
+        Arrays.stream(step.indices()).mapToObj(keys::get).toList(), step.update(), null, 0);
+  }
+
+  /** A command's own W must not weaken what the keyspaces promise to the others. */
+  private int quorum() {
+    return w == 0 ? 0 : Math.max(w, keyspaceW);
+  }
+
+  private long maxStepBytes() {
+    return OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+  }
+
+  private Consumer<Result<UpdateResult>> onLoop(Consumer<UpdateResult> done) {
+    WriteLedger ledger = call.ledger();
+    return result -> {
+      ledger.note(written, result);
+      call.client().run(() -> done.accept(Failures.orFailed(result)));
+    };
   }
 
   private void onResult(UpdateResult result, Runnable onCommitted, Consumer<Reply> onFailed) {

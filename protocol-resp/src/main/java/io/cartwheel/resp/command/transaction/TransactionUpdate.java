@@ -28,7 +28,7 @@ record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implements Comma
     long resultBytes = 0;
     for (AtomicStep step : steps) {
       UpdateResult result = step.execute(keys);
-      if (result instanceof UpdateResult.Aborted) {
+      if (result instanceof UpdateResult.Aborted || result.needsTransaction()) {
         return result;
       }
       results.add(result);

@@ -1,8 +1,6 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.ring.Database;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -16,11 +14,11 @@ import io.cartwheel.resp.command.update.UpdateResult.Blocked;
 import io.cartwheel.resp.command.update.UpdateResult.Continued;
 import io.cartwheel.resp.command.update.UpdateResult.Done;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
+import io.cartwheel.resp.command.update.UpdateResult.NeedsTransaction;
 import io.cartwheel.resp.command.update.UpdateResult.Paged;
 import io.cartwheel.resp.command.update.UpdateResult.Partial;
 import io.cartwheel.resp.command.update.UpdateResult.Read;
 import io.cartwheel.resp.command.update.UpdateResult.Sequence;
-import io.cartwheel.resp.command.update.UpdateResult.Undeclared;
 import io.cartwheel.resp.command.update.UpdateResult.Unmet;
 import io.cartwheel.resp.command.update.UpdateResult.WithKeys;
 import java.util.BitSet;
@@ -92,10 +90,8 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
     } else if (result instanceof Unmet) {
       return out.writeByte('n');
 
-    } else if (result instanceof Undeclared it) {
-      return out.writeByte('u')
-          .writeList(
-              it.keys(), (to, key) -> to.writeVarint(key.database()).writeBytes(key.bytes()));
+    } else if (result instanceof NeedsTransaction) {
+      return out.writeByte('t');
     } else if (result instanceof Evaluated it) {
       return ReplyCodec.write(out.writeByte('e'), it.reply())
           .writeList(
@@ -125,10 +121,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'b' -> new Blocked(in.readBoolean(), readArgv(in));
       case 'c' -> new Continued(in.readBytes());
       case 'n' -> new Unmet();
-
-      case 'u' ->
-          new Undeclared(
-              in.readList(key -> new Key(key.readVarint(Database.LIMIT - 1), key.readBytes())));
+      case 't' -> new NeedsTransaction();
       case 'e' ->
           new Evaluated(
               ReplyCodec.read(in),

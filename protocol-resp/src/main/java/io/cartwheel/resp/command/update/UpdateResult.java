@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.request.Failure;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.BitSet;
@@ -20,6 +19,12 @@ public sealed interface UpdateResult {
   /** The result of a transaction's condition. */
   static UpdateResult ofCondition(boolean holds) {
     return holds ? new Done(Reply.OK) : new Unmet();
+  }
+
+  /** Whether nothing was stored because it is too much for one step at a coordinator. */
+  default boolean needsTransaction() {
+    return this instanceof NeedsTransaction
+        || (this instanceof Failed failed && failed.failure() instanceof Failure.TooLarge);
   }
 
   /** The command is over. */
@@ -51,8 +56,8 @@ public sealed interface UpdateResult {
   /** A step of a command is done; the next one needs this state, which only that command reads. */
   record Continued(byte[] state) implements UpdateResult {}
 
-  /** A script has met keys that it had not declared. Nothing was stored; it needs these too. */
-  record Undeclared(List<Key> keys) implements UpdateResult {}
+  /** A script needs more than its declared keys or a moment on a loop. Nothing was stored. */
+  record NeedsTransaction() implements UpdateResult {}
 
   /**
    * A script has ended. The client's node publishes and logs for it, once its writes are stored.

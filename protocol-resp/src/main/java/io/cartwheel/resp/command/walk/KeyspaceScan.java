@@ -1,12 +1,14 @@
 package io.cartwheel.resp.command.walk;
 
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,10 +37,11 @@ public final class KeyspaceScan {
   /**
    * Collects the live keys of a part of the ring that {@code wanted} accepts.
    *
+   * @param scan as {@link Coordinator#scan}
    * @param atMost ends with this many keys
    */
   public static void gather(
-      Coordinator coordinator,
+      BiConsumer<ScanRequest, Consumer<Result<ScanPage>>> scan,
       Part part,
       long atMost,
       Predicate<byte[]> wanted,
@@ -47,7 +50,7 @@ public final class KeyspaceScan {
     long[] next = {part.from()};
     AsyncLoop.run(
         again ->
-            coordinator.scan(
+            scan.accept(
                 new ScanRequest(
                     part.database(),
                     next[0],

@@ -70,7 +70,8 @@ final class CoroutineLibrary {
           throw error.isStringOrNumber()
               ? call.sandbox().error(Coercion.text(error))
               : call.sandbox().raise(error);
-        });
+        },
+        coroutine);
   }
 
   private static Varargs suspend(Passed in) {

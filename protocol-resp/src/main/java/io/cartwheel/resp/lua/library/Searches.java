@@ -66,7 +66,9 @@ final class Searches {
           }
           from[0] = match.next();
           return match.captures(1);
-        });
+        },
+        in.string(1),
+        in.string(2));
   }
 
   static Varargs replace(Passed in) {

@@ -33,7 +33,12 @@ public final class CommandOrder {
   private final ArrayDeque<Ticket> ready = new ArrayDeque<>();
   private final List<Ticket> unbegun = new ArrayList<>();
   private final List<Ticket> unfinished = new ArrayList<>();
-  private @Nullable Ticket lastAll;
+
+  /** What every later command waits for: one command, or scripts that follow each other. */
+  private final ArrayDeque<Ticket> barrier = new ArrayDeque<>(1);
+
+  /** The latest command if it is a script, until it finishes. */
+  private @Nullable Ticket lastScript;
 
   /** The latest message, until it begins. */
   private @Nullable Ticket lastMessage;
@@ -49,6 +54,11 @@ public final class CommandOrder {
     private boolean hasBegun;
     private boolean isAwaitedByMessage;
     private boolean followsWrite;
+    private boolean isDetached;
+
+    /** The script that waits for this one to be detached or to finish. */
+    private @Nullable Ticket nextScript;
+
     private List<Ticket> whenBegun = List.of();
     private List<Ticket> whenFinished = List.of();
     private int unbegunAt;
@@ -75,6 +85,10 @@ public final class CommandOrder {
       return followsWrite;
     }
 
+    final boolean isDetached() {
+      return isDetached;
+    }
+
     final Order order() {
       return order;
     }
@@ -92,8 +106,31 @@ public final class CommandOrder {
 
   /** Takes in the next command; {@link #poll} returns it when its time has come. */
   void arrive(Ticket ticket) {
-    if (lastAll != null) {
-      waitForEnd(lastAll, ticket);
+    if (ticket.order == Order.SCRIPT && lastScript != null) {
+      followScript(lastScript, ticket);
+    } else {
+      takePlace(ticket);
+    }
+    lastScript = ticket.order == Order.SCRIPT ? ticket : null;
+    isAfterMessage = ticket.order == Order.MESSAGE;
+    ticket.unbegunAt = add(unbegun, ticket);
+    ticket.unfinishedAt = add(unfinished, ticket);
+    if (ticket.waitsFor == 0) {
+      ready.add(ticket);
+    }
+  }
+
+  private void followScript(Ticket earlier, Ticket ticket) {
+    if (!earlier.isDetached) {
+      earlier.nextScript = ticket;
+      ticket.waitsFor++;
+    }
+    barrier.add(ticket);
+  }
+
+  private void takePlace(Ticket ticket) {
+    if (!barrier.isEmpty()) {
+      barrier.forEach(earlier -> waitForEnd(earlier, ticket));
     }
     switch (ticket.order) {
       case KEYS, BLOCK -> {
@@ -104,12 +141,9 @@ public final class CommandOrder {
       }
       case MESSAGE -> arriveMessage(ticket);
       case ALL, ALONE, SCRIPT, WAITING -> {
-        for (Ticket earlier : unfinished) {
-          if (earlier != lastAll) {
-            waitForEnd(earlier, ticket);
-          }
-        }
-        lastAll = ticket;
+        unfinished.forEach(earlier -> waitForEnd(earlier, ticket));
+        barrier.clear();
+        barrier.add(ticket);
       }
       case LOCAL -> {
         for (Ticket earlier : unbegun) {
@@ -117,12 +151,6 @@ public final class CommandOrder {
         }
       }
       case READING -> throw new IllegalArgumentException("a command that never waits");
-    }
-    isAfterMessage = ticket.order == Order.MESSAGE;
-    ticket.unbegunAt = add(unbegun, ticket);
-    ticket.unfinishedAt = add(unfinished, ticket);
-    if (ticket.waitsFor == 0) {
-      ready.add(ticket);
     }
   }
 
@@ -144,7 +172,7 @@ public final class CommandOrder {
 
   /** Whether no further command is to be read for now. */
   boolean isHeld() {
-    return lastAll != null && lastAll.order == Order.ALONE;
+    return !barrier.isEmpty() && barrier.getLast().order == Order.ALONE;
   }
 
   /** The next command that may begin; null if all have to wait. */
@@ -169,13 +197,28 @@ public final class CommandOrder {
     return ticket;
   }
 
+  /** The command keeps its place by itself from here on, so a script that follows it may begin. */
+  void detach(Ticket ticket) {
+    ticket.isDetached = true;
+    releaseNextScript(ticket);
+  }
+
+  private void releaseNextScript(Ticket ticket) {
+    if (ticket.nextScript != null) {
+      release(List.of(ticket.nextScript));
+      ticket.nextScript = null;
+    }
+  }
+
   /** The command has had its effect. */
   void finish(Ticket ticket) {
     Ticket moved = removeAt(unfinished, ticket.unfinishedAt);
     moved.unfinishedAt = ticket.unfinishedAt;
-    if (ticket == lastAll) {
-      lastAll = null;
+    barrier.remove(ticket);
+    if (ticket == lastScript) {
+      lastScript = null;
     }
+    releaseNextScript(ticket);
     for (Use use = ticket.firstUse; use != null; use = use.nextOfTicket) {
       remove(use);
     }
@@ -188,6 +231,7 @@ public final class CommandOrder {
     for (Ticket ticket : unfinished) {
       ticket.whenBegun = List.of();
       ticket.whenFinished = List.of();
+      ticket.nextScript = null;
     }
     uses = new Use[LEAST_LISTS];
     useCount = 0;
@@ -195,7 +239,8 @@ public final class CommandOrder {
     unbegun.clear();
     unfinished.clear();
     lastMessage = null;
-    lastAll = null;
+    lastScript = null;
+    barrier.clear();
   }
 
   /** Whether a command of {@link Order#LOCAL} has yet to begin. */

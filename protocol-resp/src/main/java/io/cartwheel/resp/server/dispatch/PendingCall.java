@@ -247,7 +247,13 @@ public final class PendingCall extends CommandOrder.Ticket
         && spec.order() != Order.READING
         && spec.order() != Order.LOCAL
         && spec.order() != Order.MESSAGE
-        && !mayBlock();
+        && !mayBlock()
+        && !isDetached();
+  }
+
+  @Override
+  public void detach() {
+    commands.onDetached(this);
   }
 
   /** Whether its client decides how long it takes. */
@@ -268,9 +274,12 @@ public final class PendingCall extends CommandOrder.Ticket
     return spec().order() == Order.KEYS && keys().size() > 0 && longBytes() == 0;
   }
 
-  /** How many commands it counts as: one for each key that it works on at once. */
+  /**
+   * How many commands it counts as: one for each key that it works on at once; a script is one
+   * request.
+   */
   int weight() {
-    return Math.max(1, Math.min(keys().size(), Plan.Each.AT_ONCE));
+    return order() == Order.SCRIPT ? 1 : Math.max(1, Math.min(keys().size(), Plan.Each.AT_ONCE));
   }
 
   /** How many times it works on as many keys as it does at once. */

@@ -250,6 +250,15 @@ public final class SessionCommands {
     replies.onMode(mode, executing);
   }
 
+  /** As {@link Call#detach}. */
+  void onDetached(PendingCall call) {
+    if (call.travels()) {
+      end(call, scheduler.time.nanos());
+    }
+    order.detach(call);
+    connection.await();
+  }
+
   /** A command has been answered. */
   void onReply(PendingCall call, Reply reply) {
     take(call, reply);
@@ -324,7 +333,7 @@ public final class SessionCommands {
   }
 
   private void end(PendingCall call, long nowNanos) {
-    scheduler.end(call.weight(), call.longBytes(), nowNanos);
+    scheduler.end(call.weight(), call.longBytes(), call.begunNanos, nowNanos);
   }
 
   private void postpone(PendingCall call, long bytes) {

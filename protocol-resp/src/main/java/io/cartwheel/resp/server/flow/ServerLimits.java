@@ -13,13 +13,15 @@ package io.cartwheel.resp.server.flow;
  *     are gathered while others leave
  * @param window how many commands of all connections of a loop are carried out at once; the others
  *     wait
+ * @param stallMillis if none of those has ended for so long, they stop counting; 0 for never
  */
 public record ServerLimits(
     int pendingCommands,
     long pendingBytes,
     long untakenBytes,
     long aheadBytes,
-    ConcurrencyLimiter.Limits window) {
+    ConcurrencyLimiter.Limits window,
+    long stallMillis) {
 
   /** Enough to share what a turn of a loop costs. */
   private static final int LEAST_UNDER_WAY = 16;
@@ -34,6 +36,10 @@ public record ServerLimits(
   private static final int LEAST_TARGET = 20;
 
   private static final int MAX_TARGET = 4;
+
+  /** A full window counts as stalled after one part in this many of the request timeout. */
+  private static final int STALL = 10;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
@@ -45,14 +51,12 @@ public record ServerLimits(
     long timeoutNanos = requestTimeoutMillis * NANOS_PER_MILLI;
     return with(
         new ConcurrencyLimiter.Limits(
-            LEAST_UNDER_WAY,
-            MAX_UNDER_WAY,
-            timeoutNanos / LEAST_TARGET,
-            timeoutNanos / MAX_TARGET));
+            LEAST_UNDER_WAY, MAX_UNDER_WAY, timeoutNanos / LEAST_TARGET, timeoutNanos / MAX_TARGET),
+        Math.max(1, requestTimeoutMillis / STALL));
   }
 
   /** The usual limits, with this window. */
-  public static ServerLimits with(ConcurrencyLimiter.Limits window) {
-    return new ServerLimits(256, 16 << 20, 256 << 10, 4 << 20, window);
+  public static ServerLimits with(ConcurrencyLimiter.Limits window, long stallMillis) {
+    return new ServerLimits(256, 16 << 20, 256 << 10, 4 << 20, window, stallMillis);
   }
 }

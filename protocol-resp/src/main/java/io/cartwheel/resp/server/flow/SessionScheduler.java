@@ -56,6 +56,7 @@ public final class SessionScheduler {
   public final ReadBuffers readBuffers = new ReadBuffers();
   private final Set<Member> members = new LinkedHashSet<>();
   private final ConcurrencyLimiter limiter;
+  private final StalledCommands stalled;
 
   /** Sessions whose next commands have not been looked at; some of them can begin without room. */
   private final ArrayDeque<Member> fresh = new ArrayDeque<>();
@@ -96,7 +97,12 @@ public final class SessionScheduler {
   }
 
   public SessionScheduler(
-      ChannelLoop loop, Clock clock, ClientBudget budget, ConcurrencyLimiter limiter) {
+      ChannelLoop loop,
+      Clock clock,
+      ClientBudget budget,
+      ConcurrencyLimiter limiter,
+      long stallMillis) {
+    this.stalled = new StalledCommands(loop, clock, stallMillis, this::takeLater);
     this.time = new StepClock(loop, clock);
     this.loop = loop;
     this.batches = new Batches(loop);
@@ -162,7 +168,7 @@ public final class SessionScheduler {
 
   /** Whether one more command may begin. */
   public boolean mayBegin() {
-    return commands == 0 || commands < limiter.size();
+    return commands == 0 || commands - stalled.count() < limiter.size();
   }
 
   /** Whether one more command may begin that moves this much; 0 if it is not long. */
@@ -205,8 +211,9 @@ public final class SessionScheduler {
   }
 
   /** A command has been answered; the numbers are those with which it began. */
-  public void end(int weight, long itsLongBytes, long nowNanos) {
+  public void end(int weight, long itsLongBytes, long begunNanos, long nowNanos) {
     commands -= weight;
+    stalled.onEnded(weight, begunNanos);
     limiter.onTime(nowNanos);
     if (itsLongBytes > 0) {
       longBytes -= itsLongBytes;
@@ -246,6 +253,7 @@ public final class SessionScheduler {
       takeLater();
     } else if (!held.isEmpty()) {
       limiter.onFull();
+      stalled.onFull(commands);
     }
   }
 

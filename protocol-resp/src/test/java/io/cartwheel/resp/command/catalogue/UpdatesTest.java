@@ -25,6 +25,7 @@ import io.cartwheel.resp.command.hyperloglog.Observation;
 import io.cartwheel.resp.command.hyperloglog.ObserveUpdate;
 import io.cartwheel.resp.command.keys.CopyUpdate;
 import io.cartwheel.resp.command.keys.RenameUpdate;
+import io.cartwheel.resp.command.script.PooledThreads;
 import io.cartwheel.resp.command.strings.AppendUpdate;
 import io.cartwheel.resp.command.strings.DeleteIfUpdate;
 import io.cartwheel.resp.command.strings.GetDeleteUpdate;
@@ -60,7 +61,7 @@ class UpdatesTest {
   private static final byte[] VALUE = "value".getBytes(ISO_8859_1);
   private static final long NOW = 1000;
 
-  private final Updates updates = Commands.updates();
+  private final Updates updates = Commands.forNode(new PooledThreads()).updates();
 
   static List<ValueUpdate> all() {
     return List.of(

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class ReadGateTest {
-  private final ReadGate gate = new ReadGate(new ServerLimits(8, 1000, 100, 4000, null));
+  private final ReadGate gate = new ReadGate(new ServerLimits(8, 1000, 100, 4000, null, 0));
 
   @Test
   void commandsAreParsed_upToEachLimit() {

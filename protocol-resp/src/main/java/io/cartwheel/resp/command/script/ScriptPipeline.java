@@ -1,0 +1,142 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.session.Client;
+import io.cartwheel.resp.command.update.UpdateResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scripts of one connection, in order. Each tries the short path, if it can, and otherwise runs
+ * as a transaction. Scripts that arrive meanwhile and share keys form the next transaction
+ * together: a job queue's worker sends all its calls over one connection, and would otherwise wait
+ * for a round of locks and a commit per call. On the connection's loop.
+ */
+final class ScriptPipeline {
+  private static final int MAX_GROUP_SCRIPTS = 32;
+
+  private final ScriptResources resources;
+  private final Runnable onIdle;
+  private final Deque<Evaluation> waiting = new ArrayDeque<>(2);
+
+  /** The last script, if it is to try the short path. No other arrives until it has done so. */
+  private @Nullable Evaluation waitingShort;
+
+  private boolean isBusy;
+
+  /**
+   * @param onIdle run when all scripts have been answered
+   */
+  ScriptPipeline(ScriptResources resources, Runnable onIdle) {
+    this.resources = resources;
+    this.onIdle = onIdle;
+  }
+
+  void add(Evaluation script) {
+    if (script.fitsShortPath()
+        && !resources.isKnownToExceedShortPath(script.update.call().source())) {
+      waitingShort = script;
+    } else {
+      enqueue(script);
+    }
+    if (!isBusy) {
+      next();
+    }
+  }
+
+  private void enqueue(Evaluation script) {
+    waiting.add(script);
+    script.call.detach();
+  }
+
+  private void next() {
+    isBusy = true;
+    Evaluation first = waiting.poll();
+    if (first != null && first.verdict != null) {
+      end(List.of(first), List.of(first.verdict));
+    } else if (first != null) {
+      runGroup(takeGroup(first));
+    } else if (waitingShort != null) {
+      Evaluation script = waitingShort;
+      waitingShort = null;
+      script.runShort(outcome -> onShortOutcome(script, outcome));
+    } else {
+      isBusy = false;
+      onIdle.run();
+    }
+  }
+
+  private void onShortOutcome(Evaluation script, UpdateResult outcome) {
+    if (outcome.needsTransaction()) {
+      enqueue(script);
+      next();
+    } else {
+      end(List.of(script), List.of(outcome));
+    }
+  }
+
+  private List<Evaluation> takeGroup(Evaluation first) {
+    List<Evaluation> group = new ArrayList<>(List.of(first));
+    Set<Key> keys = new HashSet<>(first.write.keys());
+    while (!first.runsAlone && group.size() < MAX_GROUP_SCRIPTS && !waiting.isEmpty()) {
+      List<Key> itsKeys = waiting.getFirst().write.keys();
+      if (itsKeys.stream().noneMatch(keys::contains)) {
+        break;
+      }
+      keys.addAll(itsKeys);
+      group.add(waiting.removeFirst());
+    }
+    return group;
+  }
+
+  private void runGroup(List<Evaluation> group) {
+    List<Plan.Write> steps = group.stream().map(script -> script.write).toList();
+    ScriptTransaction transaction = new ScriptTransaction(resources, group.get(0).call, steps);
+    transaction.start(0, outcome -> onGroupOutcome(group, outcome, transaction.stoppedStep()));
+  }
+
+  private void onGroupOutcome(List<Evaluation> group, UpdateResult outcome, int stoppedStep) {
+    if (outcome instanceof UpdateResult.Sequence all) {
+      end(group, all.results());
+    } else if (group.size() == 1 || isCommonFailure(outcome)) {
+      end(group, Collections.nCopies(group.size(), outcome));
+    } else {
+      // Nothing was written, and the other scripts must not suffer for one of them.
+      if (stoppedStep >= 0) {
+        group.get(stoppedStep).verdict = outcome;
+      }
+      for (int i = group.size() - 1; i >= 0; i--) {
+        group.get(i).runsAlone = true;
+        waiting.addFirst(group.get(i));
+      }
+      next();
+    }
+  }
+
+  /** Whether it concerns all scripts of a group: it may have committed, or no node is ready. */
+  private static boolean isCommonFailure(UpdateResult outcome) {
+    return outcome instanceof UpdateResult.Failed failed
+        && (failed.failure() instanceof Failure.NoQuorum
+            || failed.failure() instanceof Failure.NotReady
+            || failed.failure() instanceof Failure.Busy);
+  }
+
+  /** One after the other, so that their messages keep their order. */
+  private void end(List<Evaluation> scripts, List<UpdateResult> outcomes) {
+    Client client = scripts.get(0).call.client();
+    Fanout.run(
+        scripts.size(),
+        1,
+        (i, ended) -> scripts.get(i).end(outcomes.get(i), ended),
+        () -> client.run(this::next));
+  }
+}

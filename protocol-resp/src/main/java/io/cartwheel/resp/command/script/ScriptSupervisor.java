@@ -1,0 +1,109 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.Meter;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+
+/**
+ * Ends a script on a script thread when it has been killed, has used up its processor time or its
+ * memory, or can no longer commit. On that thread.
+ */
+final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
+  static final String KILLED = "ERR Script killed by user with SCRIPT KILL; nothing was written";
+
+  /** Reading the processor clock is a system call. */
+  private static final int REPORTS_PER_CLOCK_READ = 16;
+
+  /** A script counts as long after this time even if it has done little: its commands are slow. */
+  private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /**
+   * A script that has done little work gets this much time whatever the setting says. In a cold JVM
+   * its thread may have to load hundreds of classes.
+   */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ScriptThreads threads;
+  private final LongScripts longScripts;
+  private final long limitMillis;
+  private final BooleanSupplier isAborted;
+  private final LongConsumer reserve;
+  private final long startNanos;
+  private long work;
+  private int reports;
+  private boolean isLong;
+  private boolean hasTimedOut;
+  private volatile boolean isKilled;
+  private final Runnable killSwitch = () -> isKilled = true;
+
+  /**
+   * @param limitMillis of processor time; 0 for no limit
+   * @param reserve takes the bytes that the script may hold
+   */
+  ScriptSupervisor(
+      ScriptResources resources,
+      long limitMillis,
+      BooleanSupplier isAborted,
+      LongConsumer reserve) {
+    this.threads = resources.threads;
+    this.longScripts = resources.longScripts;
+    this.limitMillis = limitMillis;
+    this.isAborted = isAborted;
+    this.reserve = reserve;
+    this.startNanos = threads.processorNanos();
+  }
+
+  @Override
+  public void onWork(long total) {
+    work = total;
+    if (++reports % REPORTS_PER_CLOCK_READ == 0) {
+      check();
+    }
+  }
+
+  @Override
+  public void onMemory(long bytes) {
+    reserve.accept(bytes);
+  }
+
+  /** Also called before each command, since the meter does not know how long one takes. */
+  void check() {
+    if (isKilled) {
+      throw new Halt(KILLED);
+    } else if (isAborted.getAsBoolean()) {
+      throw new Halt(Failures.ABORTED.text());
+    }
+    long nanos = threads.processorNanos() - startNanos;
+    boolean hasWorkedMuch = work > ShortPath.MAX_WORK;
+    if (!isLong && (hasWorkedMuch || nanos > LONG_NANOS)) {
+      isLong = true;
+      longScripts.add(killSwitch);
+    }
+    hasTimedOut =
+        limitMillis > 0
+            && nanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)
+            && (hasWorkedMuch || nanos > GRACE_NANOS);
+    if (hasTimedOut) {
+      throw Halt.beyond("busy-reply-threshold (" + limitMillis + " ms of processor time)");
+    }
+  }
+
+  boolean hasTimedOut() {
+    return hasTimedOut;
+  }
+
+  /** Final once this is closed. A script may be killed after its last instruction. */
+  boolean isKilled() {
+    return isKilled;
+  }
+
+  @Override
+  public void close() {
+    if (isLong) {
+      longScripts.remove(killSwitch);
+    }
+  }
+}

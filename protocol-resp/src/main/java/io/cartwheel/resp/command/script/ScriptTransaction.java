@@ -1,0 +1,182 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.Meter;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Tracker;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs scripts, and the other commands of their MULTI, as one transaction on a script thread of the
+ * client's node. Its result is the {@code Sequence} of their results, up to a condition that is not
+ * met; or the error that has rolled it back.
+ */
+final class ScriptTransaction {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptTransaction.class);
+
+  private final ScriptResources resources;
+  private final Call call;
+  private final List<Plan.Write> steps;
+  private final ScriptMemory.Account memory;
+  private final @Nullable Tracker noLoopTracker;
+
+  // Written by the script thread before it ends its run, and read after the transaction's result.
+  private List<Key> written = List.of();
+  private int stoppedStep = -1;
+
+  /** The error of that step. It holds for later runs, should this one have been aborted. */
+  private @Nullable UpdateResult stopped;
+
+  /** On the connection's loop. */
+  ScriptTransaction(ScriptResources resources, Call call, List<Plan.Write> steps) {
+    this.resources = resources;
+    this.call = call;
+    this.steps = steps;
+    this.memory = resources.memory.new Account(call.services().config().transactionMaxBytes());
+    Tracker tracker = call.client().tracker();
+    this.noLoopTracker = tracker.isNoLoop() ? tracker : null;
+  }
+
+  /**
+   * @param w as for a write
+   * @param done called on the connection's loop
+   */
+  void start(int w, Consumer<UpdateResult> done) {
+    TransactionRequest<UpdateResult> request =
+        new TransactionRequest<>(firstKeys(), w, this::onRun);
+    Coordinator cluster = call.services().coordinator();
+    resources.threadPermits.acquire(
+        () -> cluster.transact(request, result -> onResult(result, w, done)));
+  }
+
+  private List<Key> firstKeys() {
+    Set<Key> keys = new LinkedHashSet<>();
+    for (Plan.Write step : steps) {
+      if (step.update() instanceof ScriptUpdate script) {
+        List<Key> declared = script.call().keys();
+        keys.addAll(declared);
+        keys.addAll(resources.historyOf(script.call().source()).predict(declared));
+      } else {
+        keys.addAll(step.keys());
+      }
+    }
+    return List.copyOf(keys);
+  }
+
+  /** The index of the script that was killed or has run out of time; -1 if none. */
+  int stoppedStep() {
+    return stoppedStep;
+  }
+
+  private void onResult(Result<UpdateResult> result, int w, Consumer<UpdateResult> done) {
+    memory.release();
+    resources.threadPermits.release();
+    if (memory.needsLargeTurn()) {
+      memory.awaitLargeTurn(() -> start(w, done));
+    } else {
+      call.ledger().note(written, result);
+      call.client().run(() -> done.accept(Failures.orFailed(result)));
+    }
+  }
+
+  private void onRun(TransactionRun<UpdateResult> run) {
+    if (noLoopTracker != null) {
+      noLoopTracker.onOwnWrite(run.id());
+    }
+    resources.threads.start(() -> runOnThread(run));
+  }
+
+  private void runOnThread(TransactionRun<UpdateResult> run) {
+    TransactionKeys keys = new TransactionKeys(run, resources.threads, call);
+    UpdateResult result;
+    try {
+      result = stopped != null ? stopped : runSteps(run, keys);
+    } catch (Halt halt) {
+      result = new UpdateResult.Aborted(new Reply.Error(String.valueOf(halt.getMessage())));
+    } catch (RuntimeException defect) {
+      // The edge of the thread: a run that never ended would keep its locks.
+      LOG.error("a script has failed", defect);
+      result = new UpdateResult.Aborted(Reply.err("internal error; nothing was written"));
+    }
+    written = keys.written();
+    if (result instanceof UpdateResult.Sequence) {
+      run.commit(result);
+    } else {
+      run.rollback(result);
+    }
+  }
+
+  private UpdateResult runSteps(TransactionRun<UpdateResult> run, TransactionKeys keys) {
+    List<UpdateResult> results = new ArrayList<>(steps.size());
+    long resultBytes = 0;
+    for (Plan.Write step : steps) {
+      UpdateResult result =
+          step.update() instanceof ScriptUpdate script
+              ? runScript(script, results.size(), run, keys, resultBytes)
+              : keys.execute(step.keys(), step.update());
+      if (result instanceof UpdateResult.Aborted) {
+        return result;
+      }
+      results.add(result);
+      resultBytes += step.update().results().sizeOf(result);
+      memory.reserve(resultBytes);
+      if (result instanceof UpdateResult.Unmet) {
+        break;
+      }
+    }
+    return new UpdateResult.Sequence(results);
+  }
+
+  private UpdateResult runScript(
+      ScriptUpdate script,
+      int index,
+      TransactionRun<UpdateResult> run,
+      TransactionKeys keys,
+      long heldBytes) {
+    ScriptSupervisor supervisor =
+        new ScriptSupervisor(
+            resources,
+            call.services().config().scriptTimeLimitMillis(),
+            run::isAborted,
+            bytes -> memory.reserve(heldBytes + bytes));
+    ScriptHistory.Recorder recorder =
+        resources.historyOf(script.call().source()).new Recorder(script.call().keys());
+    keys.onCommand(
+        used -> {
+          supervisor.check();
+          used.forEach(key -> run.expect(recorder.onKey(key)));
+        });
+    Meter meter = new Meter(supervisor);
+    UpdateResult result;
+    try (supervisor) {
+      result = script.run(keys, meter);
+    }
+    if (result instanceof UpdateResult.Evaluated) {
+      recorder.end(meter.work());
+    }
+    if (supervisor.isKilled()) {
+      result = new UpdateResult.Aborted(new Reply.Error(ScriptSupervisor.KILLED));
+    }
+    if (supervisor.isKilled() || supervisor.hasTimedOut()) {
+      stoppedStep = index;
+      stopped = result;
+    }
+    return result;
+  }
+}

@@ -1,0 +1,113 @@
+package io.cartwheel.resp.command.script;
+
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.plan.AtomicStep;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * One run of a transaction as its script thread sees it: a command that lacks a lock or a row
+ * suspends the thread until that has arrived. On that thread.
+ */
+final class TransactionKeys implements ScriptKeys {
+  private final TransactionRun<UpdateResult> run;
+  private final ScriptThreads threads;
+  private final Call call;
+  private final UncommittedKeys uncommitted = new UncommittedKeys();
+  private Consumer<List<Key>> onCommand = keys -> {};
+
+  /**
+   * @param call the client's, which has started the transaction
+   */
+  TransactionKeys(TransactionRun<UpdateResult> run, ScriptThreads threads, Call call) {
+    this.run = run;
+    this.threads = threads;
+    this.call = call;
+  }
+
+  /** Sets who is told of the keys of each command before it runs. */
+  void onCommand(Consumer<List<Key>> listener) {
+    onCommand = listener;
+  }
+
+  List<Key> written() {
+    return uncommitted.all();
+  }
+
+  @Override
+  public long nowMillis() {
+    return run.nowMillis();
+  }
+
+  @Override
+  public Keyspace keyspaceOf(Key key) {
+    return call.keyspaceOf(key);
+  }
+
+  @Override
+  public void beginCommand(List<Key> keys) {
+    onCommand.accept(keys);
+    if (keys.size() > 1) {
+      // DEL, for one, has an update per key, and would wait for each lock in turn.
+      run.expect(keys);
+    }
+  }
+
+  /**
+   * @throws Halt if the command has failed, or the run has been aborted
+   */
+  @Override
+  public UpdateResult execute(List<Key> keys, CommandUpdate update) {
+    Result<UpdateResult> result;
+    while ((result = run.tryExecute(keys, update)) == null) {
+      threads.suspend(run::fetch);
+    }
+    Failure failure = result.failure();
+    if (failure != null) {
+      throw new Halt(Failures.reply(failure).text());
+    }
+    if (!update.isQuery()) {
+      uncommitted.onWritten(keys);
+    }
+    return result.value();
+  }
+
+  @Override
+  public Reply runAtNode(CommandSpec spec, Call command) {
+    uncommitted.refresh(this::read);
+    Plan plan = spec.plan(new NodeCall(command, call, uncommitted));
+    if (plan instanceof Plan.Local local) {
+      return local.reply();
+    }
+    AtomicReference<Reply> reply = new AtomicReference<>();
+    threads.suspend(
+        resume ->
+            ((Plan.Task) plan)
+                .begin()
+                .accept(
+                    answer -> {
+                      reply.set(answer);
+                      resume.run();
+                    }));
+    return Objects.requireNonNull(reply.get());
+  }
+
+  private Reading read(Key key) {
+    return ((UpdateResult.Read) execute(List.of(key), new AtomicStep.Read(0).update())).reading();
+  }
+}
