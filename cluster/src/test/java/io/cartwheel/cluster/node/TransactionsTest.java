@@ -14,6 +14,8 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +45,24 @@ class TransactionsTest extends TransactionCluster {
     assertEquals(List.of("2"), cluster.values(0, "d"));
     awaitQuiet();
     assertEquals(0, count("transaction.broken-locks") + count("transaction.recovered"));
+  }
+
+  @Test
+  void ringKeyOfTheSystemDatabase_changesTogetherWithKeysOfClients() {
+    start(5);
+    Key position = new Key(Database.SYSTEM, TestUpdates.bytes("position"));
+    Step advance =
+        new Step(
+            List.of(position),
+            drafts -> {
+              String before = String.join(" ", TestLists.all(drafts.get(0)));
+              TestLists.push(drafts.get(0), List.of("p"));
+              return before;
+            });
+
+    assertEquals(List.of("", ""), run(0, advance, push("a", "x")));
+
+    assertEquals(List.of("p", "x", ""), run(4, advance, read("a"), read("position")));
   }
 
   @Test
