@@ -147,7 +147,8 @@ class AccessTest {
       assumeTrue(namespace != null, "loopback is not tested: it takes root and ip netns");
       try (TestCluster cluster = TestCluster.start(1)) {
         int port = cluster.node(0).port();
-        for (int tried : List.of(port, cluster.node(0).clusterPort(), port + 10_000)) {
+        for (int tried :
+            List.of(port, cluster.node(0).clusterPort(), port + 2_000, port + 10_000)) {
           String answer = namespace.redisCli(Namespace.OUR_ADDRESS, tried, "PING");
           assertTrue(answer.contains("Connection refused"), answer);
         }

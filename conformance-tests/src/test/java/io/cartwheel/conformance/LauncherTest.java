@@ -169,6 +169,7 @@ class LauncherTest {
     try (LocalCluster local = new LocalCluster(options).awaitReady()) {
       assertEquals("v", RedisCli.run(port, "GET", "k"));
       assertTrue(local.output().contains("redis-cli -p " + port));
+      assertTrue(local.output().contains("http://127.0.0.1:" + (port + 2_000) + "/"));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -141,16 +142,14 @@ class PrometheusTest {
 
   @Test
   void everyLineOfTheLog_isJson() {
-    List<String> messages =
-        cluster
-            .node(0)
-            .log()
-            .lines()
-            .map(
-                line -> JsonParser.parseString(line).getAsJsonObject().get("message").getAsString())
-            .toList();
+    // The JVM writes its own warnings, which begin with its uptime in brackets.
+    List<String> lines =
+        cluster.node(0).log().lines().filter(line -> !line.startsWith("[")).toList();
 
-    assertTrue(messages.contains("serving"), messages::toString);
+    assertTrue(lines.stream().anyMatch(line -> line.contains("serving")), lines::toString);
+    for (String line : lines) {
+      assertTrue(assertDoesNotThrow(() -> JsonParser.parseString(line), line).isJsonObject(), line);
+    }
   }
 
   @Test

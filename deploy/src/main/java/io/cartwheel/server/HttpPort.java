@@ -122,6 +122,11 @@ final class HttpPort implements AutoCloseable {
     return new InetSocketAddress(hosts.get(0), port);
   }
 
+  /** The ports for clients are open, so the node may be ready. */
+  void onStarted() {
+    health.onStarted();
+  }
+
   /** The node has begun to stop, and tells probes so until the port is closed. */
   void onStopping() {
     health.onStopping();

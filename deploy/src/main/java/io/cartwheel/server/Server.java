@@ -141,6 +141,7 @@ final class Server implements AutoCloseable {
               commands.table(),
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));
+      HttpPort http = HttpPort.open(settings, node, resp.services(), commands.table(), files);
       listen(settings, resp);
       log.info(
           "clients: {}, clients of Redis Cluster: {}, peers: {}",
@@ -149,7 +150,7 @@ final class Server implements AutoCloseable {
           settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
-      HttpPort http = HttpPort.open(settings, node, resp.services(), commands.table(), files);
+      http.onStarted();
       node.whenReady(() -> log.info("serving"));
       return new Server(node, resp, sentinel, http);
     } catch (IOException | IllegalStateException e) {

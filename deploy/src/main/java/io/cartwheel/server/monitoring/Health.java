@@ -22,6 +22,7 @@ public final class Health {
   private final List<Watchdog> watchdogs;
   private final Supplier<@Nullable String> unavailableReason;
   private final LongSupplier nanos;
+  private volatile boolean started;
   private volatile boolean stopping;
 
   /**
@@ -38,6 +39,11 @@ public final class Health {
   public void addTo(Router router) {
     router.get("/health/live", Access.PUBLIC, Handler.immediate(request -> answer(notLive())));
     router.get("/health/ready", Access.PUBLIC, Handler.immediate(request -> answer(notReady())));
+  }
+
+  /** The ports for clients are open. */
+  public void onStarted() {
+    started = true;
   }
 
   /** The node has begun to stop: it is no longer ready, and its loops may end. */
@@ -59,8 +65,8 @@ public final class Health {
   }
 
   @Nullable String notReady() {
-    if (stopping) {
-      return "the node is stopping";
+    if (stopping || !started) {
+      return stopping ? "the node is stopping" : "the node is starting";
     }
     String stuck = notLive();
     return stuck != null ? stuck : unavailableReason.get();

@@ -20,6 +20,7 @@ class HealthTest {
 
   @Test
   void nodeWithoutAQuorum_isLiveButNotReady() {
+    health.onStarted();
     unavailable = "no quorum";
 
     assertNull(health.notLive());
@@ -28,6 +29,7 @@ class HealthTest {
 
   @Test
   void stuckLoop_failsBothProbes_untilItRunsAgain() {
+    health.onStarted();
     assertNull(health.notLive());
     seconds = Health.STUCK_SECONDS - 1;
     assertNull(health.notLive());
@@ -41,7 +43,10 @@ class HealthTest {
   }
 
   @Test
-  void stoppingNode_isLiveButNotReady() {
+  void startingOrStoppingNode_isLiveButNotReady() {
+    assertEquals("the node is starting", health.notReady());
+    health.onStarted();
+    assertNull(health.notReady());
     health.onStopping();
 
     assertNull(health.notLive());
