@@ -32,7 +32,7 @@ window.fetch = async (url, options) => {
     state: "copying",
     source: "redis://old:6379",
     keys: "600000",
-    "keys-total": "1000000",
+    percent: "60",
     bytes: "90000000",
     "seconds-left": "200",
   };

@@ -36,7 +36,7 @@ public final class Inspector implements ConflictsView, ShardService {
   private static final Logger log = LoggerFactory.getLogger(Inspector.class);
 
   /** Somebody is watching: a slower node is shown as silent. */
-  private static final int PATIENCE_MILLIS = 2_000;
+  private static final int PATIENCE_MILLIS = 4_000;
 
   /** As with other requests, a reachable node that is only busy gets this many timeouts. */
   private static final int BUSY_TIMEOUTS = 12;

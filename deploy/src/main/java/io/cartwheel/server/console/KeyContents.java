@@ -159,9 +159,7 @@ final class KeyContents {
         }
       }
     }
-    boolean isAll =
-        last == null
-            || client.callKeeping(0, "XRANGE", key, "(" + last, "+", "COUNT", 1).items().isEmpty();
+    boolean isAll = entries.size() < PAGE_ELEMENTS && !client.hasDroppedItems();
     return new Page(size, List.of("ID", "Field", "Value"), rows, isAll ? null : last);
   }
 

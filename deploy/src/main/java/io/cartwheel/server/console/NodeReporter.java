@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,19 +48,22 @@ public final class NodeReporter implements Inspector.Reporter {
 
   @Override
   public void report(String name, Consumer<byte[]> reply) {
-    try {
-      if (name.equals(Reports.STATUS)) {
-        worker.execute(() -> reply.accept(Json.write(statusReport())));
-      } else if (name.equals(Reports.SLOW_LOG)) {
-        worker.execute(() -> reply.accept(Json.write(slowCommands())));
-      }
-    } catch (RejectedExecutionException e) {
-      log.debug("too many reports are waiting; a console shows this node as silent");
+    if (name.equals(Reports.STATUS)) {
+      inspector.hintCounts(hints -> replyOnWorker(() -> statusReport(hints), reply));
+    } else if (name.equals(Reports.SLOW_LOG)) {
+      replyOnWorker(this::slowCommands, reply);
     }
   }
 
-  private StatusReport statusReport() {
-    SortedMap<NodeName, Long> counts = Waiting.forResult(inspector::hintCounts);
+  private void replyOnWorker(Supplier<Object> report, Consumer<byte[]> reply) {
+    try {
+      worker.execute(() -> reply.accept(Json.write(report.get())));
+    } catch (RejectedExecutionException e) {
+      log.debug("too many reports are waiting; a console shows this node as slow");
+    }
+  }
+
+  private StatusReport statusReport(SortedMap<NodeName, Long> counts) {
     Map<String, Long> hints = new TreeMap<>();
     counts.forEach((target, count) -> hints.put(target.value(), count));
     return new StatusReport(

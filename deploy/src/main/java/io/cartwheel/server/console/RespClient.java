@@ -97,6 +97,11 @@ final class RespClient {
     return kept;
   }
 
+  /** Whether the last reply had more items than were kept. */
+  boolean hasDroppedItems() {
+    return itemsLeft < 0;
+  }
+
   private RespValue read(int stringBytes) throws IOException {
     int type = in.read();
     String line = readLine();

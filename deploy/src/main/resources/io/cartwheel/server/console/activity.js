@@ -82,21 +82,22 @@ function moveTasks({ moves: { moved, left, millis } }) {
 }
 
 /** @type {(node: ClusterNode) => Task[]} */
-function importTasks({ status }) {
+function importTasks({ name, status }) {
   const job = status?.importStatus;
   if (!job) {
     return [];
   }
-  const done = Number(job.keys ?? 0);
   const secondsLeft = Number(job["seconds-left"]);
   const detail = [
+    job["dry-run"] === "yes" && "dry run",
     job.error ?? job.state,
-    plural(done, "key"),
+    plural(Number(job.keys ?? 0), "key"),
     size(Number(job.bytes ?? 0)),
     job.state === "copying" && secondsLeft >= 0 && `about ${duration(1000 * secondsLeft)} left`,
     Number(job.problems) > 0 && plural(Number(job.problems), "problem"),
   ];
-  const total = job.state === "done" || job.state === "following" ? done : Number(job["keys-total"] ?? 0);
+  const done = job.state === "done" || job.state === "following" ? 100 : Math.max(0, Number(job.percent ?? 0));
   const tone = { done: "ok", stopped: "neutral", failed: "critical" }[job.state ?? ""];
-  return [{ text: job.source ?? "", detail: detail.filter(Boolean).join(" · "), done, total, ...(tone && { tone }) }];
+  const text = `From ${job.source} on ${name}`;
+  return [{ text, detail: detail.filter(Boolean).join(" · "), done, total: 100, ...(tone && { tone }) }];
 }

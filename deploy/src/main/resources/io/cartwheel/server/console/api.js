@@ -103,7 +103,7 @@
 const TIMEOUT_MILLIS = 30_000;
 
 /** A paused node keeps its port open, and the page should say soon that it is silent. */
-const STATUS_TIMEOUT_MILLIS = 8_000;
+const STATUS_TIMEOUT_MILLIS = 10_000;
 
 /**
  * @param {string} path
@@ -115,6 +115,9 @@ async function call(path, options) {
   const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS), ...options }).catch(() => {
     throw new Error("the node does not answer");
   });
+  if (response.status === 413) {
+    throw new Error("the value is too long for the console; write it with SET and the token");
+  }
   if (!response.ok) {
     throw new Error((await response.text()).trim() || `status ${response.status}`);
   }

@@ -36,6 +36,10 @@ function columnsOf(samples, series) {
 /** @type {(first: number, last: number) => uPlot.Range.MinMax} */
 const timeSpan = (first, last) => [Math.min(first, last - MIN_SPAN_SECONDS), last];
 
+/** @type {(least: number, most: number) => number[]} */
+const powersOfTen = (least, most) =>
+  Array.from({ length: Math.round(Math.log10(most / least)) + 1 }, (_, power) => least * 10 ** power);
+
 /**
  * The samples that no line reaches, because both neighbours are missing.
  * @type {(plot: uPlot, column: number) => number[]}
@@ -57,7 +61,6 @@ function options(series, { format, logarithmic }) {
         ],
       }
     : { range: (_, _least, most) => [0, Math.max(1, most * 1.15)] };
-  const isLabelled = (/** @type {number} */ value) => !logarithmic || Number.isInteger(Math.log10(value));
   /** @type {uPlot.Axis} */
   const axis = { stroke: () => colour("--muted"), font: "11px Inter, system-ui, sans-serif", ticks: { show: false } };
   return {
@@ -74,9 +77,9 @@ function options(series, { format, logarithmic }) {
         ...axis,
         size: 56,
         space: 36,
-        filter: (_, at) => at.map((value) => (isLabelled(value) ? value : null)),
-        grid: { stroke: () => colour("--line"), width: 1, filter: (_, at) => at },
-        values: (_, at) => at.map((value) => (value === null ? "" : format(value))),
+        grid: { stroke: () => colour("--line"), width: 1 },
+        values: (_, at) => at.map(format),
+        ...(logarithmic && { splits: (_, _axis, least, most) => powersOfTen(least, most), filter: (_, at) => at }),
       },
     ],
     series: [

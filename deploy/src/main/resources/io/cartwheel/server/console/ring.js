@@ -78,7 +78,7 @@ function wheelCard(nodes, ring, selected) {
     h(
       "p",
       { class: "caption" },
-      "Rim: each node's share. Inside: the partitions by slot, one track for each copy.",
+      "Rim: each node's share. Inside: the partitions, one track per copy.",
       ring.moving.length > 0 && " Innermost: those that move.",
     ),
   );
