@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -35,6 +36,7 @@ class BankTest {
       IntStream.range(0, 8).mapToObj(number -> "account:" + number).toList();
   private static final String JOURNAL = "journal";
   private static final int TIMEOUT_MILLIS = 60_000;
+private static final int TRANSFERS_PER_PHASE = 100;
 
   /** Shorter and longer than an orphaned lock lives. */
   private static final int[] PAUSE_MILLIS = {700, 5_000};
@@ -44,7 +46,8 @@ class BankTest {
   private final Queue<String> violations = new ConcurrentLinkedQueue<>();
   private final AtomicInteger lastTransfer = new AtomicInteger();
   private final AtomicInteger audits = new AtomicInteger();
-  private volatile boolean isOver;
+  private final Map<String, Integer> errors = new ConcurrentHashMap<>();
+private volatile boolean isOver;
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
@@ -65,11 +68,9 @@ class BankTest {
         isOver = true;
         for (Teller teller : tellers) {
           teller.join();
-        }
-      }
-      System.out.printf(
-          "%d transfers, %d in doubt, %d audits%n",
-          acknowledged.size(), inDoubt.size(), audits.get());
+}
+System.out.printf("%d transfers, %d in doubt, %d audits; errors: %s%n", acknowledged.size(), inDoubt.size(), audits.get(), errors);
+}
       assertEquals(List.of(), List.copyOf(violations));
       for (TestNode node : cluster.nodes()) {
         checkJournal(node);
@@ -78,15 +79,15 @@ class BankTest {
   }
 
   private void kill(TestCluster cluster, TestNode victim) {
-    awaitTransfers(100);
+    awaitTransfers();
     victim.kill();
-    awaitTransfers(100);
+    awaitTransfers();
     victim.start().awaitServing();
     awaitWhole(cluster);
   }
 
   private void suspend(TestCluster cluster, TestNode victim, long millis) {
-    awaitTransfers(100);
+    awaitTransfers();
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     victim.pause();
     try {
@@ -102,8 +103,8 @@ class BankTest {
     FaultyCluster.awaitCurrent(cluster);
   }
 
-  private void awaitTransfers(int count) {
-    int goal = acknowledged.size() + count;
+  private void awaitTransfers() {
+int goal = acknowledged.size() + TRANSFERS_PER_PHASE;
     Await.until(
         "transfers go on",
         TIMEOUT_MILLIS,
@@ -140,7 +141,7 @@ class BankTest {
   }
 
   /** Returns the reply to EXEC. */
-  private static String exec(RawClient client, List<String> commands) throws IOException {
+  private String exec(RawClient client, List<String> commands) throws IOException {
     client.send("MULTI");
     for (String command : commands) {
       client.send(command.split(" ", -1));
@@ -148,8 +149,12 @@ class BankTest {
     client.send("EXEC");
     for (int i = 0; i <= commands.size(); i++) {
       client.read();
-    }
-    return client.read();
+}
+String reply = client.read();
+if (reply.startsWith("-")) {
+errors.merge(reply.strip().replaceAll("\\d+", "N"), 1, Integer::sum);
+}
+return reply;
   }
 
   /** Siblings are no number, and so fail the test. */

@@ -146,8 +146,8 @@ class TransactionsTest {
       IntStream.range(0, elements).forEach(i -> add.add(Integer.toString(i)));
       assertEquals(":" + elements, client.ask(add.toArray(String[]::new)));
       assertEquals("+OK", client.ask("RENAME", "first", "second"));
-      assertEquals(":" + elements, client.ask("SINTERCARD", "2", "second", "second"));
-      assertEquals(":0", client.ask("SINTERCARD", "2", "first", "second"));
+      assertEquals(elements, RawClient.elements(client.call("SUNION", "first", "second")).size());
+assertEquals(":0", client.ask("EXISTS", "first"));
 
       client.send("MULTI");
       for (int i = 0; i < keys; i++) {
