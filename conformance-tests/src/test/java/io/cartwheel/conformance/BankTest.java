@@ -36,7 +36,7 @@ class BankTest {
       IntStream.range(0, 8).mapToObj(number -> "account:" + number).toList();
   private static final String JOURNAL = "journal";
   private static final int TIMEOUT_MILLIS = 60_000;
-private static final int TRANSFERS_PER_PHASE = 100;
+  private static final int TRANSFERS_PER_PHASE = 100;
 
   /** Shorter and longer than an orphaned lock lives. */
   private static final int[] PAUSE_MILLIS = {700, 5_000};
@@ -47,7 +47,7 @@ private static final int TRANSFERS_PER_PHASE = 100;
   private final AtomicInteger lastTransfer = new AtomicInteger();
   private final AtomicInteger audits = new AtomicInteger();
   private final Map<String, Integer> errors = new ConcurrentHashMap<>();
-private volatile boolean isOver;
+  private volatile boolean isOver;
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
@@ -68,9 +68,11 @@ private volatile boolean isOver;
         isOver = true;
         for (Teller teller : tellers) {
           teller.join();
-}
-System.out.printf("%d transfers, %d in doubt, %d audits; errors: %s%n", acknowledged.size(), inDoubt.size(), audits.get(), errors);
-}
+        }
+        System.out.printf(
+            "%d transfers, %d in doubt, %d audits; errors: %s%n",
+            acknowledged.size(), inDoubt.size(), audits.get(), errors);
+      }
       assertEquals(List.of(), List.copyOf(violations));
       for (TestNode node : cluster.nodes()) {
         checkJournal(node);
@@ -104,7 +106,7 @@ System.out.printf("%d transfers, %d in doubt, %d audits; errors: %s%n", acknowle
   }
 
   private void awaitTransfers() {
-int goal = acknowledged.size() + TRANSFERS_PER_PHASE;
+    int goal = acknowledged.size() + TRANSFERS_PER_PHASE;
     Await.until(
         "transfers go on",
         TIMEOUT_MILLIS,
@@ -149,12 +151,12 @@ int goal = acknowledged.size() + TRANSFERS_PER_PHASE;
     client.send("EXEC");
     for (int i = 0; i <= commands.size(); i++) {
       client.read();
-}
-String reply = client.read();
-if (reply.startsWith("-")) {
-errors.merge(reply.strip().replaceAll("\\d+", "N"), 1, Integer::sum);
-}
-return reply;
+    }
+    String reply = client.read();
+    if (reply.startsWith("-")) {
+      errors.merge(reply.strip().replaceAll("\\d+", "N"), 1, Integer::sum);
+    }
+    return reply;
   }
 
   /** Siblings are no number, and so fail the test. */

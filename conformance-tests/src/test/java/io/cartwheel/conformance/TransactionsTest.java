@@ -147,7 +147,7 @@ class TransactionsTest {
       assertEquals(":" + elements, client.ask(add.toArray(String[]::new)));
       assertEquals("+OK", client.ask("RENAME", "first", "second"));
       assertEquals(elements, RawClient.elements(client.call("SUNION", "first", "second")).size());
-assertEquals(":0", client.ask("EXISTS", "first"));
+      assertEquals(":0", client.ask("EXISTS", "first"));
 
       client.send("MULTI");
       for (int i = 0; i < keys; i++) {

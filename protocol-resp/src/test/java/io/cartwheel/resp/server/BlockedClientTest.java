@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server;
 
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
@@ -92,10 +93,13 @@ class BlockedClientTest {
   @Test
   void moveAcrossSlots_waitsForItsTurnAtTheSource() throws Exception {
     other.call("RPUSH", "q", "a").expect(":1\r\n");
+    Object push = server.coordinator.lastWrite;
     server.coordinator.lines = (claim, line, supply) -> false;
     client.call("BRPOPLPUSH", "q", "done", "0");
     awaitInfo("blocked_clients:1");
     other.call("LLEN", "done").expect(":0\r\n");
+    // The probe is a write, whose duplicates are dropped.
+    assertNotSame(push, server.coordinator.lastWrite);
 
     server.coordinator.lines = BlockingQueues.NONE;
     call();

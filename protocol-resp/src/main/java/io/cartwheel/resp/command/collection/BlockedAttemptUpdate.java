@@ -87,9 +87,13 @@ record BlockedAttemptUpdate(
         : step.block(Reply.NULL_ARRAY, command.invocation().argv());
   }
 
+  /**
+   * A probe changes nothing, but is sent as a write: a coordinator drops only duplicates of writes,
+   * and a late duplicate would take a place in the queue for a client that has left.
+   */
   @Override
   public Access access() {
-    return isProbe() ? Access.QUERY : command.access();
+    return command.access();
   }
 
   @Override
