@@ -44,6 +44,7 @@ install_tools_for() { # the quick tier or a group
       { has prometheus && has promtool; } || apt_install "Prometheus is" prometheus
       ;;
     migration) install_migration_servers ;;
+    apps) install_applications ;;
     storage) install_databases ;;
   esac
 }
@@ -77,6 +78,25 @@ install_node_clients() {
 npm_install() { # directory, what it holds
   if ! [ "$home/$1/node_modules/.package-lock.json" -nt "$home/$1/package-lock.json" ]; then
     (cd "$home/$1" && npm ci --loglevel=error) || die 3 "npm could not install $2"
+  fi
+}
+
+# What the scripts in conformance-tests/src/test/apps use.
+install_applications() {
+  npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
+  ruby -e 'require "sidekiq"; require "active_support"' 2>/dev/null ||
+    apt_install "Sidekiq and Rails' cache are" ruby ruby-sidekiq ruby-redis ruby-activesupport
+  php -r 'require "Illuminate/autoload.php"; new Redis(); mb_strlen("");' >/dev/null 2>&1 ||
+    apt_install "Laravel is" php-cli php-mbstring php-redis php-laravel-framework
+  local python="$home/.cartwheel/python"
+  if [ -x "$python/bin/celery" ]; then
+    return
+  elif has micromamba; then
+    echo "cartwheel: installing Celery, RQ, Huey, Django and Flask from conda-forge" >&2
+    micromamba create -y -q -p "$python" -c conda-forge python=3.13 celery=5.6.3 redis-py=5.3.0 rq=2.4.1 huey=2.6.0 \
+      django=6.0.3 django-redis=6.0.0 flask flask-limiter=3.13 || die 3 "micromamba could not install Python's packages"
+  else
+    echo "cartwheel: micromamba is not installed; the tests of Python applications are skipped" >&2
   fi
 }
 
