@@ -112,6 +112,7 @@ final class Server implements AutoCloseable {
       ServerFacts facts =
           new ServerFacts(
               Version.current(),
+              Version.commit(),
               startMillis,
               settings.number("resp.port"),
               runId(),

@@ -4,6 +4,7 @@ package io.cartwheel.resp.command;
  * What INFO says of the process.
  *
  * @param cartwheelVersion of this build
+ * @param cartwheelCommit from which it was built
  * @param startMillis when it started, ms since 1970
  * @param respPort where clients connect
  * @param runId 40 hex digits drawn at the start
@@ -17,6 +18,7 @@ package io.cartwheel.resp.command;
  */
 public record ServerFacts(
     String cartwheelVersion,
+    String cartwheelCommit,
     long startMillis,
     int respPort,
     String runId,
@@ -34,6 +36,7 @@ public record ServerFacts(
   public ServerFacts at(int port, ServerMode modeOfPort) {
     return new ServerFacts(
         cartwheelVersion,
+        cartwheelCommit,
         startMillis,
         port,
         runId,

@@ -367,6 +367,17 @@ public final class Console implements Services {
   @Override
   public ServerFacts facts() {
     return new ServerFacts(
-        "0.1.0", START_MILLIS, 7000, "0".repeat(40), "/data", "memory", "", 1, "epoll", 1, mode);
+        "0.1.0",
+        "0123abcd",
+        START_MILLIS,
+        7000,
+        "0".repeat(40),
+        "/data",
+        "memory",
+        "",
+        1,
+        "epoll",
+        1,
+        mode);
   }
 }

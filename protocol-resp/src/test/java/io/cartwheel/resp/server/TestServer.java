@@ -91,6 +91,7 @@ final class TestServer implements AutoCloseable {
                 config,
                 new ServerFacts(
                     "test",
+                    "0123abcd",
                     0,
                     0,
                     "0".repeat(40),

@@ -146,6 +146,7 @@ final class SimulatedNode {
     ServerFacts facts =
         new ServerFacts(
             "test",
+            "0123abcd",
             0,
             0,
             "0".repeat(40),

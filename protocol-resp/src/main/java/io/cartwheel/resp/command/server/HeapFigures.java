@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.server;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 
 /** What the JVM says of the heap, in bytes. */
 final class HeapFigures {
@@ -12,6 +13,18 @@ final class HeapFigures {
   static long used() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
+  }
+
+  /** What survived the latest collection of each part of the heap. */
+  static long afterCollection() {
+    long survived = 0;
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      MemoryUsage usage = pool.getCollectionUsage();
+      if (pool.getType() == MemoryType.HEAP && usage != null) {
+        survived += usage.getUsed();
+      }
+    }
+    return survived;
   }
 
   /** The most that objects have ever taken: of each part of the heap, whenever that was. */

@@ -35,7 +35,9 @@ final class InfoMemory {
     fields.put("allocator_active", active);
     fields.put("allocator_resident", resident);
     size(fields, "total_system_memory", ProcessFigures.systemMemoryBytes());
+    size(fields, "memory_limit", ProcessFigures.memoryLimitBytes());
     size(fields, "heap_max", runtime.maxMemory());
+    size(fields, "heap_after_gc", HeapFigures.afterCollection());
     size(fields, "used_memory_lua", 0);
     fields.put("used_memory_vm_eval", 0);
     fields.put("used_memory_scripts_eval", services.scripts().sizeBytes());

@@ -93,6 +93,7 @@ final class InfoSections {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("redis_version", ServerFacts.REDIS_VERSION);
     fields.put("cartwheel_version", facts.cartwheelVersion());
+    fields.put("cartwheel_commit", facts.cartwheelCommit());
     fields.put("redis_git_sha1", "00000000");
     fields.put("redis_git_dirty", 0);
     fields.put("redis_build_id", "0");
@@ -128,6 +129,7 @@ final class InfoSections {
     fields.put(
         "cluster_connections", isCluster() ? Math.max(0, services.ring().members().size() - 1) : 0);
     fields.put("maxclients", services.config().maxClients());
+    fields.put("max_file_descriptors", ProcessFigures.maxFileDescriptors());
     fields.put("client_recent_max_input_buffer", services.clients().recentInputBytes());
     fields.put("client_recent_max_output_buffer", services.clients().recentOutputBytes());
     fields.put("blocked_clients", services.clients().blocked());

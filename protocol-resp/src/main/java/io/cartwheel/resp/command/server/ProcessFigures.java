@@ -2,12 +2,14 @@ package io.cartwheel.resp.command.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** What Linux says about this process in {@code /proc}; zero on other systems. */
+/** What the system says about this process, mostly in {@code /proc}; zero where it does not. */
 final class ProcessFigures {
   private static final int TICKS_PER_SECOND = 100;
 
@@ -33,6 +35,19 @@ final class ProcessFigures {
 
   static long systemMemoryBytes() {
     return bytesIn(read("/proc/meminfo"), "MemTotal:");
+  }
+
+  /** The memory limit of the container, or else the machine's memory. */
+  static long memoryLimitBytes() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getTotalMemorySize()
+        : 0;
+  }
+
+  static long maxFileDescriptors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : 0;
   }
 
   /** The value of a line such as {@code MemTotal: 16 kB}; 0 if there is none. */

@@ -23,6 +23,7 @@ class InfoTest {
             "# Server",
             "redis_version:7.2.0",
             "cartwheel_version:0.1.0",
+            "cartwheel_commit:0123abcd",
             "redis_mode:cluster",
             "# Clients",
             "connected_clients:1",
