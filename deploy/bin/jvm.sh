@@ -55,8 +55,11 @@ set_java_flags() {
   java_flags+=(-Dio.netty.allocator.lowMemory=false)
   # Rows lie all over the heap, and a request runs through much code: with large pages the processor finds both more
   # quickly. Code gets them only where its whole room is there from the start; a node fills a quarter of this.
-  [ "$(uname)" != Linux ] ||
-    java_flags+=(-XX:+UseTransparentHugePages -XX:InitialCodeCacheSize=64m -XX:ReservedCodeCacheSize=64m)
+  [ "$(uname)" != Linux ] || java_flags+=(-XX:InitialCodeCacheSize=64m -XX:ReservedCodeCacheSize=64m)
+  # Where the kernel has them turned off, the JVM would print a warning into the command's output.
+  if grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    java_flags+=(-XX:+UseTransparentHugePages)
+  fi
   # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a node is as fast once
   # it is warm, and gets there in well under half the time: less code is compiled again and again.
   java_flags+=(-XX:FreqInlineSize=70)
