@@ -59,6 +59,7 @@
     <jedis.version>8.0.2</jedis.version>
     <gson.version>2.14.0</gson.version>
     <selenium.version>4.55.0</selenium.version>
+    <snakeyaml.version>2.6</snakeyaml.version>
     <redisson.version>4.8.0</redisson.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
@@ -120,6 +121,7 @@
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version></dependency>
       <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data-redis.version}</version></dependency>
       <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version></dependency>
@@ -165,6 +167,7 @@
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>

@@ -46,6 +46,7 @@ install_tools_for() { # the quick tier or a group
     migration) install_migration_servers ;;
     apps) install_applications ;;
     storage) install_databases ;;
+    packaging) install_packaging_tools ;;
   esac
 }
 
@@ -129,6 +130,42 @@ install_migration_servers() {
     micromamba create -y -q -p "$prefix" -c conda-forge "$package" ||
       echo "cartwheel: $package could not be installed; its tests are skipped" >&2
   done
+}
+
+# The tests need root for their chroots and namespaces, and are skipped without it.
+install_packaging_tools() {
+  can_apt || return 0
+  type mmdebstrap lintian dpkg-scanpackages ip curl systemd-analyze >/dev/null 2>&1 ||
+    apt_install "tools for the tests of the packages are" mmdebstrap lintian dpkg-dev iproute2 curl systemd
+  make_debian_root
+}
+
+# A minimal system from apt's configured sources, which the tests copy. Its only source is a directory with the packages
+# that the .deb and the Dockerfile ask for, so the tests install them as users do, but offline.
+make_debian_root() {
+  local root="$home/.cartwheel/debian-root" sources="" parts="" file suite
+  local packages="adduser default-jre-headless redis-tools curl" repository=/var/local/packages
+  [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
+  echo "cartwheel: making a minimal Debian system in $root" >&2
+  eval "$(apt-config shell sources Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"
+  local options=(--variant=minbase --skip=cleanup/apt/lists --aptopt="$root.conf")
+  for file in "$sources" "$parts"*.list "$parts"*.sources; do
+    [ ! -s "$file" ] || options+=("$file")
+  done
+  suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
+  rm -rf --one-file-system "$root"
+  mkdir -p "${root%/*}"
+  # Proxies and the like.
+  apt-config dump Acquire >"$root.conf"
+  # In a mount namespace of its own, nothing stays mounted if it is interrupted.
+  unshare --mount mmdebstrap --quiet "$suite" "$root" "${options[@]}" --customize-hook="
+    mkdir -p \"\$1$repository/partial\" &&
+    APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get -qq install --download-only --no-install-recommends \
+      -o Dir::Cache::Archives=\"\$1$repository\" $packages" || die 3 "mmdebstrap could not make $root"
+  rm -rf "$root.conf" "$root"/etc/apt/sources.list.d/* "$root"/var/lib/apt/lists/* "$root/etc/apt/apt.conf.d/99mmdebstrap"
+  echo "deb [trusted=yes] file:$repository ./" >"$root/etc/apt/sources.list"
+  (cd "$root$repository" && dpkg-scanpackages . >Packages 2>/dev/null && echo "$packages" >requested) ||
+    die 3 "dpkg-scanpackages failed in $root$repository"
 }
 
 # Redis's own tests, for RedisUnitsTest, which counts on exactly this release.

@@ -6,16 +6,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits for a state, and prints how long it took. */
-final class Await {
+public final class Await {
   private Await() {}
 
   /** A condition that may throw. */
-  interface Condition {
+  public interface Condition {
     boolean holds() throws Exception;
   }
 
   /** Returns in ms how long it took until the condition held; fails past the deadline. */
-  static long until(String what, long deadlineMillis, Condition condition) {
+  public static long until(String what, long deadlineMillis, Condition condition) {
     long tookMillis = quietly(what, deadlineMillis, condition);
     System.out.println(what + ": after " + tookMillis + " ms");
     return tookMillis;

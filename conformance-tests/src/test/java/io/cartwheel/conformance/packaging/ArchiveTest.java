@@ -1,0 +1,138 @@
+package io.cartwheel.conformance.packaging;
+
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive, unpacked outside the checkout under a name with a space. */
+@Tag("long")
+@Tag("packaging")
+class ArchiveTest {
+  private static final String NOBODY = "65534";
+
+  @TempDir static Path directory;
+
+  private static Path unpacked;
+
+  @BeforeAll
+  static void unpack() throws Exception {
+    unpacked = Files.createDirectory(directory.resolve("my programs"));
+    Job.run(
+        "tar",
+        "-xf",
+        Distribution.archive().toString(),
+        "--strip-components=1",
+        "-C",
+        unpacked.toString());
+  }
+
+  @Test
+  void localAndServer_runAsAUserWhoCannotWriteToIt() throws Exception {
+    assumeTrue(Job.run("id", "-u").equals("0"), "needs root to become another user");
+    Path home = Files.createDirectory(directory.resolve("user's home"));
+    Job.run("chown", NOBODY, home.toString());
+    Job.run("chmod", "755", directory.toString());
+    try (Network network = new Network()) {
+      try (Job local = new Job(network.enter(asNobody(home, "local")))) {
+        local.awaitOutput("Ctrl-C stops all nodes.");
+        SiblingsExample.run(network, "-p 7001", "-p 7002", "-p 7003");
+        assertTrue(local.output().contains("again  '" + unpacked + "/bin/cartwheel' server"));
+        assertTrue(Files.isDirectory(home.resolve(".local/share/cartwheel/local/node-1/data")));
+      }
+      try (Job server = new Job(network.enter(asNobody(home, "server")))) {
+        server.awaitOutput("serving");
+        String info = network.shell("redis-cli INFO server | tr -d '\\r' | grep ^cartwheel_");
+        String version = Job.run(asNobody(home, "--version"));
+        assertEquals(
+            version.replaceAll(
+                "cartwheel (\\S+) \\(commit (\\S+)\\)",
+                "cartwheel_version:$1\ncartwheel_commit:$2"),
+            info);
+        assertFalse(
+            Files.exists(Distribution.CHECKOUT.resolve(".git")) && info.contains("unknown"));
+      }
+    }
+  }
+
+  @Test
+  void everyLibrary_isInTheBillOfMaterials_withLicenceAndNotice() throws Exception {
+    JsonObject bom =
+        JsonParser.parseString(Files.readString(unpacked.resolve("bom.cdx.json")))
+            .getAsJsonObject();
+    Set<String> hashes = new HashSet<>();
+    for (JsonElement component : bom.getAsJsonArray("components")) {
+      component
+          .getAsJsonObject()
+          .getAsJsonArray("hashes")
+          .forEach(hash -> hashes.add(hash.getAsJsonObject().get("content").getAsString()));
+    }
+    String notice = Files.readString(unpacked.resolve("NOTICE"));
+    Set<String> libraries;
+    try (Stream<Path> files = Files.list(unpacked.resolve("lib"))) {
+      libraries =
+          files
+              .map(file -> file.getFileName().toString())
+              .filter(name -> name.matches("(?!(storage|cluster|protocol-resp|deploy)-).*\\.jar"))
+              .collect(toSet());
+    }
+
+    assertEquals("CycloneDX", bom.get("bomFormat").getAsString());
+    assertTrue(libraries.size() > 20, libraries.toString());
+    for (String jar : libraries) {
+      String name = jar.replace(".jar", "");
+      String hash =
+          Job.run("sha256sum", unpacked.resolve("lib/" + jar).toString()).substring(0, 64);
+      assertTrue(hashes.contains(hash), jar);
+      assertTrue(notice.contains("\n" + name + "\n"), jar);
+      String grant = "permission|redistribution|grant|public domain";
+      Job.run("grep", "-rqiE", grant, unpacked.resolve("licenses/" + name).toString());
+    }
+  }
+
+  @Test
+  void jarWithoutALicence_failsThePackaging(@TempDir Path tree) throws Exception {
+    Path jar = Files.createDirectory(tree.resolve("lib")).resolve("stray.jar");
+    new ZipOutputStream(Files.newOutputStream(jar)).close();
+    String hash = Job.run("sha256sum", jar.toString()).substring(0, 64);
+    Path bom =
+        Files.writeString(
+            tree.resolve("bom.xml"), "<bom><component><hash>" + hash + "</hash></component></bom>");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    try (Job job =
+        new Job(
+            List.of(java, "../deploy/packaging/Licences.java", bom.toString(), tree.toString()))) {
+      assertEquals(1, job.exitCode());
+      assertTrue(job.output().contains("no licence text was found for stray"), job.output());
+    }
+  }
+
+  private static List<String> asNobody(Path home, String argument) {
+    List<String> command = new ArrayList<>(List.of("setpriv", "--clear-groups"));
+    command.addAll(
+        List.of("--reuid", NOBODY, "--regid", NOBODY, "env", "-i", "-C", home.toString()));
+    command.addAll(
+        List.of(
+            "PATH=/usr/bin:/bin", "HOME=" + home, "JAVA_HOME=" + System.getProperty("java.home")));
+    command.addAll(List.of(unpacked.resolve("bin/cartwheel").toString(), argument));
+    return command;
+  }
+}

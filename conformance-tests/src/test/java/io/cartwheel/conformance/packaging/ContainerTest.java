@@ -1,0 +1,247 @@
+package io.cartwheel.conformance.packaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.conformance.Await;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The image alone, as the Compose file runs it, and as the StatefulSet does. */
+@Tag("long")
+@Tag("packaging")
+class ContainerTest {
+  private static final String PASSWORD = StatefulSet.PASSWORD;
+  private static final long WAIT_MILLIS = 120_000;
+
+  private static Image image;
+  private Containers containers;
+
+  @BeforeAll
+  static void build(@TempDir Path directory) throws Exception {
+    image = Image.build(directory);
+  }
+
+  @AfterAll
+  static void deleteImage() throws Exception {
+    if (image != null) {
+      image.chroot().delete();
+    }
+  }
+
+  @BeforeEach
+  void makeNetwork(@TempDir Path directory) throws Exception {
+    containers = new Containers(image, directory);
+  }
+
+  @AfterEach
+  void removeContainers() throws Exception {
+    containers.close();
+  }
+
+  @Test
+  void oneContainer_keepsItsDataUnderAnotherHostName() throws Exception {
+    Map<String, String> environment = new HashMap<>(Map.of("CARTWHEEL_REQUIREPASS", PASSWORD));
+    containers.start(single(environment, Map.of(), image.command("CMD"))).awaitOutput("serving");
+    assertEquals("OK", redis("single", "SET key value"));
+    assertTrue(redis("single", "INFO server").contains("multiplexing_api:epoll"));
+    assertTrue(containers.stop("single").endsWith("stopped"));
+
+    environment.put("HOSTNAME", "3f2a9c1b7e55");
+    containers.start(single(environment, Map.of(), image.command("CMD"))).awaitOutput("serving");
+    assertEquals("value", redis("single", "GET key"));
+    // /sys is empty here, as if the kernel lacked huge pages. That must not add a warning to the
+    // output.
+    String version = Job.run(containers.exec("single", List.of("cartwheel", "--version")));
+    assertTrue(version.startsWith("cartwheel "), version);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "memory.max, 4294967296, '', -XX:MaxHeapSize=2147483648",
+    "memory.max, 805306368, '', -XX:MaxHeapSize=268435456",
+    "memory/memory.limit_in_bytes, 1073741824, '', -XX:MaxHeapSize=536870912",
+    "memory.max, 536870912, '', the memory limit is 512 MiB",
+    "memory.max, 536870912, -Xmx128m, -XX:MaxHeapSize=134217728",
+    "memory.max, 4294967296, -XX:MaxRAM=1g, -XX:MaxHeapSize=268435456",
+    "memory.max, max, '', usage: cartwheel server",
+    "memory/memory.limit_in_bytes, 9223372036854771712, '', usage: cartwheel server"
+  })
+  void heap_followsTheMemoryLimit(String file, String limit, String options, String expected)
+      throws Exception {
+    Map<String, String> environment =
+        Map.of("CARTWHEEL_JAVA_OPTS", options + " -XX:+PrintCommandLineFlags");
+    containers
+        .start(single(environment, Map.of(file, limit), List.of("server", "--help")))
+        .awaitOutput(expected);
+  }
+
+  @Test
+  void composeFile_formsACluster() throws Exception {
+    Map<String, Manifest> services =
+        Manifest.read("deploy/container/compose.yaml").get(0).map("services");
+    for (Map.Entry<String, Manifest> entry : services.entrySet()) {
+      Manifest service = entry.getValue();
+      Map<String, String> environment = new HashMap<>();
+      service
+          .map("environment")
+          .forEach(
+              (name, value) ->
+                  environment.put(name, value.text().replaceAll("\\$\\{.*}", PASSWORD)));
+      long limit = Long.parseLong(service.text("mem_limit").replace("g", "")) << 30;
+      containers.start(
+          new Containers.Spec(
+              service.text("hostname"),
+              entry.getKey(),
+              environment,
+              Map.of("memory.max", "" + limit),
+              image.command("CMD")));
+    }
+    for (String name : services.keySet()) {
+      Await.until(
+          name + " is healthy",
+          WAIT_MILLIS,
+          () -> succeeds(containers.exec(name, image.command("HEALTHCHECK"))));
+    }
+    SiblingsExample.run(
+        containers.network(), options("node-1"), options("node-2"), options("node-3"));
+  }
+
+  @Test
+  void statefulSet_formsMovesAndScales() throws Exception {
+    StatefulSet set = new StatefulSet();
+    containers.start(set.pod(0));
+    awaitProbe(set, 0, "startupProbe");
+    assertTrue(probe(set, 0, "livenessProbe"));
+    assertFalse(probe(set, 0, "readinessProbe"), "ready without its peers");
+    containers.start(set.pod(1));
+    containers.start(set.pod(2));
+    awaitMembers(set, 3);
+    SiblingsExample.run(
+        containers.network(),
+        options("cartwheel-0"),
+        options("cartwheel-1"),
+        options("cartwheel-2"));
+    assertTrue(redis("cartwheel-0", "RING NODES").matches("(?s).*zone-0.*zone-1.*zone-2.*"));
+    String diagnosis = Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "doctor")));
+    assertTrue(diagnosis.contains("3 of 3 nodes answered"), diagnosis);
+
+    // One pod is rescheduled, then all at once. Each returns at another address.
+    assertTrue(containers.stop("cartwheel-1").endsWith("stopped"));
+    assertEquals("OK", redis("cartwheel-0", "SET missed yes"));
+    containers.start(set.pod(1));
+    awaitMembers(set, 3);
+    for (int pod = 0; pod < 3; pod++) {
+      containers.kill(set.podName(pod));
+    }
+    for (int pod = 0; pod < 4; pod++) {
+      containers.start(set.pod(pod));
+    }
+    awaitMembers(set, 3);
+    assertEquals("book,lamp,pen", redis("cartwheel-2", "GET basket"));
+
+    awaitProbe(set, 3, "livenessProbe");
+    assertFalse(probe(set, 3, "readinessProbe"), "ready before it has joined");
+    Await.until(
+        "the new pod is known",
+        WAIT_MILLIS,
+        () -> redis("cartwheel-0", "RING JOIN cartwheel-3").equals("OK"));
+    Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "ring", "--wait", "commit")));
+    awaitMembers(set, 4);
+    assertEquals("yes", redis("cartwheel-3", "GET missed"));
+
+    Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "ring", "leave", "cartwheel-3")));
+    Job.run(containers.exec("cartwheel-0", List.of("cartwheel", "ring", "--wait", "commit")));
+    containers.stop("cartwheel-3");
+    awaitMembers(set, 3);
+    assertEquals("yes", redis("cartwheel-1", "GET missed"));
+  }
+
+  @Test
+  void servicesAndBudget_fitTheStatefulSet() throws Exception {
+    StatefulSet set = new StatefulSet();
+    Manifest labels = set.manifest.at("spec.template.metadata.labels");
+    List<Manifest> services = Manifest.read("deploy/kubernetes/services.yaml");
+    for (Manifest service : services) {
+      assertEquals(labels, service.at("spec.selector"));
+      service
+          .list("spec.ports")
+          .forEach(port -> assertEquals(port.text("port"), set.port(port.text("targetPort"))));
+    }
+    assertEquals(set.manifest.text("spec.serviceName"), services.get(0).text("metadata.name"));
+    assertEquals("true", services.get(0).text("spec.publishNotReadyAddresses"));
+    assertEquals(
+        labels,
+        Manifest.read("deploy/kubernetes/disruption-budget.yaml")
+            .get(0)
+            .at("spec.selector.matchLabels"));
+    Manifest security = set.manifest.at("spec.template.spec.securityContext");
+    assertEquals(
+        image.text("USER"), security.text("runAsUser") + ":" + security.text("runAsGroup"));
+    assertEquals(image.text("VOLUME"), set.container.list("volumeMounts").get(0).text("mountPath"));
+  }
+
+  private static Containers.Spec single(
+      Map<String, String> environment, Map<String, String> cgroup, List<String> arguments) {
+    return new Containers.Spec("single", "single", environment, cgroup, arguments);
+  }
+
+  private void awaitMembers(StatefulSet set, int members) {
+    for (int pod = 0; pod < members; pod++) {
+      String name = set.podName(pod);
+      awaitProbe(set, pod, "readinessProbe");
+      Await.until(
+          name + " reaches all",
+          WAIT_MILLIS,
+          () -> redis(name, "INFO ring").contains("members_reachable:" + members));
+    }
+  }
+
+  private void awaitProbe(StatefulSet set, int pod, String probe) {
+    Await.until(probe + " of pod " + pod, WAIT_MILLIS, () -> probe(set, pod, probe));
+  }
+
+  /** As the kubelet does it: from outside, by address, and without a password. */
+  private boolean probe(StatefulSet set, int pod, String probe) throws Exception {
+    Manifest get = set.container.at(probe + ".httpGet");
+    String url =
+        "http://"
+            + containers.address(set.podName(pod))
+            + ":"
+            + set.port(get.text("port"))
+            + get.text("path");
+    return succeeds(
+        containers.network().enter(List.of("curl", "--noproxy", "*", "-fsm", "3", url)));
+  }
+
+  private static boolean succeeds(List<String> command) throws Exception {
+    try (Job job = new Job(command)) {
+      if (job.exitCode() == 0) {
+        return true;
+      }
+    }
+    // Each try starts processes, which would starve the nodes that it waits for.
+    Thread.sleep(300);
+    return false;
+  }
+
+  private String options(String hostname) {
+    return "--no-auth-warning -a " + PASSWORD + " -h " + containers.address(hostname);
+  }
+
+  private String redis(String hostname, String command) throws Exception {
+    return containers.network().shell("redis-cli " + options(hostname) + " " + command);
+  }
+}

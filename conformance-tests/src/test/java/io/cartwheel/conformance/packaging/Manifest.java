@@ -1,0 +1,60 @@
+package io.cartwheel.conformance.packaging;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.yaml.snakeyaml.Yaml;
+
+/** A part of a YAML document, whose own parts are found by paths such as {@code spec.ports}. */
+record Manifest(JsonElement tree) {
+  /** The documents of a file in the distribution. */
+  static List<Manifest> read(String file) throws IOException {
+    List<Manifest> documents = new ArrayList<>();
+    new Yaml()
+        .loadAll(Files.readString(Distribution.unpacked().resolve(file)))
+        .forEach(document -> documents.add(new Manifest(new Gson().toJsonTree(document))));
+    return documents;
+  }
+
+  boolean has(String key) {
+    return tree.getAsJsonObject().has(key);
+  }
+
+  Manifest at(String path) {
+    JsonElement found = tree;
+    for (String key : path.split("\\.", -1)) {
+      found = found.getAsJsonObject().get(key);
+      if (found == null) {
+        throw new AssertionError("no " + path + " in " + tree);
+      }
+    }
+    return new Manifest(found);
+  }
+
+  String text() {
+    return tree.getAsString();
+  }
+
+  String text(String path) {
+    return at(path).text();
+  }
+
+  List<Manifest> list(String path) {
+    return at(path).tree.getAsJsonArray().asList().stream().map(Manifest::new).toList();
+  }
+
+  Map<String, Manifest> map(String path) {
+    Map<String, Manifest> map = new LinkedHashMap<>();
+    at(path)
+        .tree
+        .getAsJsonObject()
+        .asMap()
+        .forEach((key, value) -> map.put(key, new Manifest(value)));
+    return map;
+  }
+}

@@ -1,0 +1,12 @@
+# See docs/operating/kubernetes.md. The Secret "cartwheel" is yours to create.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - services.yaml
+  - statefulset.yaml
+  - disruption-budget.yaml
+images:
+  - name: cartwheel
+    # Where you have pushed the image.
+    newName: registry.example.com/cartwheel
+    newTag: latest

@@ -1,0 +1,130 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: cartwheel
+  labels:
+    app.kubernetes.io/name: cartwheel
+spec:
+  serviceName: cartwheel-nodes
+  replicas: 3
+  # The ring forms when all seeds have met, so no pod may wait for another to be ready.
+  podManagementPolicy: Parallel
+  # During an update, a restarted node gets its hints before the next one stops.
+  minReadySeconds: 30
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: cartwheel
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: cartwheel
+    spec:
+      automountServiceAccountToken: false
+      # The variables of the Service "cartwheel" would look like settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 120
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: cartwheel
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: cartwheel
+      containers:
+        - name: cartwheel
+          image: cartwheel
+          args: [server]
+          ports:
+            - {name: resp, containerPort: 6379}
+            - {name: resp-cluster, containerPort: 7379}
+            - {name: http, containerPort: 8379}
+            - {name: peer, containerPort: 16379}
+          env:
+            - name: CARTWHEEL_NODE_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            # Kubernetes 1.35 and later copy this label from the pod's machine; before that it is empty.
+            - name: CARTWHEEL_NODE_RACK
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: PODS_DOMAIN
+              value: cartwheel-nodes.$(POD_NAMESPACE).svc.cluster.local
+            # Without a CPU limit, the node would otherwise run an event loop for each core of the machine.
+            - name: CARTWHEEL_NODE_LOOPS
+              valueFrom:
+                resourceFieldRef: {resource: requests.cpu}
+            - name: CARTWHEEL_RESP_ANNOUNCE
+              value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):6379
+            - name: CARTWHEEL_PEER_ANNOUNCE
+              value: $(CARTWHEEL_NODE_NAME).$(PODS_DOMAIN):16379
+            - name: CARTWHEEL_PEER_BIND
+              value: "0.0.0.0 -::"
+            # The founding members. Leave the list as it is when you add replicas.
+            - name: CARTWHEEL_CLUSTER_SEEDS
+              value: cartwheel-0.$(PODS_DOMAIN):16379,cartwheel-1.$(PODS_DOMAIN):16379,cartwheel-2.$(PODS_DOMAIN):16379
+            - name: CARTWHEEL_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: cluster-secret}
+            - name: CARTWHEEL_REQUIREPASS
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
+            # For redis-cli and cartwheel doctor inside the pod.
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef: {name: cartwheel, key: password}
+          # The heap is half of the memory limit. There is no CPU limit, because throttling looks like a failed node.
+          resources:
+            requests: {cpu: "2", memory: 4Gi}
+            limits: {memory: 4Gi}
+          # A start can take long after a crash or an upgrade, when the node replays its log or converts its data.
+          startupProbe:
+            httpGet: {path: /health/live, port: http}
+            periodSeconds: 5
+            failureThreshold: 360
+          livenessProbe:
+            httpGet: {path: /health/live, port: http}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          # The pod serves on until the Service has stopped sending it connections.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/cartwheel}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 50Gi}
