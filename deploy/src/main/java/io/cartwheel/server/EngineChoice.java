@@ -1,9 +1,12 @@
 package io.cartwheel.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.server.support.UserError;
@@ -17,6 +20,7 @@ import io.cartwheel.storage.divided.Division;
 import io.cartwheel.storage.log.LoggedTables;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -113,7 +117,12 @@ final class EngineChoice {
         : DividedEngine.open(
             directory,
             tables,
-            new Division(NodeStore.ROWS, sources, place -> engineOf(place, keyspaces), rule()));
+            new Division(
+                NodeStore.ROWS,
+                sources,
+                place -> engineOf(place, keyspaces),
+                rule(boundaries(keyspaces)),
+                rule(byPrefix)));
   }
 
   /** As {@link StorageEngineProvider#openUnconverted}. */
@@ -156,17 +165,38 @@ final class EngineChoice {
 
   private int engineOf(byte[] place, Keyspaces keyspaces) {
     EntryId entry = StorageKey.entryAt(place);
-    String engine =
-        entry == null || entry.database() == Database.SYSTEM
-            ? null
-            : byPrefix.get(keyspaces.inAllDatabases(entry.key()).prefix());
-    return engine == null ? 0 : names.indexOf(engine);
+    return entry == null || entry.database() == Database.SYSTEM
+        ? 0
+        : names.indexOf(engineOf(keyspaces.inAllDatabases(entry.key())));
+  }
+
+  private String engineOf(Keyspace keyspace) {
+    return byPrefix.getOrDefault(keyspace.prefix(), names.get(0));
+  }
+
+  /**
+   * The prefixes whose engine differs from that of the enclosing keyspace. Two configurations with
+   * the same boundaries put every key into the same engine.
+   */
+  private Map<String, String> boundaries(Keyspaces keyspaces) {
+    Map<String, String> boundaries = new TreeMap<>();
+    for (Keyspace keyspace : keyspaces.all()) {
+      String prefix = keyspace.prefix();
+      if (keyspace.database() == Database.ALL && !prefix.isEmpty()) {
+        byte[] key = prefix.getBytes(UTF_8);
+        Keyspace outer = keyspaces.inAllDatabases(Arrays.copyOf(key, key.length - 1));
+        if (!engineOf(keyspace).equals(engineOf(outer))) {
+          boundaries.put(prefix, engineOf(keyspace));
+        }
+      }
+    }
+    return boundaries;
   }
 
   /** As {@code rocksdb, "blob:" bdb}. */
-  private String rule() {
+  private String rule(Map<String, String> engines) {
     StringBuilder rule = new StringBuilder(names.get(0));
-    byPrefix.forEach(
+    engines.forEach(
         (prefix, engine) ->
             rule.append(", ").append(ConfigUtil.quoteString(prefix)).append(' ').append(engine));
     return rule.toString();

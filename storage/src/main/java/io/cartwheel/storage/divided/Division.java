@@ -14,9 +14,19 @@ import java.util.function.ToIntFunction;
  * @param engineOf a key's place among them
  * @param rule the same in words, in one line; a data directory is only opened again with the one
  *     that it was made with
+ * @param legacyRule the rule as release 0.1.0 words it, which can be the same for different
+ *     divisions; it is checked for a directory that has recorded no other
  */
 public record Division(
-    Table table, List<Source> engines, ToIntFunction<byte[]> engineOf, String rule) {
+    Table table,
+    List<Source> engines,
+    ToIntFunction<byte[]> engineOf,
+    String rule,
+    String legacyRule) {
+
+  public Division(Table table, List<Source> engines, ToIntFunction<byte[]> engineOf, String rule) {
+    this(table, engines, engineOf, rule, rule);
+  }
 
   /** An engine, and the settings below {@code storage.<name>.}. */
   public record Source(StorageEngineProvider provider, Map<String, String> settings) {

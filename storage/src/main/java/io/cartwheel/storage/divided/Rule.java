@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a directory knows of its division: the rule in words, and then whether all engines have been
- * made.
+ * What a directory knows of its division, in lines: the legacy rule, the rule, and whether all
+ * engines have been made. Release 0.1.0 neither writes nor reads the second line.
  */
 final class Rule {
   /** Of everything that several engines have in common. */
   static final int FORMAT_VERSION = 1;
 
   private static final String FILE = "RULE";
+  private static final String RULE_PREFIX = "rule: ";
   private static final String MADE = "made";
 
   private Rule() {}
@@ -36,20 +37,27 @@ final class Rule {
     if (lines.isEmpty()) {
       throw new IOException(file + " is empty");
     }
-    if (!lines.get(0).equals(division.rule())) {
+    boolean isLegacy = lines.size() < 2 || !lines.get(1).startsWith(RULE_PREFIX);
+    String recorded = isLegacy ? lines.get(0) : lines.get(1).substring(RULE_PREFIX.length());
+    String wanted = isLegacy ? division.legacyRule() : division.rule();
+    if (!recorded.equals(wanted)) {
       throw new StorageException(
           directory.path()
               + " was made with the engines "
-              + lines.get(0)
+              + recorded
               + ", and now they are to be "
-              + division.rule()
+              + wanted
               + "; set them as they were, or empty the directory: the node then gets all rows from"
               + " the others");
+    }
+    if (isLegacy) {
+      write(directory.data(), division, lines.contains(MADE));
     }
     return lines.contains(MADE);
   }
 
   static void write(Path data, Division division, boolean isMade) throws IOException {
-    DataDirectory.replace(data, FILE, division.rule() + "\n" + (isMade ? MADE + "\n" : ""));
+    String rules = division.legacyRule() + "\n" + RULE_PREFIX + division.rule() + "\n";
+    DataDirectory.replace(data, FILE, rules + (isMade ? MADE + "\n" : ""));
   }
 }
