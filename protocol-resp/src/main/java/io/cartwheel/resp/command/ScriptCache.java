@@ -110,6 +110,11 @@ public final class ScriptCache {
     system.read(result -> done.run());
   }
 
+  /** Makes a script known to this node without storing it. */
+  public synchronized void rememberLocally(String sha, byte[] body) {
+    recent.put(sha, body);
+  }
+
   /** EVAL: this node knows the script at once, and the others usually a moment later. */
   public synchronized void remember(String sha, byte[] body) {
     recent.put(sha, body);

@@ -88,6 +88,22 @@ class ScriptCacheTest {
   }
 
   @Test
+  void loadedScript_isStoredOnce_alsoFromATransaction() throws IOException {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      client.ask("SCRIPT", "LOAD", "return 2");
+      assertEquals(1, server.system.contents().entries().size());
+
+      client.ask("MULTI");
+      client.ask("SCRIPT", "LOAD", "return 1");
+      client.ask("EVALSHA", SHA, "0");
+
+      assertEquals("*2 $40 " + SHA + " :1", client.ask("EXEC"));
+      assertEquals(2, server.system.contents().entries().size());
+    }
+  }
+
+  @Test
   void evalshaOfAnUnknownScript_asksTheOtherNodes_andHoldsUpItsPipeline() throws Exception {
     try (TestServer server = new TestServer();
         RawClient client = server.client()) {

@@ -215,14 +215,21 @@ public final class ScriptCommands {
 
   /** While the plan is made, so that an EVALSHA later in the same transaction finds it. */
   private Source learn(Call call, byte[] body) throws ReplyException {
-    Source source = new Source(ScriptCache.sha1(body), body);
-    engine.compile(source);
+    Source source = compiled(body);
     call.services().scripts().remember(source.sha(), body);
     return source;
   }
 
+  private Source compiled(byte[] body) throws ReplyException {
+    Source source = new Source(ScriptCache.sha1(body), body);
+    engine.compile(source);
+    return source;
+  }
+
   private Plan load(Call call) throws ReplyException {
-    Source source = learn(call, call.arg(2));
+    Source source = compiled(call.arg(2));
+    // In a transaction, the task runs after an EVALSHA that is queued behind this command.
+    call.services().scripts().rememberLocally(source.sha(), source.body());
     return new Plan.Task(
         done ->
             call.services()
