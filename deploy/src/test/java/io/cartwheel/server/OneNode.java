@@ -39,7 +39,7 @@ final class OneNode implements AutoCloseable {
   OneNode(Path directory, Map<String, String> more) {
     Map<String, String> texts = new HashMap<>(more);
     texts.putIfAbsent("resp.port", Integer.toString(freePort()));
-    texts.put("storage.engine", "memory");
+    texts.putIfAbsent("storage.engine", "memory");
     texts.put("node.data-dir", directory.toString());
     port = Integer.parseInt(texts.get("resp.port"));
     server = Server.start(new Settings(texts), "");
