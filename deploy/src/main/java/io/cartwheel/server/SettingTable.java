@@ -336,7 +336,7 @@ final class SettingTable {
           new Setting(
               "transaction.max-memory",
               MEMORY,
-              "20%",
+              "25%",
               1 << 20,
               Long.MAX_VALUE,
               List.of(),

@@ -159,10 +159,6 @@ final class Edits {
       return known;
     }
     StoredRow found = stored.find(id, use);
-    if (found == null && execution.mayAssume() && isKnownToBeDead(element)) {
-      execution.onAssumed();
-      found = StoredRow.ABSENT;
-    }
     if (found == null) {
       return null;
     }
@@ -186,10 +182,6 @@ final class Edits {
     return element != null
         && element.expiryMillis() != Sibling.NO_EXPIRY
         && element.expiryMillis() <= execution.nowMillis();
-  }
-
-  private boolean isKnownToBeDead(byte[] element) {
-    return index.tree().isResident(element) && !index.tree().contains(element);
   }
 
   private Row restOf(Row row) {

@@ -48,8 +48,6 @@ public final class ExecutionContext {
   private long maxRead = MAX_READ;
   private long maxChanged = MAX_CHANGED;
   private long command;
-  private boolean mayAssume;
-  private boolean hasAssumed;
   private boolean isAbandoned;
   private boolean isOverdue;
 
@@ -69,9 +67,19 @@ public final class ExecutionContext {
   /**
    * It runs off the event loops, where only memory limits how many elements it reads and changes.
    */
-  public void limitElements(long maxElements) {
-    maxRead = maxElements;
-    maxChanged = maxElements;
+  public void limitElements(long toRead, long toChange) {
+    maxRead = toRead;
+    maxChanged = toChange;
+  }
+
+  /** How many elements it may read. */
+  public long maxRead() {
+    return maxRead;
+  }
+
+  /** How many elements it may change. */
+  public long maxChanged() {
+    return maxChanged;
   }
 
   /**
@@ -115,27 +123,6 @@ public final class ExecutionContext {
 
   public void onInstructions(long count) {
     instructions += count;
-  }
-
-  /**
-   * Says whether a run goes on without the row of an element that does not live, while that is
-   * fetched. Whoever allows it throws {@code CacheMiss} in the end if it {@link #hasAssumed}: the
-   * row may hold a tombstone.
-   */
-  public void mayAssume(boolean may) {
-    mayAssume = may;
-  }
-
-  boolean mayAssume() {
-    return mayAssume;
-  }
-
-  void onAssumed() {
-    hasAssumed = true;
-  }
-
-  public boolean hasAssumed() {
-    return hasAssumed;
   }
 
   void onOverdue() {

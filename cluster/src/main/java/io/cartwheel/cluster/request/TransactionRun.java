@@ -43,6 +43,9 @@ public interface TransactionRun<R> {
   /** Whether this run can no longer commit, and should end soon. Cheap, and from any thread. */
   boolean isAborted();
 
+  /** About how much memory the keys, rows and changes take that it can see. */
+  long sizeBytes();
+
   /** Ends the run. The request gets this result once its changes are stored. */
   void commit(R result);
 

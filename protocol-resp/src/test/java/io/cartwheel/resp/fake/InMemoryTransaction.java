@@ -84,6 +84,11 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   }
 
   @Override
+  public long sizeBytes() {
+    return 0;
+  }
+
+  @Override
   public void commit(R result) {
     if (isAborted()) {
       rollback(result);

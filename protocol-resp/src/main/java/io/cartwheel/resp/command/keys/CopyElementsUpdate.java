@@ -4,7 +4,9 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -146,6 +148,10 @@ record CopyElementsUpdate(
     if (!isOnlyStep && !fitsOneStep(source, written)) {
       return new Cursor(Snapshot.take(List.of(source)), 0, 0).toResult();
     }
+    if (sizeOf(source) > source.execution().maxChanged()) {
+      // Before all their rows are fetched in vain.
+      throw new StepTooLarge();
+    }
     found(source, target, events);
     for (ElementKind kind : ElementKind.ofType(source.type())) {
       Elements from = source.elements(kind);
@@ -157,8 +163,15 @@ record CopyElementsUpdate(
     return done(source, target, events);
   }
 
-  /** Elements go one by one: a delete would also take those that have not reached this replica. */
+  /**
+   * Elements go one by one: a delete would also take those that have not reached this replica. A
+   * large key is deleted nevertheless, as after several steps, which halves the rows to be written.
+   */
   private static void remove(Draft key) {
+    if (sizeOf(key) > ExecutionContext.MAX_CHANGED) {
+      key.delete();
+      return;
+    }
     for (ElementKind kind : ElementKind.ofType(key.type())) {
       Elements elements = key.elements(kind);
       List<byte[]> names = elements.byName().names(0, elements.size());

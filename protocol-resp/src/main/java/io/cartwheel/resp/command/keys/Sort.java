@@ -4,7 +4,6 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.Sibling;
@@ -53,7 +52,7 @@ record Sort(
   @Override
   public Reply run(Step step) throws ReplyException {
     List<byte[]> chosen = chosen(step);
-    if ((long) chosen.size() * gets.size() > ExecutionContext.MAX_READ) {
+    if ((long) chosen.size() * gets.size() > step.execution().maxRead()) {
       throw new StepTooLarge();
     }
     List<byte @Nullable []> shown = shown(step, chosen);

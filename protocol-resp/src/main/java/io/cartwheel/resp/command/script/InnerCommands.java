@@ -89,12 +89,13 @@ final class InnerCommands {
             protocolVersion,
             script.caller(),
             keys);
-    if (spec.hasKeys() && !isMessage) {
+    boolean isAtNode = AT_NODE.contains(spec.name());
+    if (isAtNode || (spec.hasKeys() && !isMessage)) {
       keys.beginCommand(call.keys());
-      return ScriptExecutor.run(spec.plan(call), keys);
-    } else if (AT_NODE.contains(spec.name())) {
-      keys.beginCommand(List.of());
-      return keys.runAtNode(spec, call);
+      Reply reply =
+          isAtNode ? keys.runAtNode(spec, call) : ScriptExecutor.run(spec.plan(call), keys);
+      keys.endCommand(reply);
+      return reply;
     }
     return switch (spec.name()) {
       case "publish", "spublish" -> publish(call);

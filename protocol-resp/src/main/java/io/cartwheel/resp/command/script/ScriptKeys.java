@@ -19,6 +19,9 @@ interface ScriptKeys {
   /** A command on these keys follows, perhaps in several updates. */
   void beginCommand(List<Key> keys);
 
+  /** That command has ended. */
+  default void endCommand(Reply reply) {}
+
   /**
    * @param keys without duplicates
    */

@@ -6,6 +6,7 @@ import io.cartwheel.resp.lua.Meter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Ends a script on a script thread when it has been killed, has used up its processor time or its
@@ -26,12 +27,20 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
    */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /**
+   * Bulk work is limited by memory, not by time: each byte that a script adds to its transaction
+   * earns it this much, several times what a warm JVM needs.
+   */
+  private static final long EARNED_NANOS_PER_BYTE = 100;
+
   private final ScriptThreads threads;
   private final LongScripts longScripts;
   private final long limitMillis;
   private final BooleanSupplier isAborted;
+  private final LongSupplier transactionBytes;
   private final LongConsumer reserve;
   private final long startNanos;
+  private final long startBytes;
   private long work;
   private int reports;
   private boolean isLong;
@@ -47,11 +56,14 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
       ScriptResources resources,
       long limitMillis,
       BooleanSupplier isAborted,
+      LongSupplier transactionBytes,
       LongConsumer reserve) {
     this.threads = resources.threads;
     this.longScripts = resources.longScripts;
     this.limitMillis = limitMillis;
     this.isAborted = isAborted;
+    this.transactionBytes = transactionBytes;
+    this.startBytes = transactionBytes.getAsLong();
     this.reserve = reserve;
     this.startNanos = threads.processorNanos();
   }
@@ -82,9 +94,11 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
       isLong = true;
       longScripts.add(killSwitch);
     }
+    long earnedNanos =
+        EARNED_NANOS_PER_BYTE * Math.max(0, transactionBytes.getAsLong() - startBytes);
     hasTimedOut =
         limitMillis > 0
-            && nanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)
+            && nanos - earnedNanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)
             && (hasWorkedMuch || nanos > GRACE_NANOS);
     if (hasTimedOut) {
       throw Halt.beyond("busy-reply-threshold (" + limitMillis + " ms of processor time)");

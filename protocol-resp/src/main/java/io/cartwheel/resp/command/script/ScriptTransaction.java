@@ -33,6 +33,7 @@ final class ScriptTransaction {
   private final ScriptResources resources;
   private final Call call;
   private final List<Plan.Write> steps;
+  private final List<Key> firstKeys;
   private final ScriptMemory.Account memory;
   private final @Nullable Tracker noLoopTracker;
 
@@ -48,6 +49,7 @@ final class ScriptTransaction {
     this.resources = resources;
     this.call = call;
     this.steps = steps;
+    this.firstKeys = declaredAndPredictedKeys();
     this.memory = resources.memory.new Account(call.services().config().transactionMaxBytes());
     Tracker tracker = call.client().tracker();
     this.noLoopTracker = tracker.isNoLoop() ? tracker : null;
@@ -58,14 +60,13 @@ final class ScriptTransaction {
    * @param done called on the connection's loop
    */
   void start(int w, Consumer<UpdateResult> done) {
-    TransactionRequest<UpdateResult> request =
-        new TransactionRequest<>(firstKeys(), w, this::onRun);
+    TransactionRequest<UpdateResult> request = new TransactionRequest<>(firstKeys, w, this::onRun);
     Coordinator cluster = call.services().coordinator();
     resources.threadPermits.acquire(
         () -> cluster.transact(request, result -> onResult(result, w, done)));
   }
 
-  private List<Key> firstKeys() {
+  private List<Key> declaredAndPredictedKeys() {
     Set<Key> keys = new LinkedHashSet<>();
     for (Plan.Write step : steps) {
       if (step.update() instanceof ScriptUpdate script) {
@@ -103,7 +104,7 @@ final class ScriptTransaction {
   }
 
   private void runOnThread(TransactionRun<UpdateResult> run) {
-    TransactionKeys keys = new TransactionKeys(run, resources.threads, call);
+    TransactionKeys keys = new TransactionKeys(run, resources.threads, call, firstKeys);
     UpdateResult result;
     try {
       result = stopped != null ? stopped : runSteps(run, keys);
@@ -154,10 +155,13 @@ final class ScriptTransaction {
             resources,
             call.services().config().scriptTimeLimitMillis(),
             run::isAborted,
+            run::sizeBytes,
             bytes -> memory.reserve(heldBytes + bytes));
     ScriptHistory.Recorder recorder =
         resources.historyOf(script.call().source()).new Recorder(script.call().keys());
-    keys.onCommand(
+    keys.beginScript(
+        script.call(),
+        steps.size() - index - 1,
         used -> {
           supervisor.check();
           used.forEach(key -> run.expect(recorder.onKey(key)));

@@ -29,19 +29,27 @@ final class TransactionKeys implements ScriptKeys {
   private final ScriptThreads threads;
   private final Call call;
   private final UncommittedKeys uncommitted = new UncommittedKeys();
+  private final KeyReadAhead readAhead;
   private Consumer<List<Key>> onCommand = keys -> {};
 
   /**
    * @param call the client's, which has started the transaction
+   * @param locked the keys with which that has begun
    */
-  TransactionKeys(TransactionRun<UpdateResult> run, ScriptThreads threads, Call call) {
+  TransactionKeys(
+      TransactionRun<UpdateResult> run, ScriptThreads threads, Call call, List<Key> locked) {
+    this.readAhead = new KeyReadAhead(locked);
     this.run = run;
     this.threads = threads;
     this.call = call;
   }
 
-  /** Sets who is told of the keys of each command before it runs. */
-  void onCommand(Consumer<List<Key>> listener) {
+  /**
+   * @param following how many steps of the transaction come after the script
+   * @param listener told of the keys of each of its commands, before that runs
+   */
+  void beginScript(ScriptCall script, int following, Consumer<List<Key>> listener) {
+    readAhead.onScript(script.words().subList(script.keyCount(), script.words().size()), following);
     onCommand = listener;
   }
 
@@ -62,10 +70,14 @@ final class TransactionKeys implements ScriptKeys {
   @Override
   public void beginCommand(List<Key> keys) {
     onCommand.accept(keys);
-    if (keys.size() > 1) {
-      // DEL, for one, has an update per key, and would wait for each lock in turn.
-      run.expect(keys);
-    }
+    // DEL, for one, has an update per key, and would wait for each lock in turn.
+    run.expect(keys);
+    keys.forEach(key -> run.expect(readAhead.onKey(key)));
+  }
+
+  @Override
+  public void endCommand(Reply reply) {
+    readAhead.onReply(reply);
   }
 
   /**

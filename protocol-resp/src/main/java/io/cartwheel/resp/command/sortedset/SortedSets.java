@@ -4,7 +4,6 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Score;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -70,7 +69,7 @@ public final class SortedSets {
    * @return their number
    */
   public static Reply store(Step step, int key, List<Element> members, KeyEvent event) {
-    if (members.size() > ExecutionContext.MAX_CHANGED) {
+    if (members.size() > step.execution().maxChanged()) {
       // Before all their rows are fetched in vain.
       throw new StepTooLarge();
     }

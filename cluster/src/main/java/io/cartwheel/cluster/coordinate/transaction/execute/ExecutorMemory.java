@@ -61,6 +61,10 @@ public final class ExecutorMemory {
       this.isLarge = isLarge;
     }
 
+    long usedBytes() {
+      return usedBytes;
+    }
+
     /** Whether at most half of the limit is used. */
     boolean isAmple() {
       return usedBytes < limitBytes / 2;

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 final class Run<R> implements TransactionRun<R> {
   private static final Logger log = LoggerFactory.getLogger(Run.class);
 
-  /** About what an element takes in a draft. */
-  private static final int ELEMENT_BYTES = 2 * RemoteKey.ROW_OVERHEAD_BYTES;
+  /** A read counts index items too, and the rows that it has fetched are already accounted for. */
+  private static final int READ_ELEMENT_BYTES = 256;
 
   /** The attempt; called on its loop. */
   interface Host {
@@ -106,7 +106,9 @@ final class Run<R> implements TransactionRun<R> {
     ExecutionContext context = workspace.newContext(keys, id, nowMillis, maxBytes);
     context.numberCommand(commands);
     if (!isOnLoop) {
-      context.limitElements(limitBytes / ELEMENT_BYTES);
+      context.limitElements(
+          limitBytes / READ_ELEMENT_BYTES,
+          (limitBytes - sizeBytes()) / RemoteKey.ROW_OVERHEAD_BYTES);
     }
     try {
       T result = workspace.execute(keys, update, context);
@@ -142,6 +144,11 @@ final class Run<R> implements TransactionRun<R> {
   @Override
   public boolean isAborted() {
     return workspace.aborted() != null;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return workspace.usedBytes();
   }
 
   /** Whether it has changed the workspace. */

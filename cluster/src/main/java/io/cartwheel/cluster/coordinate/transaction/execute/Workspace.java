@@ -81,6 +81,10 @@ final class Workspace {
     }
   }
 
+  long usedBytes() {
+    return memory.usedBytes();
+  }
+
   /** Notes those of the keys that are not locked yet; returns whether all are. */
   boolean require(List<Key> wanted) {
     boolean areLocked = true;

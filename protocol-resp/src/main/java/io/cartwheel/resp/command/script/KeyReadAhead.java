@@ -1,0 +1,205 @@
+package io.cartwheel.resp.command.script;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.LongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Guesses the undeclared keys that a loop is going to use, so that they are locked in a few rounds
+ * instead of one each. It works like a file system's read-ahead: after two keys that differ only by
+ * neighbouring items of an earlier reply, or by neighbouring numbers, it asks for the next ones, in
+ * a window that doubles. A wrong guess costs a lock that was not needed. For one run of a
+ * transaction, on its thread.
+ */
+final class KeyReadAhead {
+  private static final int MAX_WINDOW = 256;
+
+  /** A loop over members with their scores, for one, takes every second item. */
+  private static final int MAX_STRIDE = 4;
+
+  private static final int MIN_LIST_ITEMS = 8;
+  private static final int MAX_LISTS = 4;
+  private static final int MAX_PATTERNS = 32;
+  private static final int MAX_KEY_BYTES = 512;
+
+  /** Locks count against the memory of the transaction, so few may be taken in vain. */
+  private static final int MAX_UNUSED_GUESSES = 2_048;
+
+  private static final Pattern LAST_NUMBER = Pattern.compile("(?<!\\d)[1-9]\\d{0,17}(?=\\D*+$)");
+
+  /** Keys that are an item of a sequence between these two strings. */
+  private record KeyPattern(int database, String prefix, String suffix) {
+    Key with(String item) {
+      return new Key(database, (prefix + item + suffix).getBytes(ISO_8859_1));
+    }
+  }
+
+  /** How far the keys of one pattern have been asked for. */
+  private static final class Progress {
+    long index;
+    int window = 2;
+
+    /** {@link #scriptsLeft} at its latest key. */
+    int scriptsLeft;
+  }
+
+  /** What a loop may go over: the items of a reply, or the positive numbers. */
+  private static final class Sequence {
+    /** Null beyond its ends. */
+    final LongFunction<@Nullable String> item;
+
+    final Map<KeyPattern, Progress> patterns = new LinkedHashMap<>();
+
+    Sequence(LongFunction<@Nullable String> item) {
+      this.item = item;
+    }
+  }
+
+  private final Sequence numbers = new Sequence(index -> index > 0 ? Long.toString(index) : null);
+
+  /** The most recently useful first. */
+  private final Deque<Sequence> lists = new ArrayDeque<>();
+
+  private final Set<Key> requested;
+  private final Set<Key> unusedGuesses = new HashSet<>();
+  private int scriptsLeft;
+
+  /**
+   * @param locked the keys with which the transaction has begun
+   */
+  KeyReadAhead(List<Key> locked) {
+    this.requested = new HashSet<>(locked);
+  }
+
+  /**
+   * A script begins. A pipeline of scripts that each take the next job is a loop too.
+   *
+   * @param following how many steps of the transaction come after it
+   */
+  void onScript(List<byte[]> arguments, int following) {
+    scriptsLeft = following;
+    addList(arguments.size(), arguments::get);
+  }
+
+  /** The script has got this reply, and may loop over its items. */
+  void onReply(Reply reply) {
+    List<Reply> items =
+        reply instanceof Reply.Array array
+            ? array.items()
+            : reply instanceof Reply.Set set ? set.items() : List.of();
+    if (items.size() == 2) {
+      // A scan's cursor and page.
+      onReply(items.get(1));
+    }
+    addList(items.size(), i -> items.get(i) instanceof Reply.Bulk bulk ? bulk.bytes() : null);
+  }
+
+  private void addList(int size, IntFunction<byte @Nullable []> items) {
+    if (size < MIN_LIST_ITEMS) {
+      return;
+    }
+    lists.addFirst(
+        new Sequence(
+            index -> {
+              byte[] item = index >= 0 && index < size ? items.apply((int) index) : null;
+              return item == null || item.length > MAX_KEY_BYTES ? null : Args.text(item);
+            }));
+    if (lists.size() > MAX_LISTS) {
+      lists.removeLast();
+    }
+  }
+
+  /** A command uses this key. Returns the keys that should be locked together with it. */
+  List<Key> onKey(Key key) {
+    unusedGuesses.remove(key);
+    if (!requested.add(key) || key.bytes().length > MAX_KEY_BYTES) {
+      return List.of();
+    }
+    String name = Args.text(key.bytes());
+    List<Key> guesses = new ArrayList<>();
+    for (Sequence list : lists) {
+      if (followList(list, key.database(), name, guesses)) {
+        lists.remove(list);
+        lists.addFirst(list);
+        return guesses;
+      }
+    }
+    Matcher number = LAST_NUMBER.matcher(name);
+    if (number.find()) {
+      KeyPattern pattern = around(key.database(), name, number.start(), number.end());
+      advance(numbers, pattern, Long.parseLong(number.group()), guesses);
+    }
+    return guesses;
+  }
+
+  /** Returns whether the name continues a loop over the list. */
+  private boolean followList(Sequence list, int database, String name, List<Key> guesses) {
+    Set<Long> candidates = new LinkedHashSet<>();
+    for (Progress progress : list.patterns.values()) {
+      LongStream.rangeClosed(1, MAX_STRIDE).forEach(step -> candidates.add(progress.index + step));
+    }
+    LongStream.range(0, MAX_STRIDE).forEach(candidates::add);
+    for (long index : candidates) {
+      String item = list.item.apply(index);
+      int at = item == null || item.isEmpty() ? -1 : name.lastIndexOf(item);
+      if (item != null
+          && at >= 0
+          && advance(list, around(database, name, at, at + item.length()), index, guesses)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static KeyPattern around(int database, String name, int from, int to) {
+    return new KeyPattern(database, name.substring(0, from), name.substring(to));
+  }
+
+  /** Returns whether the index is a short step from the pattern's last; then it adds guesses. */
+  private boolean advance(Sequence sequence, KeyPattern pattern, long index, List<Key> guesses) {
+    Progress before = sequence.patterns.remove(pattern);
+    Progress now = new Progress();
+    now.index = index;
+    now.scriptsLeft = scriptsLeft;
+    sequence.patterns.put(pattern, now);
+    if (sequence.patterns.size() > MAX_PATTERNS) {
+      sequence.patterns.remove(sequence.patterns.keySet().iterator().next());
+    }
+    long stride = before == null ? 0 : index - before.index;
+    if (before == null || stride == 0 || Math.abs(stride) > MAX_STRIDE) {
+      return false;
+    }
+    now.window = Math.min(2 * before.window, MAX_WINDOW);
+    int count = before.scriptsLeft == scriptsLeft ? now.window : Math.min(scriptsLeft, MAX_WINDOW);
+    for (int i = 0; i < count && unusedGuesses.size() < MAX_UNUSED_GUESSES; i++) {
+      String item = sequence.item.apply(now.index + stride);
+      if (item == null) {
+        break;
+      }
+      now.index += stride;
+      Key guess = pattern.with(item);
+      if (requested.add(guess)) {
+        unusedGuesses.add(guess);
+        guesses.add(guess);
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,68 @@
+package io.cartwheel.resp.command.script;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.resp.lua.Halt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class ScriptSupervisorTest {
+  private static final long LIMIT_MILLIS = 100;
+
+  private long processorMillis;
+  private long transactionBytes;
+  private final ScriptResources resources = new ScriptResources(new Threads());
+  private final ScriptSupervisor supervisor =
+      new ScriptSupervisor(
+          resources, LIMIT_MILLIS, () -> false, () -> transactionBytes, bytes -> {});
+
+  @Test
+  void scriptThatHasDoneLittle_survivesAColdJvm_andCannotBeKilledByMistake() {
+    supervisor.onWork(2_000);
+    processorMillis = 4 * LIMIT_MILLIS;
+
+    assertDoesNotThrow(supervisor::check);
+    assertFalse(resources.longScripts.killOldest());
+  }
+
+  @Test
+  void scriptOfFewSlowCommands_isEndedInTheEnd() {
+    processorMillis = 6_000;
+
+    assertThrows(Halt.class, supervisor::check);
+  }
+
+  @Test
+  void bulkWork_earnsTime() {
+    supervisor.onWork(ShortPath.MAX_WORK + 1);
+    transactionBytes = 10 << 20;
+    processorMillis = 1_000;
+    assertDoesNotThrow(supervisor::check);
+
+    processorMillis = 1_200;
+
+    assertThrows(Halt.class, supervisor::check);
+    assertTrue(supervisor.hasTimedOut());
+  }
+
+  private final class Threads implements ScriptThreads {
+    @Override
+    public void start(Runnable task) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void suspend(Consumer<Runnable> request) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long processorNanos() {
+      return TimeUnit.MILLISECONDS.toNanos(processorMillis);
+    }
+  }
+}
