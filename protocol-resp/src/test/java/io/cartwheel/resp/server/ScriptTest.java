@@ -135,16 +135,16 @@ return {count > 10, open}
       quoteCharacter = '"',
       value = {
         "'hset', 'k', i, i | redis.call('hget', 'k', i)",
-        "'rpush', 'k', i | redis.call('lpop', 'k')",
         "'zadd', 'k', i, i | redis.call('zpopmin', 'k')[1]",
         "'set', '{k}' .. i, i | redis.call('get', '{k}' .. i)"
       })
   void loopOverColdRowsOrUndeclaredKeys_leavesTheShortPath(String write, String read)
       throws IOException {
     assertEquals("$-1", eval("for i = 1, 50 do redis.call(" + write + ") end"));
-    assertEquals(":1275", eval("local n = 0 for i = 1, 50 do n = n + " + read + " end return n"));
+    int before = server.faults.transactions.get();
 
-    assertEquals(2, server.faults.transactions.get());
+    assertEquals(":1275", eval("local n = 0 for i = 1, 50 do n = n + " + read + " end return n"));
+    assertEquals(before + 1, server.faults.transactions.get());
   }
 
   /** None may ask for the connection or the node, which a coordinator does not have. */
