@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by deploy/bin/test after toolchain.sh: finds or installs what the tests need.
+# Sourced by deploy/bin/test and bench after toolchain.sh: finds or installs what the tests need.
 : "${home:?}" "${tools:?}"
 
 find_jdk() { # major
@@ -64,14 +64,18 @@ install_common_packages() {
   [ ${#missing[@]} = 0 ] || apt_install "tools for the tests are" "${missing[@]}"
 }
 
-install_node_clients() {
-  # ioredis and node-redis need Node 20. Where the system's is older, npm has one.
+# ioredis and node-redis need Node 20. Where the system's is older, npm has one.
+need_node20() {
   if [ "$(node -p 'parseInt(process.versions.node)')" -lt 20 ]; then
     [ -x "$tools/node/node_modules/.bin/node" ] ||
       npm install --loglevel=error --no-audit --no-fund --prefix "$tools/node" node@20.20.2 ||
       die 3 "npm could not install Node 20; install it, or a later one"
     export PATH="$tools/node/node_modules/.bin:$PATH"
   fi
+}
+
+install_node_clients() {
+  need_node20
   npm_install conformance-tests/src/test/node "ioredis and node-redis"
   npm_install deploy/src/test/browser "the linter and type checker of the console"
 }

@@ -49,6 +49,7 @@ record BenchOptions(
           "engines",
           "collections",
           "transactions",
+          "bullmq",
           "peers",
           "large");
   static final List<String> ENGINES =
@@ -67,7 +68,8 @@ record BenchOptions(
         --quick              takes about three minutes: less of everything, and unless --only asks
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
-                             footprint (these), engines, collections, transactions, peers, large
+                             footprint (these), engines, collections, transactions, bullmq, peers,
+                             large
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --nodes N[,...]      sizes of clusters (1,3); parts that need one take the largest
@@ -97,6 +99,7 @@ record BenchOptions(
       collections   hashes, sets, sorted sets, lists and streams beside SET and GET; the space of a hash of
                     ten times --keys fields beside that of as many strings
       transactions  a MULTI on a queue that all clients share, in two slots against one slot
+      bullmq        jobs per second of a BullMQ worker without a hash tag; npm fetches BullMQ for it
       peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
       large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
                     beside the disk alone, and writes beside those of a node with few rows
