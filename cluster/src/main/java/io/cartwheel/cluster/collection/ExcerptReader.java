@@ -25,9 +25,6 @@ public final class ExcerptReader {
   /** Of a larger one, so many items at each end of each order: queues work there. */
   private static final int END_ITEMS = 8;
 
-  /** On each side of a single item of a list or stream that is asked for. */
-  private static final int NEIGHBOURS = 32;
-
   private static final int FIRST_BYTES = 16 << 10;
   private static final int MAX_BYTES = 256 << 10;
   private static final int RANGE_ITEMS = 2_048;
@@ -67,9 +64,6 @@ public final class ExcerptReader {
     for (int i = 0; i < wanted.elements().size() && !reader.isFull(); i++) {
       reader.addElement(wanted.elements().get(i));
     }
-    if (wanted.elements().size() == 1) {
-      reader.addNeighbours(wanted.elements().get(0));
-    }
     long from = wanted.fromRank();
     long to = Math.min(reader.index.tree().size(), from + RANGE_ITEMS);
     return reader.finish(from < to ? reader.addRange(from, to, false) : from);
@@ -105,19 +99,15 @@ public final class ExcerptReader {
   }
 
   /** Adds pages, and as many rows as fit; returns the rank after the last item that is complete. */
-  private long addRange(long from, long to, boolean fromTheEnd) {
-    return addRange(from, to, fromTheEnd, maxBytes);
-  }
-
-  private long addRange(long from, long wantedTo, boolean fromTheEnd, long rangeBytes) {
+  private long addRange(long from, long wantedTo, boolean fromTheEnd) {
     try {
       long to = wantedTo;
       // Names may be as long as values.
-      while (to > from && index.tree().keyBytes(from, to) > rangeBytes) {
+      while (to > from && index.tree().keyBytes(from, to) > maxBytes) {
         to = from + (to - from) / 2;
       }
       List<Item> items = index.tree().items(from, to);
-      long limitBytes = bytes + rangeBytes;
+      long limitBytes = bytes + maxBytes;
       int done = 0;
       for (; done < items.size(); done++) {
         Item item = items.get(fromTheEnd ? items.size() - 1 - done : done);
@@ -146,22 +136,6 @@ public final class ExcerptReader {
         rows.add(new Excerpt.ElementRow(element, Row.EMPTY));
         bytes += element.length;
       }
-    } catch (CacheMiss miss) {
-      hasMissed = true;
-    }
-  }
-
-  /** A script that pops in a loop, or a batch of pops, would otherwise fetch once for each item. */
-  private void addNeighbours(byte[] element) {
-    ElementKind kind = ElementKind.of(element);
-    if (hasMissed || kind == null || kind.isScattered()) {
-      return;
-    }
-    try {
-      long rank = index.tree().rank(element);
-      addRange(Math.max(0, rank - NEIGHBOURS), rank, true, FIRST_BYTES);
-      long size = index.tree().size();
-      addRange(Math.min(size, rank + 1), Math.min(size, rank + 1 + NEIGHBOURS), false, FIRST_BYTES);
     } catch (CacheMiss miss) {
       hasMissed = true;
     }

@@ -200,17 +200,6 @@ class TransactionsTest extends TransactionCluster {
   }
 
   @Test
-  void popsFromALongList_shareTheirFetches() {
-    start(3);
-    valueOf(beginWrite(0, push("a", numbers(4_000))));
-
-    List<String> popped = run(1, Collections.nCopies(40, move("a", "b")).toArray(Step[]::new));
-
-    assertEquals(List.of(numbers(40)), popped);
-    assertTrue(count("transaction.fetches") < 8, count("transaction.fetches") + " fetches");
-  }
-
-  @Test
   void drainingALongList_takesFewRoundTrips_andTravelsInChunks() {
     start(5);
     String[] items = numbers(3_000);
