@@ -343,6 +343,7 @@ class IntrospectionTest {
         ManualPage.read("docs/reference/metrics.md")
             .text()
             .lines()
+            .takeWhile(line -> !line.startsWith("| For Prometheus"))
             .filter(line -> line.startsWith("| `"))
             .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line.split("\\|", 3)[1]).results())
             .map(found -> found.group(1))
