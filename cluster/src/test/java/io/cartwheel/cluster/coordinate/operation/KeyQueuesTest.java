@@ -123,4 +123,31 @@ class KeyQueuesTest {
       assertNotNull(offered);
     }
   }
+
+  @Test
+  void task_runsBetweenTheGroupsBeforeAndAfterIt() {
+    List<String> order = new ArrayList<>();
+    List<KeyQueues.Group<String>> running = new ArrayList<>();
+    KeyQueues<String> ofTexts =
+        new KeyQueues<>(
+            10,
+            (later, first) -> true,
+            group -> {
+              running.add(group);
+              order.addAll(group.requests());
+            });
+    Key key = new Key(new byte[1]);
+
+    ofTexts.runInTurn(key, () -> order.add("idle"));
+    assertTrue(ofTexts.offer(List.of(key), "first"));
+    ofTexts.runInTurn(key, () -> order.add("task"));
+    assertTrue(ofTexts.offer(List.of(key), "second"));
+    ofTexts.beginReady();
+    assertEquals(List.of("idle", "first"), order);
+    ofTexts.end(running.get(0));
+    ofTexts.end(running.get(1));
+
+    assertEquals(List.of("idle", "first", "task", "second"), order);
+    assertEquals(0, ofTexts.size());
+  }
 }

@@ -75,7 +75,7 @@ public final class LockManager {
   /** A free lock is taken between two writes of the key, after those that came before. */
   private void contend(NodeName from, Lock asked, long arrivalNanos) {
     if (shard.locks().get(asked.key()) == null) {
-      writes.runInTurn(asked.key(), () -> take(from, asked, arrivalNanos));
+      writes.runInTurn(asked.key(), asked.attempt().id(), () -> take(from, asked, arrivalNanos));
     } else {
       take(from, asked, arrivalNanos);
     }

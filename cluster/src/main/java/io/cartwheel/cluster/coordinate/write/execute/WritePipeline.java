@@ -7,8 +7,12 @@ import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The entrance for all writes that this shard coordinates. It admits them, and at the end of the
@@ -26,6 +30,9 @@ public final class WritePipeline {
 
   /** Set while a group that has waited for a lock in vain ends: those behind it have waited too. */
   private boolean isRefusingLocked;
+
+  /** By the keys of groups that wait for a lock, the attempt that holds it. Never iterated over. */
+  private final Map<EntryId, RequestId> awaited = new HashMap<>();
 
   public WritePipeline(RequestShard shard) {
     this.shard = shard;
@@ -58,9 +65,16 @@ public final class WritePipeline {
     arrivedKeys.clear();
   }
 
-  /** Runs a task when no write of the key is under way, after those that wait now. */
-  public void runInTurn(EntryId key, Runnable task) {
-    queues.runInTurn(key, task);
+  /**
+   * Runs a transaction's task when no write of the key is under way, after those that wait now. It
+   * passes a write of several keys that is waiting for this very transaction.
+   */
+  public void runInTurn(EntryId key, RequestId attempt, Runnable task) {
+    if (attempt.equals(awaited.get(key))) {
+      task.run();
+    } else {
+      queues.runInTurn(key, task);
+    }
   }
 
   /** The group keeps its turn while it waits, so that no further transaction gets ahead of it. */
@@ -71,10 +85,16 @@ public final class WritePipeline {
       refuse.run();
       return;
     }
+    RequestId holder = Objects.requireNonNull(shard.locks().get(locked)).holder().id();
+    group.keys().forEach(key -> awaited.put(key, holder));
     shard.awaitUnlock(
         locked,
-        () -> begin(group),
         () -> {
+          group.keys().forEach(awaited::remove);
+          begin(group);
+        },
+        () -> {
+          group.keys().forEach(awaited::remove);
           isRefusingLocked = true;
           refuse.run();
           isRefusingLocked = false;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
@@ -17,6 +18,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions in a cluster without faults. */
-class TransactionsTest extends TransactionCluster {
+class TransactionExecutionTest extends TransactionCluster {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
   void commands_seeThoseBeforeThem_andTakeEffectTogether(int nodes) {
@@ -152,6 +154,60 @@ class TransactionsTest extends TransactionCluster {
     queries.forEach(query -> assertTrue(TestUpdates.text(valueOf(query)).startsWith("t")));
     assertEquals("t p", list(0, "a"));
     assertEquals(1, runs.size());
+  }
+
+  @Test
+  void writeOfSeveralKeys_letsTheTransactionPassThatItWaitsFor() {
+    start(3);
+    List<TransactionRun<List<String>>> runs = new ArrayList<>();
+    List<Result<List<String>>> held = beginAndHold(0, runs, push("{slot}a", "t"));
+    List<Result<byte[]>> write = beginWrite(1, move("{slot}b", "{slot}a"));
+    cluster.time.advanceMillis(2);
+    long beginMillis = cluster.time.wallMillis();
+
+    TestLists.execute(
+        runs.get(0), List.of(push("{slot}b", "u")), new ArrayList<>(), runs.get(0)::commit);
+
+    valueOf(held);
+    assertEquals("u", TestUpdates.text(valueOf(write)));
+    assertTrue(
+        cluster.time.wallMillis() - beginMillis < 20,
+        "it has waited for the end of the write's poll");
+  }
+
+  @Test
+  void commandOnMoreExpiredFieldsThanADraftRemoves_removesThemFirst() {
+    start(3);
+    long expiryMillis = cluster.time.wallMillis() + 500;
+    List<TransactionRun<List<String>>> runs = new ArrayList<>();
+    Step fill =
+        new Step(
+            keys("hash"),
+            drafts -> {
+              for (int i = 0; i < 600; i++) {
+                drafts
+                    .get(0)
+                    .elements(ElementKind.FIELD)
+                    .put(
+                        new Element(
+                            TestUpdates.bytes("f" + i),
+                            new byte[1],
+                            i == 0 ? Sibling.NO_EXPIRY : expiryMillis));
+              }
+              return "";
+            });
+    Step names =
+        new Step(
+            keys("hash"),
+            drafts -> "" + drafts.get(0).elements(ElementKind.FIELD).byName().names(0, 600).size());
+    // Its lock keeps the coordinator from removing them.
+    beginAndHold(0, runs, fill);
+    List<Result<List<String>>> next = begin(0, multi(names));
+    cluster.time.advanceMillis(1_000);
+
+    runs.get(0).commit(List.of());
+
+    assertEquals(List.of("1"), valueOf(next));
   }
 
   @Test

@@ -1,0 +1,56 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.TestLists.Step;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What one transaction must manage with the limit of a 512 MB heap. */
+@Tag("long")
+@Tag("simulation")
+class LargeTransactionsTest extends TransactionCluster {
+  @BeforeEach
+  void start() {
+    SimulatedCluster unstarted = new SimulatedCluster(directory, 1, 3, 2);
+    unstarted.limits =
+        new NodeSettings.Limits(
+            1 << 20, 10, 100, 86_400_000L, 5_000, 16 << 20, 0, 128 << 20, (512 << 20) / 5);
+    start(unstarted);
+  }
+
+  @Test
+  void tenThousandKeys() {
+    run(0, IntStream.range(0, 10_000).mapToObj(i -> set("key" + i, "v")).toArray(Step[]::new));
+
+    assertEquals(List.of("v"), cluster.values(1, "key9999"));
+    awaitQuiet();
+    assertEquals(10_000, cluster.machine(2).storedKeys().size());
+    assertEquals(0, count("transaction.broken-locks") + count("transaction.faults"));
+  }
+
+  @Test
+  void hundredThousandElementsInOneCommand_whichIsTooLargeForALoop() {
+    run(0, push("list", TransactionExecutionTest.numbers(100_000)), push("other", "x"));
+    Step removeAll =
+        new Step(
+            keys("list"),
+            drafts -> {
+              Elements items = drafts.get(0).elements(ElementKind.ITEM);
+              List<Element> all = items.byName().range(0, items.size());
+              all.forEach(item -> items.remove(item.name()));
+              return "" + all.size();
+            });
+
+    assertEquals(List.of("100000"), run(1, removeAll));
+
+    assertEquals("", list(2, "list"));
+    assertEquals(0, count("transaction.broken-locks") + count("transaction.faults"));
+  }
+}
