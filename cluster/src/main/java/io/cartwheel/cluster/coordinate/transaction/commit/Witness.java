@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
@@ -111,6 +112,16 @@ public final class Witness {
   /** An owner holds a lock of the attempt, and has given up on its executor. */
   public void onInquire(NodeName from, Inquire asked) {
     Kept kept = records.get(asked.attemptId());
+    boolean isOpen = kept == null ? !isFenced(asked.attempt()) : !kept.record.isComplete();
+    if (isOpen && shard.ring().isReachable(asked.attempt().executor())) {
+      new SecondOpinion(from, asked).start();
+    } else {
+      decide(from, asked);
+    }
+  }
+
+  private void decide(NodeName from, Inquire asked) {
+    Kept kept = records.get(asked.attemptId());
     if (kept == null) {
       fence(asked.attempt());
     } else if (kept.record.isComplete() && !kept.isStored) {
@@ -121,6 +132,50 @@ public final class Witness {
     }
     shard.send(
         from, new Verdict(asked.id(), kept != null && kept.record.isComplete() && !kept.hasTried));
+  }
+
+  /**
+   * Asks the executor before it fences: one owner's bad link must not fail a healthy transaction.
+   */
+  private final class SecondOpinion extends Operation {
+    private final NodeName owner;
+    private final Inquire asked;
+
+    SecondOpinion(NodeName owner, Inquire asked) {
+      super(Witness.this.shard);
+      this.owner = owner;
+      this.asked = asked;
+    }
+
+    void start() {
+      setTimer(shard.settings().replicaTimeoutNanos());
+      call(
+          asked.attempt().executor(),
+          this::onExecutor,
+          id -> new Inquire(id, asked.attempt(), false));
+    }
+
+    private void onExecutor(NodeName from, Message.Reply reply) {
+      end();
+      if (reply instanceof Verdict isAtWork && isAtWork.yes()) {
+        shard.send(owner, new Verdict(asked.id(), true));
+      } else {
+        decide(owner, asked);
+      }
+    }
+
+    @Override
+    protected void onTimer() {
+      end();
+      // An executor that was only held up starts again, instead of sending its record to a fence.
+      shard.calls().tell(asked.attempt().executor(), id -> new Wound(id, asked.attemptId()));
+      decide(owner, asked);
+    }
+
+    @Override
+    protected void onReachable(NodeName peer) {
+      // It waits only for a moment.
+    }
   }
 
   private boolean isFenced(Attempt attempt) {

@@ -6,15 +6,15 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
-import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Watches over the locks that one attempt holds at a shard. They last for as long as its executor
- * is at work on it. After that the witnesses decide: one that has the record delivers it, and one
- * that has not fences the attempt. If no witness can deliver it any more, the locks are orphans.
+ * is at work on it. If it seems not to be, the witnesses decide: one that has the record delivers
+ * it, and one that has not fences the attempt, unless it finds the executor at work after all. If
+ * no witness can deliver the record any more, the locks are orphans.
  */
 final class LockRecovery extends Operation {
   /** An executor or a witness may be silent for so many request timeouts. */
@@ -71,8 +71,6 @@ final class LockRecovery extends Operation {
   private void turnToWitnesses() {
     asksWitnesses = true;
     heardNanos = shard.time().nanos();
-    // An executor that was only held up starts again, instead of sending its record to a fence.
-    shard.calls().tell(attempt.executor(), id -> new Wound(id, attempt.id()));
     askWitnesses();
   }
 
@@ -86,10 +84,10 @@ final class LockRecovery extends Operation {
 
   private void onWitness(NodeName from, Message.Reply reply) {
     closeCall(reply.id());
-    if (!(reply instanceof Verdict delivers)) {
+    if (!(reply instanceof Verdict isAtWork)) {
       return;
     }
-    if (delivers.yes()) {
+    if (isAtWork.yes()) {
       heardNanos = shard.time().nanos();
     } else {
       denied.add(from);

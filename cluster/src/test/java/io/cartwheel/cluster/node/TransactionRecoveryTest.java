@@ -1,0 +1,368 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.TestLists;
+import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Apply;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Reading;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each rule of commit and recovery, in the situation for which it exists. */
+@Tag("long")
+@Tag("simulation")
+class TransactionRecoveryTest extends TransactionCluster {
+  private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
+
+  private interface Loss {
+    boolean loses(Machine from, Machine to, Message message);
+  }
+
+  /** From now on such messages are lost, with those that travel in one batch with them. */
+  private void lose(Loss loss) {
+    cluster.network.setWeather(
+        (from, to, message, delayNanos) -> {
+          List<Message> all =
+              message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+          boolean isLost =
+              all.stream().anyMatch(one -> loss.loses(machineAt(from), machineAt(to), one));
+          return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+        });
+  }
+
+  private Machine machineAt(String address) {
+    return IntStream.range(0, cluster.size())
+        .mapToObj(cluster::machine)
+        .filter(machine -> machine.address().equals(address))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private Machine owner(String key, int place) {
+    return cluster.preferenceList(key).get(place);
+  }
+
+  private static int partitionOf(String key) {
+    return TestUpdates.key(key).partition(SimulatedCluster.PARTITIONS);
+  }
+
+  private static String keyWhere(Predicate<String> such) {
+    return IntStream.range(0, 1_000)
+        .mapToObj(i -> "key" + i)
+        .filter(such)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void executorDiesBeforeAWitnessHasTheRecord_nothingIsAnsweredOrStored() {
+    start(3);
+    List<Result<List<String>>> answer = beginAndHold(0, runs, push("a", "t"), push("b", "t"));
+    lose((from, to, message) -> message instanceof StoreRecord);
+
+    runs.get(0).commit(List.of());
+    cluster.time.advanceMillis(100);
+    cluster.machine(0).kill();
+    cluster.network.heal();
+
+    assertEquals(List.of(), answer);
+    assertEquals(List.of("", ""), run(1, read("a"), read("b")));
+  }
+
+  @Test
+  void executorDiesWhenOneWitnessHasTheRecord_theOtherWitnessesFenceEndsNoLock() {
+    start(3);
+    Machine executor = owner("a", 2);
+    Machine witness = owner("a", 1);
+    Machine coordinator = owner("a", 0);
+    beginAndHold(executor.index, runs, push("a", "t"), push("b", "t"));
+    lose(
+        (from, to, message) ->
+            message instanceof StoreRecord ? to != witness : message instanceof Apply);
+
+    runs.get(0).commit(List.of());
+    cluster.await(() -> hasRecord(witness), "record");
+    executor.kill();
+    cluster.time.advanceMillis(500);
+    assertEquals(0, count("transaction.broken-locks"));
+    cluster.network.heal();
+
+    assertEquals(List.of("t", "t"), run(coordinator.index, read("a"), read("b")));
+    awaitQuiet();
+    assertEquals(1, count("transaction.recovered"));
+  }
+
+  @Test
+  void executorWasCutOff_itsLateRecordIsRefused() {
+    start(3);
+    Machine executor = owner("a", 2);
+    List<Result<List<String>>> late = beginAndHold(executor.index, runs, push("a", "late"));
+    cluster.silence(executor.index);
+    run(owner("a", 0).index, push("a", "other"));
+
+    runs.get(0).commit(List.of());
+    cluster.time.advanceMillis(10);
+    cluster.network.heal();
+
+    assertInstanceOf(Failure.NoQuorum.class, await(late).failure());
+    awaitQuiet();
+    assertEquals("other", list(executor.index, "a"));
+  }
+
+  @Test
+  void ownerIsCutOffFromTheExecutor_theTransactionGoesOn() {
+    start(3);
+    Machine executor = owner("a", 2);
+    List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
+    cluster.network.cut(executor.address(), owner("a", 1).address());
+    cluster.time.advanceMillis(5_000);
+
+    runs.get(0).commit(List.of());
+
+    valueOf(answer);
+    assertEquals("t", list(owner("a", 1).index, "a"));
+  }
+
+  @Test
+  void readerWhoseLockWasBroken_readsAgain() {
+    start(3);
+    String other = keyWhere(key -> partitionOf(key) % 2 != partitionOf("a") % 2);
+    Machine executor = owner("a", 2);
+    List<Runnable> goOn = new ArrayList<>();
+    List<Step> steps = List.of(read("a"), read(other));
+    List<Result<List<String>>> answer =
+        begin(
+            executor.index,
+            new TransactionRequest<>(
+                keys("a"),
+                0,
+                run ->
+                    TestLists.execute(
+                        run,
+                        steps.subList(0, 1),
+                        new ArrayList<>(),
+                        first -> {
+                          goOn.add(() -> TestLists.execute(run, steps, first, run::commit));
+                          if (goOn.size() > 1) {
+                            goOn.get(goOn.size() - 1).run();
+                          }
+                        })));
+    cluster.await(() -> !goOn.isEmpty(), "first read");
+    cluster.silence(executor.index);
+    run(owner("a", 0).index, push("a", "t"), push(other, "t"));
+    cluster.network.heal();
+    cluster.time.advanceMillis(2_000);
+
+    goOn.get(0).run();
+
+    assertEquals(List.of("t", "t"), valueOf(answer));
+  }
+
+  @Test
+  void executorInDoubt_neitherUnlocksNorRunsAgain_andTheRecordHoldsOffPurges() {
+    start(3);
+    Machine executor = owner("a", 2);
+    List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
+    lose((from, to, message) -> message instanceof Verdict && to == executor);
+
+    runs.get(0).commit(List.of());
+    cluster.time.advanceMillis(1_500);
+    assertTrue(owner("a", 0).node.handoff().isHandingOn(partitionOf("a")));
+    Failure.NoQuorum failure = assertInstanceOf(Failure.NoQuorum.class, await(answer).failure());
+    cluster.network.heal();
+
+    assertTrue(failure.mayTakeEffect());
+    assertEquals("t", list(owner("a", 0).index, "a"));
+    assertEquals(1, runs.size());
+    awaitQuiet();
+  }
+
+  @Test
+  void executorAndTheWitnessWithTheRecordDie_locksEnd_andTheRecordMergesLikeAConcurrentWrite() {
+    start(5);
+    List<NodeName> order = cluster.machine(0).node.ring().ownership().of(0).preferenceList();
+    // A node's first witness follows it in this list.
+    String key =
+        keyWhere(
+            name ->
+                order.indexOf(owner(name, 4).name())
+                    == (order.indexOf(owner(name, 3).name()) + 1) % 5);
+    List<Machine> nodes = cluster.preferenceList(key);
+    Machine coordinator = nodes.get(0);
+    Machine witness = nodes.get(4);
+    cluster.set(coordinator.index, key, "old");
+    beginAndHold(nodes.get(3).index, runs, set(key, "late"));
+    lose((from, to, message) -> message instanceof StoreRecord && to != witness);
+
+    runs.get(0).commit(List.of());
+    cluster.await(() -> hasRecord(witness), "record");
+    nodes.get(3).kill();
+    witness.kill();
+    cluster.network.heal();
+
+    assertTrue(
+        cluster.time.runUntil(() -> coordinator.count("transaction.broken-locks") > 0, 4_000));
+    assertFalse(NodeProbe.isCurrent(coordinator.node, partitionOf(key)));
+    valueOf(beginWrite(coordinator.index, set(key, "new")));
+    witness.start();
+    awaitQuiet();
+    assertEquals(Set.of("late", "new"), Set.copyOf(cluster.values(coordinator.index, key)));
+  }
+
+  @Test
+  void coordinatorRestartsDuringATransaction_readsStillWait() {
+    start(3);
+    Machine coordinator = owner("a", 0);
+    Machine unlocked = owner("a", 2);
+    List<Result<List<String>>> answer = beginAndHold(owner("a", 1).index, runs, set("a", "t"));
+
+    coordinator.kill();
+    coordinator.start();
+    cluster.time.advanceMillis(3_000);
+    List<Result<Reading>> read = beginGet(coordinator.index, "a");
+    List<Result<Reading>> readElsewhere = beginGet(unlocked.index, "a");
+    cluster.time.advanceMillis(500);
+
+    assertFalse(NodeProbe.isCurrent(coordinator.node, partitionOf("a")));
+    assertEquals(List.of(), read);
+    assertEquals(List.of(), readElsewhere);
+    runs.get(0).commit(List.of());
+    valueOf(answer);
+    assertTrue(valueOf(read).exists());
+    cluster.awaitLasting(
+        () -> NodeProbe.isCurrent(coordinator.node, partitionOf("a")), "replica in sync");
+  }
+
+  @Test
+  void ownersThatAreOnlySlow_areNotReplacedByFallbacksInALock() {
+    start(5);
+    List<Machine> owners = cluster.preferenceList("a").subList(0, 3);
+    lose(
+        (from, to, message) ->
+            message instanceof Lock lock && lock.isForReplica() && owners.contains(to));
+
+    List<Result<List<String>>> answer = begin(0, multi(push("a", "t")));
+    cluster.time.advanceMillis(1_000);
+    assertEquals(List.of(), answer);
+    cluster.network.heal();
+
+    valueOf(answer);
+  }
+
+  @Test
+  void twoOwnersAreDown_aFallbackTakesTheirPlace_andHandsTheRowsOn() {
+    start(5);
+    List<Machine> nodes = cluster.preferenceList("a");
+    nodes.get(0).kill();
+    nodes.get(1).kill();
+    cluster.time.advanceMillis(100);
+
+    run(nodes.get(4).index, push("a", "1"));
+    run(nodes.get(3).index, push("a", "2"));
+    nodes.get(0).start();
+    nodes.get(1).start();
+
+    cluster.awaitLasting(
+        () -> nodes.get(0).storedKeys().contains("a") && !nodes.get(3).storedKeys().contains("a"),
+        "handoff");
+    assertEquals("1 2", list(nodes.get(0).index, "a"));
+    assertEquals(0, count("transaction.broken-locks"));
+  }
+
+  @Test
+  void ownerIsSlow_theRecordIsKeptUntilItHasTheRows() {
+    start(3);
+    Machine slow = owner("a", 0);
+    lose((from, to, message) -> message instanceof Apply && to == slow);
+
+    run(owner("a", 1).index, push("a", "t"));
+    cluster.time.advanceMillis(600);
+    assertTrue(hasRecord(slow));
+    cluster.network.heal();
+
+    awaitQuiet();
+    assertEquals(0, count("transaction.broken-locks"));
+    assertFalse(slow.row("a").isEmpty());
+  }
+
+  @Test
+  void nodesJoin_anOwnerThatHoldsALockKeepsItsPartitionUntilTheUnlock() {
+    start(3);
+    String[] keys = IntStream.range(0, 60).mapToObj(i -> "key" + i).toArray(String[]::new);
+    Map<String, List<Machine>> lockedAt = new TreeMap<>();
+    Stream.of(keys).forEach(key -> lockedAt.put(key, cluster.preferenceList(key).subList(0, 2)));
+    List<Result<List<String>>> answer =
+        beginAndHold(0, runs, Stream.of(keys).map(key -> push(key, "t")).toArray(Step[]::new));
+
+    List<Machine> newcomers = List.of(cluster.add(), cluster.add());
+    newcomers.forEach(Machine::start);
+    RingAdmin admin = cluster.machine(0).node.ring().admin();
+    cluster.awaitLasting(() -> admin.seats().size() == 5, "newcomers");
+    admin.seats().forEach(seat -> admin.say(seat.plan(MemberState.Status.MEMBER, 1), () -> {}));
+    admin.commit(() -> {});
+    cluster.time.advanceMillis(6_000);
+
+    lockedAt.forEach(
+        (key, holders) ->
+            assertTrue(cluster.preferenceList(key).subList(0, 3).containsAll(holders), key));
+    runs.get(0).commit(List.of());
+    valueOf(answer);
+    cluster.awaitLasting(
+        () ->
+            cluster
+                .machine(0)
+                .node
+                .ring()
+                .ownership()
+                .all()
+                .allMatch(owners -> owners.committed().equals(owners.wanted())),
+        "end of the moves");
+    assertTrue(
+        Stream.of(keys)
+            .anyMatch(
+                key -> !cluster.preferenceList(key).subList(0, 3).containsAll(lockedAt.get(key))));
+    Stream.of(keys).forEach(key -> assertEquals("t", list(4, key)));
+  }
+
+  @Test
+  void singleNodeDiesWhileItDelivers_afterItsRestartNoReadSeesAPart() {
+    start(1);
+    Machine alone = cluster.machine(0);
+    String[] items = TransactionExecutionTest.numbers(5_000);
+    begin(0, multi(push("a", "t"), push("b", items)));
+    cluster.await(() -> !alone.row("a").isEmpty(), "first rows");
+    assertTrue(alone.storedKeys().size() < items.length);
+
+    alone.kill();
+    alone.start();
+    cluster.await(() -> alone.node.ring().ownership() != null, "table");
+
+    assertEquals(items.length, list(0, "b").split(" ").length);
+    awaitQuiet();
+  }
+}
