@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change that breaks something on purpose, to see whether the simulator notices: a unified diff
@@ -25,6 +26,14 @@ record Mutant(
 
   /** Lines that stand in a file once, and those that are to stand there instead. */
   record Hunk(String before, String after) {}
+
+  /**
+   * The test that is to catch it in place of a seed, as {@link TestRunner} takes it; or null. Its
+   * option is {@code --test}.
+   */
+  @Nullable String test() {
+    return options.indexOf("--test") == 0 ? options.get(1) : null;
+  }
 
   /** All of a directory, by name. */
   static List<Mutant> all(Path directory) {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs seeds against {@link Mutant}s of the production's sources, each in a process of its own,
@@ -40,11 +41,15 @@ final class Mutants {
   private final long to;
   private final MutantSeeds recorded;
 
-  /** A seed that fails, and the first line of its report's reason. */
-  record Failure(long seed, String reason) {
+  /**
+   * What catches a mutant, and the first line of its reason.
+   *
+   * @param seed null for the test that the mutant names
+   */
+  record Failure(@Nullable Long seed, String reason) {
     @Override
     public String toString() {
-      return "seed " + seed + ": " + reason;
+      return (seed == null ? "its test" : "seed " + seed) + ": " + reason;
     }
   }
 
@@ -91,7 +96,7 @@ final class Mutants {
         outcome = "BROKEN: " + broken.getMessage();
       }
       System.out.printf("%-42s %s%n", mutant.name(), outcome);
-      if (records && failure.isPresent()) {
+      if (records && failure.isPresent() && failure.get().seed() != null) {
         recorded.put(mutant.name(), failure.get().seed());
       }
       allCaught &= failure.isPresent();
@@ -110,7 +115,8 @@ final class Mutants {
       Path classes = Files.createTempDirectory("cartwheel-mutant");
       try {
         compile(mutant, classes);
-        return search(mutant, classes + File.pathSeparator + classPath());
+        String mutated = classes + File.pathSeparator + classPath();
+        return mutant.test() == null ? search(mutant, mutated) : test(mutant.test(), mutated);
       } finally {
         delete(classes);
       }
@@ -139,6 +145,34 @@ final class Mutants {
       }
     }
     return failure;
+  }
+
+  /** Runs a test that the module's own suite runs without the mutant. */
+  private static Optional<Failure> test(String test, String mutatedClassPath)
+      throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(
+                java(),
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx1g",
+                "-cp",
+                mutatedClassPath,
+                TestRunner.class.getName(),
+                test)
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    int code = process.waitFor();
+    Optional<String> reason =
+        output.lines().filter(line -> line.startsWith(Report.FAIL)).findFirst();
+    if (code != 0 && (code != 1 || reason.isEmpty())) {
+      throw new IllegalStateException(test + " ended with " + code + ": " + output);
+    }
+    return reason.map(line -> new Failure(null, line.substring(Report.FAIL.length())));
+  }
+
+  private static String java() {
+    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }
 
   private void compile(Mutant mutant, Path classes) throws IOException {
@@ -177,7 +211,7 @@ final class Mutants {
   private static Optional<Failure> simulate(String classPath, Mutant mutant, long first, long last)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(java());
     if (last - first < FEW_SEEDS) {
       command.add("-XX:TieredStopAtLevel=1");
     }

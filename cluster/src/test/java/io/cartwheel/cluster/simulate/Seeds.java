@@ -53,7 +53,7 @@ record Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> lo
   /** Runs a seed, perhaps again; differing traces are a failure. */
   Report one(long seed) {
     Plan drawn = Plan.draw(seed, given);
-    Plan plan = given.transactions() ? TransactionPlans.of(drawn, given) : drawn;
+    Plan plan = TransactionPlans.covers(seed, given) ? TransactionPlans.of(drawn, given) : drawn;
     Report once = Run.of(plan, engine, log);
     if (!twice) {
       return once;

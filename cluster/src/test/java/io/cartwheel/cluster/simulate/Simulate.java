@@ -33,7 +33,7 @@ public final class Simulate {
         --moves           partitions move in all runs but calm ones, else in one of five
         --collections     clients work on collections in all runs, else in one of five; with seeds
                           that end in 3 they always work on counters
-        --transactions    clients run transactions across slots among plain commands; else never
+        --transactions    clients run transactions across slots in all runs, else in one of five
         --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
         --engine E        storage engine behind the logs of the machines, with real files; else all
                           is in memory

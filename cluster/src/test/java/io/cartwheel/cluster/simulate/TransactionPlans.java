@@ -16,6 +16,7 @@ final class TransactionPlans {
   /** For {@link Plan#victim}: any node may fail. */
   static final int ANY_NODE = -1;
 
+  private static final int ONE_IN = 5;
   private static final int STEPS = 70;
 
   private static final List<Fault> OF_PROCESS =
@@ -29,8 +30,13 @@ final class TransactionPlans {
 
   private TransactionPlans() {}
 
+  /** Whether a seed runs transactions. Collections, counters and pipelines take other seeds. */
+  static boolean covers(long seed, Plan.Given given) {
+    return given.transactions() || (!given.collections() && Math.floorMod(seed, ONE_IN) == 4);
+  }
+
   /**
-   * @param drawn the seed's plan for collections, of which the cluster and its settings stay
+   * @param drawn the seed's plan for plain commands, of which the cluster and its settings stay
    */
   static Plan of(Plan drawn, Plan.Given given) {
     SplittableRandom random = new SplittableRandom(drawn.seed() ^ 0x428a_2f98_d728_ae22L);

@@ -218,7 +218,12 @@ final class TransactionWorkload implements Update.Decoder {
   private List<String> visit(LoggedRequest request, String log, Draft draft) {
     List<String> entries = isList(log) ? TestLists.all(draft) : entriesOf(draft.reading());
     if (request.appends && isList(log)) {
-      TestLists.push(draft, List.of("" + request.number));
+      // Empty items make one list longer than what comes with its lock.
+      TestLists.push(
+          draft,
+          log.equals("list0")
+              ? List.of("" + request.number, "", "", "", "")
+              : List.of("" + request.number));
     } else if (request.appends) {
       draft.set(appended(entries, request), Sibling.STRING, Sibling.NO_EXPIRY);
     }

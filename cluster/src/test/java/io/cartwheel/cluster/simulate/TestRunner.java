@@ -1,0 +1,34 @@
+package io.cartwheel.cluster.simulate;
+
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/**
+ * Runs one test in a process of its own, for a {@link Mutant} that only a rare situation shows.
+ * Exit codes: 0 passed, 1 failed, 2 no such test.
+ */
+public final class TestRunner {
+  private TestRunner() {}
+
+  /**
+   * @param arguments one: {@code package.Class#method}, without the module's package
+   */
+  public static void main(String[] arguments) {
+    Seeds.silence();
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LauncherFactory.create()
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectMethod("io.cartwheel.cluster." + arguments[0]))
+                .build(),
+            listener);
+    TestExecutionSummary summary = listener.getSummary();
+    summary
+        .getFailures()
+        .forEach(failure -> System.out.println(Report.FAIL + failure.getException()));
+    System.exit(summary.getTestsStartedCount() == 0 ? 2 : summary.getFailures().isEmpty() ? 0 : 1);
+  }
+}
