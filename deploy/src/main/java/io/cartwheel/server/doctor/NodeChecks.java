@@ -15,7 +15,10 @@ final class NodeChecks {
   /** What the JVM reports for -Xmx512m, which is less a survivor space. */
   private static final long MIN_HEAP_BYTES = 448 * MIB;
 
-  /** RocksDB's memtables, compiled code and the JVM's metadata; the block cache comes on top. */
+  /**
+   * Compiled code, the JVM's metadata, and 192 MiB of RocksDB's memtables: one for each of the
+   * seven tables, and five that wait for a flush. The block cache comes on top.
+   */
   private static final long OFF_HEAP_BYTES = 384 * MIB;
 
   /** Hints for a node that is up are delivered within seconds. */
