@@ -90,6 +90,21 @@ class QuorumAnswersTest {
   }
 
   @Test
+  void digestThatDiffers_makesTheFirstOwnerReadTheRow() {
+    cutOff(1);
+    assertEquals("1", reply(setIfNone(2, "a")));
+    cluster.settle();
+    rejoin(1);
+    cluster.node(1).freshness.current = true;
+    // From their answers it learns that the others are in sync, and so asks them only for digests.
+    cluster.awaitReply(cluster.set(1, "other", "v"));
+    cluster.settle();
+
+    assertEquals("0", reply(setIfNone(1, "b")));
+    assertEquals(List.of("a"), cluster.read(2, "lock"));
+  }
+
+  @Test
   void readModifyWrite_isNotExecutedWhereTooFewAnswer() {
     cluster.awaitReply(cluster.set(1, "k", "1"));
     cutOff(1);
