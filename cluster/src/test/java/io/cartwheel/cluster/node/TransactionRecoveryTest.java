@@ -95,6 +95,22 @@ class TransactionRecoveryTest extends TransactionCluster {
   }
 
   @Test
+  void onlyWitnessesHaveTheRows_theClientWaitsForTheOwners() {
+    start(3);
+    List<Result<List<String>>> answer = beginAndHold(0, runs, push("a", "t"));
+    lose((from, to, message) -> message instanceof Apply);
+
+    runs.get(0).commit(List.of());
+    cluster.time.advanceMillis(500);
+    assertTrue(hasRecord(cluster.machine(1)));
+    assertEquals(List.of(), answer);
+    cluster.network.heal();
+
+    valueOf(answer);
+    assertTrue(running().stream().filter(node -> node.storedKeys().contains("a")).count() >= 2);
+  }
+
+  @Test
   void executorDiesWhenOneWitnessHasTheRecord_theOtherWitnessesFenceEndsNoLock() {
     start(3);
     Machine executor = owner("a", 2);
