@@ -59,6 +59,23 @@ class LongScriptsTest {
   }
 
   @Test
+  void multiOfHundredThousandCommands_fits() throws IOException {
+    int commands = 100_000;
+    try (RawClient client = connect(1)) {
+      assertEquals("+OK", client.ask("MULTI"));
+      for (int i = 0; i < commands; i++) {
+        client.send("HSET", "index:" + i % 2, "field:" + i, "a small value");
+      }
+      for (int i = 0; i < commands; i++) {
+        assertEquals("+QUEUED\r\n", client.read());
+      }
+
+      assertEquals(commands, RawClient.elements(client.call("EXEC")).size());
+      assertEquals(":" + commands / 2, client.ask("HLEN", "index:1"));
+    }
+  }
+
+  @Test
   void scriptBeyondTheLimit_changesNothing_andNamesTheSetting() throws IOException {
     try (RawClient client = connect(2)) {
       String script =

@@ -91,12 +91,10 @@ final class Session implements Connection, SessionScheduler.Member {
     this.gate = new ReadGate(limits);
     this.metrics = services.frontMetrics();
     ServerConfig config = services.config();
+    long shareBytes = config.clientsMaxMemoryBytes() / 2;
     RespLimits wordLimits =
-        RespLimits.of(
-            config.maxValueSizeBytes(),
-            config::protoMaxBulkLenBytes,
-            config.clientsMaxMemoryBytes() / 2);
-    this.client = new ClientState(this, identity, wordLimits.commandBytes());
+        RespLimits.of(config.maxValueSizeBytes(), config::protoMaxBulkLenBytes, shareBytes);
+    this.client = new ClientState(this, identity, Math.max(shareBytes, wordLimits.commandBytes()));
     this.budget = new SessionBudget(scheduler);
     this.input =
         new SessionInput(

@@ -200,9 +200,24 @@ class TransactionTest {
       for (int i = 0; i < 5_000 && !last.startsWith("-"); i++) {
         last = long_.send("SET k " + "x".repeat(900) + "\r\n").line();
       }
-      assertEquals("-ERR transaction is too long", last);
+      assertEquals(
+          "-ERR transaction is too long; its commands may take half of clients.max-memory", last);
       long_.send("EXEC\r\n").expect(ABORTED);
     }
+  }
+
+  /** The same ratio as 100,000 commands to the client memory of a 400 MB heap. */
+  @Test
+  void manySmallCommands_fit_andAreNotSentInOneMessage() throws Exception {
+    server.config.maxValueSizeBytes = 1_000;
+    server.config.clientsMaxMemoryBytes = 3_000_000;
+    int commands = 3_000;
+    try (RawClient other = server.client()) {
+      other.send("MULTI\r\n" + "HSET k field value\r\n".repeat(commands) + "EXEC\r\n");
+      other.expect("+OK\r\n" + QUEUED.repeat(commands));
+      other.expect("*" + commands + "\r\n:1\r\n" + ":0\r\n".repeat(commands - 1));
+    }
+    assertEquals(1, server.faults.transactions.get());
   }
 
   @Test

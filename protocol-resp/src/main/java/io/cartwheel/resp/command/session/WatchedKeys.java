@@ -40,7 +40,8 @@ public final class WatchedKeys {
     return true;
   }
 
-  long sizeBytes() {
+  /** About how many bytes they take. On the connection's loop. */
+  public long sizeBytes() {
     return sizeBytes;
   }
 

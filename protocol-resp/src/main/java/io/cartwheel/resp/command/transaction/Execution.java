@@ -24,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Execution {
   private final Call exec;
+  private final long sizeBytes;
   private final Queue<Transaction.Command> remaining;
   private final Consumer<Reply> done;
   private final List<Reply> replies = new ArrayList<>();
 
-  private Execution(Call exec, List<Transaction.Command> commands, Consumer<Reply> done) {
+  private Execution(Call exec, Transaction.Block block, Consumer<Reply> done) {
     this.exec = exec;
-    this.remaining = new ArrayDeque<>(commands);
+    this.sizeBytes = block.sizeBytes() + block.watched().sizeBytes();
+    this.remaining = new ArrayDeque<>(block.commands());
     this.done = done;
   }
 
@@ -41,12 +43,17 @@ final class Execution {
     }
     return new Plan.Task(
         done -> {
-          TransactionBuilder transaction = new TransactionBuilder(exec);
+          Execution execution = new Execution(exec, block, done);
+          TransactionBuilder transaction = execution.begin();
           for (Key key : watched.keys()) {
             transaction.require(key, new WatchCondition(watched.versionOf(key)));
           }
-          new Execution(exec, block.commands(), done).runUntilFlush(transaction);
+          execution.runUntilFlush(transaction);
         });
+  }
+
+  private TransactionBuilder begin() {
+    return new TransactionBuilder(exec, sizeBytes);
   }
 
   /** On the connection's loop. */
@@ -98,8 +105,8 @@ final class Execution {
 
   private void flush() {
     Replies.gather(
-        List.of(add(remaining.remove(), new TransactionBuilder(exec))),
-        flushed -> onReplies(flushed, () -> runUntilFlush(new TransactionBuilder(exec))));
+        List.of(add(remaining.remove(), begin())),
+        flushed -> onReplies(flushed, () -> runUntilFlush(begin())));
   }
 
   /** From any thread. */

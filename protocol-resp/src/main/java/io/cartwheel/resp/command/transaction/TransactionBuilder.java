@@ -38,6 +38,7 @@ final class TransactionBuilder extends AtomicExecutor {
   private static final int BESIDE_VALUES_BYTES = 512 << 10;
 
   private final Call call;
+  private final long requestBytes;
   private final Map<Key, Integer> indices = new LinkedHashMap<>();
   private final List<AtomicStep> steps = new ArrayList<>();
   private final List<Key> written = new ArrayList<>();
@@ -59,9 +60,11 @@ final class TransactionBuilder extends AtomicExecutor {
 
   /**
    * @param call the EXEC or TXN
+   * @param requestBytes of the commands and watched keys that the client has sent before the call
    */
-  TransactionBuilder(Call call) {
+  TransactionBuilder(Call call, long requestBytes) {
     this.call = call;
+    this.requestBytes = requestBytes;
   }
 
   /** The steps after this one are executed only if the condition holds. It precedes all writes. */
@@ -128,7 +131,8 @@ final class TransactionBuilder extends AtomicExecutor {
     CommandUpdate update =
         NoLoopUpdate.of(new TransactionUpdate(steps, maxBytes), call.client().tracker());
     // EVALSHA is short, but brings its script along.
-    boolean fitsMessage = scriptRunner == null || update.valueBytes() <= maxBytes;
+    boolean fitsMessage =
+        requestBytes <= maxBytes && (scriptRunner == null || update.valueBytes() <= maxBytes);
     if (!OneSlot.holds(keys) || update.usesUndeclaredKeys() || !fitsMessage) {
       transact(keys, update, done);
       return;

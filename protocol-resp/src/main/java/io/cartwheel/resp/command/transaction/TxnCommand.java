@@ -66,7 +66,7 @@ record TxnCommand(CommandTable table) implements Handler {
   @Override
   public Plan plan(Call call) throws ReplyException {
     TxnItems items = TxnItems.parse(call.argv(), table);
-    TransactionBuilder transaction = new TransactionBuilder(call);
+    TransactionBuilder transaction = new TransactionBuilder(call, 0);
     int compared = items.comparisons().size();
 
     // The reads come first, so that a client whose comparison fails learns what is there.

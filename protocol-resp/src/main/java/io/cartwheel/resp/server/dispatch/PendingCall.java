@@ -28,6 +28,9 @@ public final class PendingCall extends CommandOrder.Ticket
   /** What a command costs besides its words. */
   private static final int OVERHEAD_BYTES = 512;
 
+  /** The same for one that waits for EXEC, and so has no request or reply of its own. */
+  private static final int QUEUED_OVERHEAD_BYTES = 192;
+
   /** What each of its keys costs, besides what a word does, until it is answered. */
   private static final int KEY_OVERHEAD_BYTES = 160;
 
@@ -182,6 +185,11 @@ public final class PendingCall extends CommandOrder.Ticket
       size += word.length + RespLimits.WORD_OVERHEAD_BYTES;
     }
     return size;
+  }
+
+  /** What it takes as a command of a transaction. */
+  long queuedBytes() {
+    return bytes - OVERHEAD_BYTES + QUEUED_OVERHEAD_BYTES;
   }
 
   /** The items of its reply; only if that is made by items. */

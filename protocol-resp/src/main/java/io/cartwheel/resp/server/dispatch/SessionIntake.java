@@ -25,7 +25,8 @@ public final class SessionIntake {
   private static final Logger LOG = LoggerFactory.getLogger(SessionCommands.class);
 
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
-  private static final Reply TOO_LONG = Reply.err("transaction is too long");
+  private static final Reply TOO_LONG =
+      Reply.err("transaction is too long; its commands may take half of clients.max-memory");
 
   private final Connection connection;
   private final ClientState client;
@@ -141,7 +142,7 @@ public final class SessionIntake {
 
   /** A command of a transaction waits for EXEC. */
   private void queue(PendingCall call) {
-    boolean fits = client.transaction().add(call, call.bytes);
+    boolean fits = client.transaction().add(call, call.queuedBytes());
     answerAtOnce(call, fits ? QUEUED : TOO_LONG);
   }
 
