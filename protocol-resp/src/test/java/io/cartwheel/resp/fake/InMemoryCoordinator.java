@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -73,6 +74,9 @@ public final class InMemoryCoordinator implements Coordinator {
   private Failure failure;
   public volatile WriteRequest<?> lastWrite;
   public volatile TransactionRequest<?> lastTransaction;
+
+  /** If set, the next run that rolls back counts as wounded: after this, its body runs again. */
+  public final AtomicReference<Runnable> beforeRerun = new AtomicReference<>();
 
   /** Its place in the preference list of every key. */
   public volatile int place;
@@ -171,7 +175,7 @@ public final class InMemoryCoordinator implements Coordinator {
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
     lastTransaction = request;
-    request.body().accept(new InMemoryTransaction<>(this, nextId(), request.keys(), done));
+    request.body().accept(new InMemoryTransaction<>(this, nextId(), request, done));
   }
 
   /** Neither the update nor its result is encoded, as at the node that executes a transaction. */

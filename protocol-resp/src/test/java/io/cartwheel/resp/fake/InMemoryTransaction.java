@@ -2,6 +2,7 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 final class InMemoryTransaction<R> implements TransactionRun<R> {
   private final InMemoryCoordinator store;
   private final RequestId id;
+  private final TransactionRequest<R> request;
   private final long nowMillis;
   private final Consumer<Result<R>> done;
   private final Set<Key> locked;
@@ -32,11 +34,15 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   private Failure failure;
 
   InMemoryTransaction(
-      InMemoryCoordinator store, RequestId id, List<Key> declared, Consumer<Result<R>> done) {
+      InMemoryCoordinator store,
+      RequestId id,
+      TransactionRequest<R> request,
+      Consumer<Result<R>> done) {
     this.store = store;
     this.id = id;
     this.nowMillis = store.nowMillis();
-    this.locked = new HashSet<>(declared);
+    this.request = request;
+    this.locked = new HashSet<>(request.keys());
     this.done = done;
   }
 
@@ -100,6 +106,12 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   @Override
   public void rollback(R result) {
     restorers.values().forEach(Runnable::run);
-    done.accept(new Result<>(failure == null ? result : null, failure));
+    Runnable beforeRerun = store.beforeRerun.getAndSet(null);
+    if (beforeRerun == null) {
+      done.accept(new Result<>(failure == null ? result : null, failure));
+    } else {
+      beforeRerun.run();
+      store.transact(request, done);
+    }
   }
 }

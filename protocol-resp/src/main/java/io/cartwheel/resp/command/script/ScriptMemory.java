@@ -49,6 +49,12 @@ final class ScriptMemory {
       }
     }
 
+    /** A run begins. What an aborted one lacked must not repeat a transaction that commits. */
+    void onRun() {
+      needsLargeTurn = false;
+    }
+
+    /** Whether the latest run has halted for lack of that turn. */
     boolean needsLargeTurn() {
       return needsLargeTurn;
     }

@@ -97,6 +97,7 @@ final class ScriptTransaction {
   }
 
   private void onRun(TransactionRun<UpdateResult> run) {
+    memory.onRun();
     if (noLoopTracker != null) {
       noLoopTracker.onOwnWrite(run.id());
     }
