@@ -102,6 +102,10 @@ launch() { # path of the launcher, directory for the class archive, default dire
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
     collector=-XX:+UseParallelGC
+  elif [[ ${1:-} = import || ${1:-} = export ]]; then
+    # They run long, hold whole values, and may start a temporary node.
+    collector=-XX:+UseSerialGC
+    user_sets '-Xms' || java_flags+=(-Xmx1g)
   else
     collector=-XX:+UseSerialGC
     java_flags+=(-XX:TieredStopAtLevel=1)

@@ -13,11 +13,11 @@ final class RealRedis implements AutoCloseable {
   private final int port = TestCluster.freePorts(1).get(0);
   private final Process process;
 
-  private RealRedis(Path directory, String... options) throws IOException {
+  private RealRedis(String program, Path directory, String... options) throws IOException {
     List<String> words =
         new ArrayList<>(
             List.of(
-                "redis-server",
+                program,
                 "--port",
                 Integer.toString(port),
                 "--bind",
@@ -45,14 +45,19 @@ final class RealRedis implements AutoCloseable {
 
   /** With further words for its command line. */
   static RealRedis start(Path directory, String... options) {
+    return start("redis-server", directory, options);
+  }
+
+  /** The same with another program than the system's. */
+  static RealRedis start(String program, Path directory, String... options) {
     try {
-      RealRedis redis = new RealRedis(directory, options);
+      RealRedis redis = new RealRedis(program, directory, options);
       Await.until(
           "redis-server serves",
           20_000,
           () -> {
             try (RawClient client = new RawClient(redis.port)) {
-              return client.ask("PING").equals("+PONG");
+              return client.ask("PING").matches("\\+PONG|-NOAUTH.*");
             }
           });
       return redis;

@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param directory exists once the engine is open
  */
 record DataDisk(Path directory, Reserve reserve) implements DiskSpace {
+  /** Whether a temporary file may grow: it must stop well before the node refuses writes. */
+  boolean hasRoomForFiles() {
+    Reading now = read();
+    return now == null || now.freeBytes() / 2 > now.leastFreeBytes();
+  }
+
   @Override
   public @Nullable Reading read() {
     try {

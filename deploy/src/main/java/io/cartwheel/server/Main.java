@@ -1,8 +1,11 @@
 package io.cartwheel.server;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.cartwheel.server.cli.Cli;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
@@ -13,7 +16,9 @@ public final class Main {
 
   public static void main(String[] args) throws Exception {
     NameCache.keepShort();
-    int code = new Cli(Main.class, Main::startNode, Main::clusterWideSettings).run(args);
+    int code =
+        new Cli(Main.class, Main::startNode, Main::startScratchNode, Main::clusterWideSettings)
+            .run(args);
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {
       System.exit(code);
@@ -25,6 +30,16 @@ public final class Main {
         .filter(Setting::clusterWide)
         .map(Setting::name)
         .collect(Collectors.toSet());
+  }
+
+  /** Its log would mix with the command's output, so only errors are shown. */
+  private static Runnable startScratchNode(Map<String, String> settings) {
+    if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+      root.setLevel(Level.ERROR);
+    }
+    SettingSources sources = new SettingSources();
+    settings.forEach((name, value) -> sources.addOverride(name + "=" + value));
+    return Server.start(new Settings(sources.texts()), "")::close;
   }
 
   private static void startNode(String file, List<String> overrides) {

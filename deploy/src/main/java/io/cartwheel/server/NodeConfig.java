@@ -280,6 +280,12 @@ final class NodeConfig implements ServerConfig {
     return Stream.concat(Stream.of(names), EncodingLimits.NAMES.stream()).toList();
   }
 
+  /** For the node's connections to itself; null if there is none. */
+  @Nullable String password() {
+    byte[] current = password;
+    return current.length == 0 ? null : new String(current, StandardCharsets.UTF_8);
+  }
+
   @Override
   public boolean passwordRequired() {
     return password.length > 0;

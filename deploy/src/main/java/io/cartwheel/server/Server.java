@@ -14,6 +14,8 @@ import io.cartwheel.resp.sentinel.SentinelServer;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.NodeMigrations;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.support.Version;
 import io.cartwheel.storage.StorageException;
@@ -43,11 +45,17 @@ final class Server implements AutoCloseable {
   private final RespServer resp;
   private final @Nullable SentinelServer sentinel;
   private final HttpPort http;
+  private final NodeMigrations migrations;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Server(
-      NettyNode node, RespServer resp, @Nullable SentinelServer sentinel, HttpPort http) {
+      NettyNode node,
+      RespServer resp,
+      @Nullable SentinelServer sentinel,
+      HttpPort http,
+      NodeMigrations migrations) {
     this.node = node;
+    this.migrations = migrations;
     this.resp = resp;
     this.sentinel = sentinel;
     this.http = http;
@@ -123,9 +131,16 @@ final class Server implements AutoCloseable {
               node.loops().io().text(),
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
+      NodeConfig config = config(settings, file, files);
+      NodeMigrations migrations = migrations(settings, config, data);
       ServerProcess process =
           new ServerProcess(
-              data, startMillis, node::checkpoint, node.checkpoints(), () -> System.exit(0));
+              data,
+              startMillis,
+              node::checkpoint,
+              node.checkpoints(),
+              migrations,
+              () -> System.exit(0));
       node.checkpoints().serve(process);
       RespServer resp =
           new RespServer(
@@ -134,7 +149,7 @@ final class Server implements AutoCloseable {
                   node.notices(),
                   node.system(),
                   node.ring(),
-                  config(settings, file, files),
+                  config,
                   facts,
                   process,
                   metrics,
@@ -153,7 +168,7 @@ final class Server implements AutoCloseable {
       SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
       http.onStarted();
       node.whenReady(() -> log.info("serving"));
-      return new Server(node, resp, sentinel, http);
+      return new Server(node, resp, sentinel, http, migrations);
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
@@ -171,6 +186,17 @@ final class Server implements AutoCloseable {
           files.reserved());
     }
     return new NodeConfig(settings, file.isEmpty() ? null : Path.of(file), files.maxClients());
+  }
+
+  /** They are clients of this node, over loopback if it listens on all addresses. */
+  private static NodeMigrations migrations(Settings settings, NodeConfig config, Path data) {
+    String bound = settings.hosts("resp").get(0);
+    String host = bound.equals("0.0.0.0") || bound.equals("::") ? "127.0.0.1" : bound;
+    int port = settings.number("resp.port");
+    return new NodeMigrations(
+        () -> new ServerUrl(host, port, config.password()),
+        data.resolve("migration"),
+        new DataDisk(data, settings.minFreeDisk())::hasRoomForFiles);
   }
 
   private static void listen(Settings settings, RespServer resp) throws IOException {
@@ -196,6 +222,7 @@ final class Server implements AutoCloseable {
     if (closed.compareAndSet(false, true)) {
       log.info("stopping");
       http.onStopping();
+      migrations.cancelAll();
       if (sentinel != null) {
         sentinel.close();
       }

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.node.Checkpoints;
+import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageException;
@@ -30,6 +31,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private final Path directory;
   private final Consumer<Path> copy;
   private final Checkpoints others;
+  private final Migrations migrations;
   private final Runnable exit;
   private Saves saves;
   private boolean copying;
@@ -42,10 +44,16 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
    * @param exit ends the process cleanly; may take long
    */
   ServerProcess(
-      Path data, long startMillis, Consumer<Path> copy, Checkpoints others, Runnable exit) {
+      Path data,
+      long startMillis,
+      Consumer<Path> copy,
+      Checkpoints others,
+      Migrations migrations,
+      Runnable exit) {
     this.directory = data.resolve(DIRECTORY);
     this.copy = copy;
     this.others = others;
+    this.migrations = migrations;
     this.exit = exit;
     this.saves = new Saves(-1, latestMillis(startMillis), -1, false, 0);
   }
@@ -69,6 +77,11 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       log.warn("cannot read {}: {}", directory, e.toString());
       return List.of();
     }
+  }
+
+  @Override
+  public Migrations migrations() {
+    return migrations;
   }
 
   @Override

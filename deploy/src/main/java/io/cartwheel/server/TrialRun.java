@@ -35,7 +35,7 @@ final class TrialRun {
 
   public static void main(String[] args) throws Exception {
     // A node's start begins with its command line.
-    new Cli(TrialRun.class, (file, overrides) -> {}, Set::of)
+    new Cli(TrialRun.class, (file, overrides) -> {}, settings -> () -> {}, Set::of)
         .run("server", "--config", "file", "-Da=b");
     Path directory = Files.createTempDirectory("cartwheel-trial");
     try {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
@@ -72,8 +73,7 @@ class SentinelPortTest {
 
   private static void assertRefused(String error, NodeClient client, String command) {
     String message =
-        assertThrows(NodeClient.ErrorReply.class, () -> client.text(command.split(" ")))
-            .getMessage();
+        assertThrows(ErrorReplyException.class, () -> client.text(command.split(" "))).getMessage();
     assertTrue(message.startsWith(error), message);
   }
 

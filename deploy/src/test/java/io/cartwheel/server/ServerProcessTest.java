@@ -36,7 +36,7 @@ class ServerProcessTest {
 
   /** One that has no others. */
   private ServerProcess process(Consumer<Path> copy) {
-    return new ServerProcess(data, START_MILLIS, copy, null, () -> {});
+    return new ServerProcess(data, START_MILLIS, copy, null, null, () -> {});
   }
 
   private static String save(ServerProcess process) throws Exception {
@@ -116,6 +116,7 @@ class ServerProcessTest {
             data,
             START_MILLIS,
             ServerProcessTest::copy,
+            null,
             null,
             () -> exited.complete(Thread.currentThread()))
         .stop();

@@ -1,5 +1,6 @@
 package io.cartwheel.server.cli;
 
+import io.cartwheel.server.migration.file.ScratchNode;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.support.Version;
 import java.io.PrintStream;
@@ -23,16 +24,22 @@ public final class Cli {
 
   private final Class<?> main;
   private final NodeStarter starter;
+  private final ScratchNode.Starter scratch;
   private final Supplier<Set<String>> clusterWideSettings;
 
   /**
    * @param main the class with which a further process of Cartwheel is started
    * @param clusterWideSettings the names of those that must be the same on all nodes
    */
-  public Cli(Class<?> main, NodeStarter starter, Supplier<Set<String>> clusterWideSettings) {
+  public Cli(
+      Class<?> main,
+      NodeStarter starter,
+      ScratchNode.Starter scratch,
+      Supplier<Set<String>> clusterWideSettings) {
     this.clusterWideSettings = clusterWideSettings;
     this.main = main;
     this.starter = starter;
+    this.scratch = scratch;
   }
 
   /** In the order of the help text. */
@@ -41,6 +48,8 @@ public final class Cli {
         new ServerCommand(starter),
         new LocalCommand(main),
         new RingCommand(),
+        new ImportCommand(scratch),
+        new ExportCommand(),
         new DoctorCommand(clusterWideSettings),
         new CompletionCommand(this::everything),
         new ManPageCommand(this::everything));

@@ -1,5 +1,6 @@
 package io.cartwheel.server.cli;
 
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
@@ -60,7 +61,7 @@ final class NodeOptions {
   UserError failure(IOException cause) {
     return new UserError(
         UserError.OTHER,
-        cause instanceof NodeClient.ErrorReply
+        cause instanceof ErrorReplyException
             ? "the node answers: " + cause.getMessage()
             : "no answer from %s (%s); is a node running there? see --host and --port"
                 .formatted(address(), cause.getMessage()));

@@ -54,6 +54,12 @@ class CliTest {
           ring -a secret nodes    | option '-a'; allowed: --host HOST, --port PORT, --json, --wait, --help
           ring -1 nodes           | option '-1'; allowed: --host HOST, --port PORT, --json, --wait, --help
           ring --host u:secret@h  | option --host has a user or password; allowed: a password in REDISCLI_AUTH
+          import                  | import: no source given; allowed: a file, a directory, redis://host:port, status, stop, verify [URL]
+          import u:secret@h       | import: no such file; a URL begins with redis://
+          import redis://:secret@ | the URL is malformed; allowed: redis://[user:password@]host[:port][/db], or rediss:// for TLS
+          import a.rdb --once     | option --once does not apply to the import of a file
+          import a --on-conflict x | option --on-conflict is 'x'; allowed: keep, replace
+          export a.rdb --follow   | option --follow does not apply to the export to a file
           ring --port u:secret@1  | option --port has a user or password; allowed: a password in REDISCLI_AUTH
           """)
   void wrongUsage_isOneLineWithoutPasswords(String words, String message) throws Exception {
@@ -160,7 +166,11 @@ class CliTest {
     System.setErr(new PrintStream(err, true, UTF_8));
     try {
       Cli cli =
-          new Cli(CliTest.class, (file, overrides) -> started.add(file + " " + overrides), Set::of);
+          new Cli(
+              CliTest.class,
+              (file, overrides) -> started.add(file + " " + overrides),
+              settings -> () -> {},
+              Set::of);
       return new Ended(cli.run(words), out.toString(UTF_8), err.toString(UTF_8));
     } finally {
       System.setOut(stdout);

@@ -24,6 +24,9 @@ public interface NodeProcess {
    */
   boolean saveEverywhere();
 
+  /** Its imports from Redis, and its snapshots in Redis's format. */
+  Migrations migrations();
+
   /** The copies of this node. */
   Saves saves();
 

@@ -115,10 +115,14 @@ public final class RespEncoder {
     sink.line('*', count);
   }
 
-  /** The same for an array, set or map like this one; of a map, keys and values count. */
+  /**
+   * The same for an array, set, map or bulk string like this one; of a map, keys and values count.
+   */
   public static void beginLike(Reply kind, long count, int version, ReplySink sink) {
     if (version == 3 && kind instanceof Reply.Map) {
       sink.line('%', count / 2);
+    } else if (kind instanceof Reply.Bulk) {
+      sink.line('$', count);
     } else {
       sink.line(version == 3 && kind instanceof Reply.Set ? '~' : '*', count);
     }

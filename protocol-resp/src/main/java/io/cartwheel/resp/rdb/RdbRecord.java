@@ -8,7 +8,11 @@ public sealed interface RdbRecord {
    * @param expiryMillis absolute, or {@link Part#NO_EXPIRY}
    */
   record Key(int database, byte[] name, long expiryMillis, ValueKind kind, Parts value)
-      implements RdbRecord {}
+      implements RdbRecord {
+    public Key withValue(Parts other) {
+      return new Key(database, name, expiryMillis, kind, other);
+    }
+  }
 
   /** A fact about the server or the snapshot, such as {@code redis-ver} or {@code repl-offset}. */
   record Auxiliary(String name, byte[] value) implements RdbRecord {}

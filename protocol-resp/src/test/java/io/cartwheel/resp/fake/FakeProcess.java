@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.NodeProcess;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -9,12 +10,18 @@ import java.util.function.LongConsumer;
 /** A process that saves when the test says so, and does not end. */
 public final class FakeProcess implements NodeProcess {
   public volatile boolean stopped;
+  public final FakeMigrations migrations = new FakeMigrations();
   public volatile long lastSaveMillis = Console.START_MILLIS;
 
   /** Null to wait until the test says how a save has ended; else how, empty for well. */
   public volatile String saveAtOnce;
 
   private final Queue<Consumer<String>> saving = new ArrayDeque<>();
+
+  @Override
+  public Migrations migrations() {
+    return migrations;
+  }
 
   @Override
   public void stop() {

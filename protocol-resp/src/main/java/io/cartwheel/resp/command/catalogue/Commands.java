@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.hash.HashCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.list.ListCommands;
+import io.cartwheel.resp.command.migration.SnapshotCommands;
 import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
 import io.cartwheel.resp.command.script.PooledThreads;
@@ -77,6 +78,7 @@ public final class Commands {
     all.addAll(KeyCommands.specs());
     all.addAll(WaitCommands.specs());
     all.addAll(DumpCommands.specs());
+    all.addAll(SnapshotCommands.specs());
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
     all.addAll(RingCommands.specs());

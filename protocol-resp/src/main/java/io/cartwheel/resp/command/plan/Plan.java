@@ -166,13 +166,21 @@ public sealed interface Plan {
   /**
    * A reply that is too large to be kept in memory, and is fetched as the client takes it.
    *
-   * @param empty an array, set or map: what it would be without its items
+   * @param empty an array, set or map: what it would be without its items. Or a bulk string: then
+   *     the items are bytes, each page is a bulk string, and no line end follows, as after SYNC
    * @param count of its items; of a map, keys and values
    * @param page answers an array of one or more items from an index on, the same each time
-   * @param release carried out when no more pages are wanted
+   * @param release a {@link Single} or a {@link Local}, carried out when no more pages are wanted
    */
-  record Pages(Reply empty, long count, LongFunction<Single> page, Single release)
+  record Pages(Reply empty, long count, LongFunction<? extends Plan> page, Plan release)
       implements Plan {}
+
+  /**
+   * Finds out in the background which plan to carry out. Not for transactions or scripts.
+   *
+   * @param begin is given what takes that plan: once, on any thread
+   */
+  record Deferred(Consumer<Consumer<Plan>> begin) implements Plan {}
 
   /** Answers this, and does nothing. */
   static Plan answering(Reply reply) {

@@ -68,6 +68,8 @@ public final class PlanExecutor {
       new CombinedReads(this::runSingle, combine, to).run();
     } else if (plan instanceof Plan.Task task) {
       task.begin().accept(to);
+    } else if (plan instanceof Plan.Deferred deferred) {
+      deferred.begin().accept(next -> run(next, to));
     } else if (plan instanceof Plan.Waiting waiting) {
       waiting.task().begin().accept(to);
     } else if (plan instanceof Plan.Script script) {
@@ -79,7 +81,11 @@ public final class PlanExecutor {
 
   /** No more of these pages are wanted. If that gets lost, what is kept for them goes later. */
   public void release(Plan.Pages pages) {
-    runSingle(pages.release(), reply -> {});
+    if (pages.release() instanceof Plan.Single single) {
+      runSingle(single, reply -> {});
+    } else {
+      Reply unused = ((Plan.Local) pages.release()).reply();
+    }
   }
 
   private void runFirst(Plan.Steps steps, Recipient to) {

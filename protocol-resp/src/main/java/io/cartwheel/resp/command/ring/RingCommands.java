@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
+import io.cartwheel.resp.command.migration.ImportCommand;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.HashSet;
@@ -36,7 +37,7 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
-                    + " | SYNC | REPAIR [node] | COMPACT | HELP")
+                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -114,6 +115,7 @@ public final class RingCommands {
                         .build(
                             "Starts giving this node's unused disk space back.",
                             local(RingCommands::compact)),
+                    ImportCommand.spec(),
                     ring("help", 2)
                         .build(
                             "Lists the subcommands.",
@@ -161,6 +163,11 @@ public final class RingCommands {
                                 "REPAIR [<node>]",
                                 "Compare this node's rows with another's, or all others', now;"
                                     + " SYNC shows how far it is.",
+                                "IMPORT START <url> [AUTH <password>] [MATCH <pattern>] [DB <index>] [REPLACE]"
+                                    + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE <keys>]",
+                                "Copy the keys of a running Redis, and follow its changes; this node does the work.",
+                                "IMPORT STATUS|STOP [DRAIN]|VERIFY",
+                                "Show that import; end it, with DRAIN once it has caught up; or compare all keys with its source.",
                                 "COMPACT",
                                 "Give the disk space of this node's deleted data back, in the background;"
                                     + " storage_compacting in INFO ring is 1 until that is done."))))

@@ -56,6 +56,11 @@ public interface Client {
   /** CLIENT NO-TOUCH: kept and shown. */
   void noTouch(boolean on);
 
+  /** REPLCONF RDB-ONLY: whether its SYNC asks for a snapshot and for no commands after it. */
+  boolean wantsSnapshotOnly();
+
+  void wantsSnapshotOnly(boolean yes);
+
   /** CLIENT NO-EVICT: the connection is not closed when memory is short. */
   void noEvict(boolean on);
 

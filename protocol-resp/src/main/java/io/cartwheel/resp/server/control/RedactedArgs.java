@@ -19,6 +19,8 @@ public final class RedactedArgs {
   public static byte[][] of(String name, byte[][] argv) {
     return switch (name) {
       case "auth" -> withoutFrom(argv, 1, argv.length);
+      // The action too: a user who forgets START puts the URL there.
+      case "ring|import" -> withoutFrom(argv, 2, argv.length);
       case "hello" -> ofHello(argv);
       case "config|set" -> ofConfigSet(argv);
       default -> argv;

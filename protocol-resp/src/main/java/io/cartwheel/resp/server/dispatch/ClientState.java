@@ -44,6 +44,7 @@ public final class ClientState implements Client, Receiver {
   private volatile String libraryVersion = "";
   private String lastCommand = "NULL";
   private volatile boolean noTouch;
+  private boolean wantsSnapshotOnly;
   private volatile boolean noEvict;
   private volatile boolean blocked;
   private volatile boolean monitoring;
@@ -204,6 +205,16 @@ public final class ClientState implements Client, Receiver {
   @Override
   public void noTouch(boolean on) {
     noTouch = on;
+  }
+
+  @Override
+  public boolean wantsSnapshotOnly() {
+    return wantsSnapshotOnly;
+  }
+
+  @Override
+  public void wantsSnapshotOnly(boolean yes) {
+    wantsSnapshotOnly = yes;
   }
 
   @Override

@@ -61,6 +61,10 @@ public final class ReplyItems {
       page.items().forEach(item -> output.write(item, version));
       begun += page.items().size();
       awaitsPage = false;
+    } else if (reply instanceof Reply.Bulk page) {
+      output.write(new Reply.Encoded(page.bytes(), page.bytes()), version);
+      begun += page.bytes().length;
+      awaitsPage = false;
     }
   }
 }

@@ -1,0 +1,47 @@
+package io.cartwheel.conformance;
+
+import static io.cartwheel.conformance.MigrationKit.ask;
+
+import io.cartwheel.conformance.MigrationKit.Run;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes for each class of import and export tests, which are empty when a test begins. */
+abstract class MigrationFixture {
+  static TestCluster cluster;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void startCluster() {
+    cluster = SharedCluster.start();
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void emptyCluster() throws IOException {
+    here("FLUSHALL");
+  }
+
+  Run cartwheel(String command, String... variables) throws IOException {
+    return MigrationKit.cartwheel(cluster.node(0), directory, command, variables);
+  }
+
+  static String here(String... lines) throws IOException {
+    return ask(cluster.node(0).port(), lines);
+  }
+
+  /** The value {@code newer} is written last. */
+  static void makeSiblings(String key) throws IOException {
+    String token = here("SET " + key + " first", "GET " + key + " CONTEXT").split(" ", -1)[2];
+    here("SET " + key + " older CONTEXT " + token, "SET " + key + " newer CONTEXT " + token);
+  }
+}

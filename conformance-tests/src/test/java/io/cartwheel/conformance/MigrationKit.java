@@ -1,0 +1,157 @@
+package io.cartwheel.conformance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** What the tests of import and export share: real servers, their data, and the command line. */
+final class MigrationKit {
+  /** The system's Redis. The others are in the directory that {@code deploy/bin/test} fills. */
+  static final String DEBIAN = "redis-7.0";
+
+  static final long WAIT_MILLIS = 90_000;
+
+  static final String EXPIRY = "4000000000123";
+
+  /** More elements than are dumped, and than fit into one batch. */
+  static final int MANY = 2_500;
+
+  /** One command of {@code deploy/bin/cartwheel}. */
+  record Run(Process process, Path outFile, Path errFile) {
+    int exitCode() throws InterruptedException {
+      if (!process.waitFor(180, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+      return process.waitFor();
+    }
+
+    Run expect(int code) throws IOException, InterruptedException {
+      assertEquals(code, exitCode(), out() + err());
+      return this;
+    }
+
+    String out() throws IOException {
+      return Files.readString(outFile);
+    }
+
+    String err() throws IOException {
+      return Files.readString(errFile);
+    }
+  }
+
+  private MigrationKit() {}
+
+  /** Starts a server of a version, or skips the test. */
+  static RealRedis redis(String version, Path directory, String... options) throws IOException {
+    Path program =
+        LocalCluster.CHECKOUT.resolve(".cartwheel/servers/" + version + "/bin/redis-server");
+    boolean isDebian = version.equals(DEBIAN);
+    assumeTrue(
+        isDebian ? RealRedis.isInstalled() : Files.exists(program), version + " is not installed");
+    List<String> words = new ArrayList<>(List.of(options));
+    words.addAll(
+        version.startsWith("redis-6") ? List.of() : List.of("--enable-debug-command", "yes"));
+    return RealRedis.start(
+        isDebian ? "redis-server" : program.toString(),
+        Files.createDirectories(directory),
+        words.toArray(String[]::new));
+  }
+
+  static String url(RealRedis redis) {
+    return "redis://127.0.0.1:" + redis.port();
+  }
+
+  /** Starts a command, whose words are separated by spaces, against a node. */
+  static Run cartwheel(TestNode node, Path directory, String command, String... variables)
+      throws IOException {
+    List<String> words = new ArrayList<>();
+    words.add(LocalCluster.CHECKOUT.resolve("deploy/bin/cartwheel").toString());
+    words.addAll(List.of((command + " --port " + node.port()).split(" ")));
+    Path out = Files.createTempFile(directory, "out", "");
+    Path err = Files.createTempFile(directory, "err", "");
+    ProcessBuilder builder = new ProcessBuilder(words).directory(directory.toFile());
+    builder.environment().put("CARTWHEEL_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    for (int i = 0; i < variables.length; i += 2) {
+      builder.environment().put(variables[i], variables[i + 1]);
+    }
+    return new Run(
+        builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start(), out, err);
+  }
+
+  /**
+   * Runs commands on a new connection, and returns the last reply as {@link RawClient#ask} does.
+   */
+  static String ask(int port, String... lines) throws IOException {
+    try (RawClient client = new RawClient(port, 60_000)) {
+      String reply = "";
+      for (String line : lines) {
+        reply = client.ask(line.split(" "));
+        assertFalse(reply.startsWith("-"), line + ": " + reply);
+      }
+      return reply;
+    }
+  }
+
+  static void eval(RealRedis redis, String script) throws IOException {
+    try (RawClient client = new RawClient(redis.port())) {
+      assertEquals("$-1", client.ask("EVAL", script, "0"));
+    }
+  }
+
+  /**
+   * Keys of all types in three databases, and one of each type that is read and written in pages.
+   */
+  static void fill(RealRedis redis, boolean fieldsExpire) throws IOException {
+    eval(
+        redis,
+        """
+        local call, expiry = redis.call, '%s'
+        local function stream(key, length)
+          for i = 1, length do call('XADD', key, i .. '-1', 'n', i, 'f' .. i %% 3, 'v') end
+          call('XDEL', key, length .. '-1')
+          call('XGROUP', 'CREATE', key, 'workers', '0')
+          call('XGROUP', 'CREATE', key, 'idle', '$')
+          call('XREADGROUP', 'GROUP', 'workers', 'ann', 'COUNT', 20, 'STREAMS', key, '>')
+          call('XREADGROUP', 'GROUP', 'workers', 'bob', 'COUNT', 2, 'STREAMS', key, '>')
+        end
+        local function collections(name, length)
+          for i = 1, length do
+            call('RPUSH', 'list:' .. name, i %% 7)
+            call('SADD', 'set:' .. name, i)
+            call('ZADD', 'zset:' .. name, i / 3, 'm' .. i)
+            call('HSET', 'hash:' .. name, 'f' .. i, i)
+          end
+          call('ZADD', 'zset:' .. name, '-inf', 'least')
+          call('PEXPIREAT', 'list:' .. name, expiry)
+          if %s then call('HPEXPIREAT', 'hash:' .. name, expiry, 'FIELDS', 1, 'f' .. length) end
+        end
+        collections('large', %d)
+        stream('stream:large', 1500)
+        -- With these they are too long for one RESTORE.
+        local long = string.rep('x', 1100000)
+        call('XADD', 'stream:large', '2000-1', 'long', long)
+        call('LPUSH', 'list:large', long)
+        call('SADD', 'set:large', long)
+        call('ZADD', 'zset:large', 0, long)
+        call('HSET', 'hash:large', 'long', long)
+        for _, db in ipairs({0, 3, 15}) do
+          call('SELECT', db)
+          for i = 1, 200 do call('SET', 'string:' .. i, string.rep(db, i)) end
+          call('SET', '', 'empty name')
+          call('SET', 'binary:\\255\\0', '\\254\\r\\n', 'PXAT', expiry)
+          call('PFADD', 'counted', 'a', 'b', db)
+          collections(db, 5)
+          stream('stream:' .. db, 30)
+          call('XGROUP', 'CREATE', 'stream:empty', 'g', '0', 'MKSTREAM')
+        end
+        """
+            .formatted(EXPIRY, fieldsExpire, MANY));
+  }
+}

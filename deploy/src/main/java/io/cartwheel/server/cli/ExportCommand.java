@@ -1,0 +1,150 @@
+package io.cartwheel.server.cli;
+
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.RdbFileSink;
+import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.migration.sink.ServerSink;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code cartwheel export}: copies the cluster's keys to an RDB file or a running Redis. */
+@Command(
+    name = "export",
+    customSynopsis = "cartwheel export [OPTION...] FILE|URL",
+    description = {
+      "Copy the cluster's keys to an RDB file or a running Redis.",
+      "Keys that cannot be copied are printed as JSON lines, and make the exit code 1.",
+      MigrationOptions.PASSWORD_HELP
+    })
+final class ExportCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "TARGET",
+      arity = "0..1",
+      description =
+          "The RDB file to write, or redis://[user:password@]host:port (rediss:// for TLS).")
+  private String target = "";
+
+  @Mixin private NodeOptions node = new NodeOptions();
+  @Mixin private MigrationOptions options = new MigrationOptions();
+
+  @Option(
+      names = "--follow",
+      description =
+          "Keep the Redis up to date until Ctrl-C or SIGTERM; then copy the last changes.")
+  private boolean follows;
+
+  @Option(
+      names = "--newest",
+      description =
+          "Export the newest value of a key with siblings, instead of leaving the key out.")
+  private boolean takesNewest;
+
+  @Option(names = "--force", description = "Overwrite a file that exists.")
+  private boolean overwrites;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final MigrationOutput output = new MigrationOutput();
+  private final Report report = output.newReport();
+
+  @Override
+  public Integer call() {
+    if (target.isEmpty() || target.equals("-")) {
+      throw UserError.usage("export: no target given; allowed: a file, redis://host:port");
+    }
+    try {
+      return ServerUrl.isUrl(target) ? toRedis() : toFile(Path.of(target));
+    } catch (IOException e) {
+      throw new UserError(UserError.OTHER, FailureText.of(e));
+    }
+  }
+
+  private int toFile(Path path) throws IOException {
+    MigrationOptions.allowOnly(
+        spec, "the export to a file", "--match", "--db", "--rate", "--newest", "--force");
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      throw new IOException(path + " is not a regular file");
+    } else if (Files.exists(path) && !overwrites) {
+      throw new IOException(path + " exists; --force overwrites it");
+    }
+    Path directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
+    if (!Files.isDirectory(directory)) {
+      throw new NoSuchFileException(directory.toString());
+    }
+    LiveCopy copy = new LiveCopy(what(options.selection(Selection.ALL), null), report, () -> true);
+    return new Foreground(output, report)
+        .run(
+            () -> {
+              copy.run(() -> new RdbFileSink(path, report));
+              return summarize();
+            });
+  }
+
+  private int toRedis() throws IOException {
+    MigrationOptions.allowOnly(
+        spec,
+        "the export to a URL",
+        "--match",
+        "--db",
+        "--rate",
+        "--newest",
+        "--on-conflict",
+        "--delete-extra",
+        "--follow",
+        "--password-file",
+        "--askpass");
+    ServerUrl redis = options.redis(target);
+    if (redis.database() != null && redis.database() != 0) {
+      throw UserError.usage(
+          "export: keys keep their database, so the URL cannot name one; allowed: --db");
+    }
+    LiveCopy.Options what =
+        what(options.selection(Selection.ALL), options.deletesExtra() ? redis : null);
+    LiveCopy.requireDistinct(what.source(), redis);
+    Foreground foreground = new Foreground(output, report);
+    LiveCopy copy = new LiveCopy(what, report, foreground::isSignalled);
+    foreground.finishOnSignalWhile(copy::isFollowing);
+    return foreground.run(
+        () -> {
+          copy.run(() -> ServerSink.open(redis, report));
+          return summarize();
+        });
+  }
+
+  private LiveCopy.Options what(Selection selection, @Nullable ServerUrl deletesExtra) {
+    return new LiveCopy.Options(
+        MigrationOptions.urlOf(node, node.address()),
+        new Shard.Options(
+            selection, RedisConnection.MAX_STRING_BYTES, takesNewest, options.keysPerSecond(0)),
+        options.onConflict(),
+        follows,
+        deletesExtra);
+  }
+
+  private int summarize() {
+    Status status = report.describe(new Status());
+    int code = output.summarize(status, false);
+    if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("siblings"))) {
+      output.note("Merge the siblings, or export with --newest.");
+    }
+    return code;
+  }
+}

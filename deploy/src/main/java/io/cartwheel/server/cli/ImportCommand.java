@@ -1,0 +1,290 @@
+package io.cartwheel.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.file.FileImport;
+import io.cartwheel.server.migration.file.ScratchNode;
+import io.cartwheel.server.migration.live.Verification;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.DryRunSink;
+import io.cartwheel.server.migration.sink.KeySink;
+import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.migration.sink.ServerSink;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code cartwheel import}: from a file in this process, or from a running Redis in a node. */
+@Command(
+    name = "import",
+    customSynopsis = {
+      "cartwheel import [OPTION...] FILE|DIRECTORY|URL",
+      "       cartwheel import [OPTION...] status | stop [--wait] | verify [URL]"
+    },
+    description = {
+      "Copy the keys of a Redis into the cluster.",
+      "Keys that cannot be copied are printed as JSON lines, and make the exit code 1.",
+      MigrationOptions.PASSWORD_HELP
+    })
+final class ImportCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "SOURCE",
+      description =
+          "An RDB file, an append-only file or directory, or redis://[user:password@]host:port"
+              + " (rediss:// for TLS). Or status or stop, for a running import; or verify, which"
+              + " compares all keys with that import's source, or with a URL after it.")
+  private List<String> words = new ArrayList<>();
+
+  @Mixin private NodeOptions node = new NodeOptions();
+  @Mixin private MigrationOptions options = new MigrationOptions();
+
+  @Option(
+      names = "--dry-run",
+      description = "Write nothing; show types, sizes, and what will not fit.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--mode",
+      paramLabel = "scan",
+      description = "How to read a running Redis. The only mode is scan.")
+  private String mode = "scan";
+
+  @Option(
+      names = "--once",
+      description = "End after the scan, and do not follow the source's changes.")
+  private boolean isOnce;
+
+  @Option(names = "--wait", description = "With stop: first copy all that the source has now.")
+  private boolean waits;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description =
+          "Where to replay an append-only file. Default: the system's temporary directory.")
+  private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final ScratchNode.Starter scratch;
+  private final MigrationOutput output = new MigrationOutput();
+
+  ImportCommand(ScratchNode.Starter scratch) {
+    this.scratch = scratch;
+  }
+
+  @Override
+  public Integer call() {
+    String first = words.isEmpty() ? "" : words.get(0);
+    if (first.isEmpty() || words.size() > (first.equals("verify") ? 2 : 1)) {
+      throw UserError.usage(
+          "import: %s; allowed: a file, a directory, redis://host:port, status, stop, verify [URL]"
+              .formatted(first.isEmpty() ? "no source given" : "too many words"));
+    }
+    try {
+      return switch (first) {
+        case "status" -> status();
+        case "stop" -> stop();
+        case "verify" -> verify();
+        default -> ServerUrl.isUrl(first) ? start(first) : importFile(Path.of(first));
+      };
+    } catch (ErrorReplyException e) {
+      throw node.failure(e);
+    } catch (IOException e) {
+      throw new UserError(UserError.OTHER, FailureText.of(e));
+    }
+  }
+
+  private int importFile(Path path) throws IOException {
+    MigrationOptions.allowOnly(
+        spec,
+        "the import of a file",
+        "--match",
+        "--db",
+        "--on-conflict",
+        "--dry-run",
+        "--temp-dir");
+    if (!Files.exists(path)) {
+      // Not shown: a URL without its scheme may hold a password.
+      throw path.toString().contains("@")
+          ? UserError.usage("import: no such file; a URL begins with redis://")
+          : new UserError(UserError.OTHER, path + ": no such file or directory");
+    }
+    ServerUrl target = MigrationOptions.urlOf(node, node.address());
+    TargetLimits limits = limitsOf(target);
+    Report report = output.newReport();
+    FileImport.Options what =
+        new FileImport.Options(
+            path,
+            options.selection(Selection.ALL),
+            options.onConflict(),
+            limits,
+            temporaryDirectory);
+    KeySink.Opener sink =
+        () ->
+            isDryRun ? new DryRunSink(limits.databases(), report) : ServerSink.open(target, report);
+    return new Foreground(output, report)
+        .run(
+            () -> {
+              new FileImport(what, scratch, report).run(sink);
+              return output.summarize(report.describe(new Status()), isDryRun);
+            });
+  }
+
+  /** A dry run needs no cluster. */
+  private TargetLimits limitsOf(ServerUrl target) throws IOException {
+    try {
+      return TargetLimits.of(target);
+    } catch (LinkException e) {
+      if (!isDryRun) {
+        throw new IOException(
+            e.getMessage() + "; is a node running there? see --host and --port", e);
+      }
+      output.warn(e.getMessage() + "; assuming a cluster with default settings");
+      return TargetLimits.DEFAULTS;
+    }
+  }
+
+  private int start(String url) throws IOException {
+    MigrationOptions.allowOnly(
+        spec,
+        "the import from a URL",
+        "--match",
+        "--db",
+        "--on-conflict",
+        "--delete-extra",
+        "--rate",
+        "--password-file",
+        "--askpass",
+        "--dry-run",
+        "--mode",
+        "--once");
+    if (!mode.equals("scan")) {
+      throw UserError.usage("option --mode is '" + mode + "'; allowed: scan");
+    }
+    ServerUrl source = options.redis(url);
+    ImportWatch earlier = ImportWatch.find(node, output);
+    if (ImportWatch.isRunning(earlier.status())) {
+      throw new UserError(
+          UserError.OTHER,
+          "an import is running on " + earlier.address() + "; see cartwheel import status");
+    }
+    ImportWatch watch = new ImportWatch(node, node.address(), output);
+    watch.send(startWords(source));
+    output.note("The import runs on " + node.address() + ". Ctrl-C leaves it running.");
+    return watch.summarize(watch.await());
+  }
+
+  private List<String> startWords(ServerUrl source) {
+    Selection selection = options.selection(Selection.of(source));
+    List<String> start = new ArrayList<>(List.of("START", source.toString()));
+    Collections.addAll(start, "MATCH", new String(selection.match(), UTF_8));
+    Collections.addAll(start, "RATE", Long.toString(options.keysPerSecond(0)));
+    selection.databases().forEach(database -> Collections.addAll(start, "DB", database.toString()));
+    start.addAll(source.password() == null ? List.of() : List.of("AUTH", source.password()));
+    start.addAll(options.onConflict() == OnConflict.REPLACE ? List.of("REPLACE") : List.of());
+    start.addAll(options.deletesExtra() ? List.of("DELETEEXTRA") : List.of());
+    start.addAll(isOnce ? List.of("ONCE") : List.of());
+    start.addAll(isDryRun ? List.of("DRYRUN") : List.of());
+    return start;
+  }
+
+  private int status() throws IOException {
+    MigrationOptions.allowOnly(spec, "import status");
+    ImportWatch watch = ImportWatch.find(node, output);
+    Status status = watch.status();
+    Status.Line summary = status.summary();
+    if (summary.text("state").equals("none")) {
+      output.print("no node has run an import since it started");
+      return 0;
+    }
+    output.print(
+        "import from %s on %s: %s"
+            .formatted(summary.text("source"), watch.address(), summary.text("state")));
+    if (ImportWatch.isRunning(status)) {
+      output.print(MigrationOutput.progress(summary));
+    }
+    watch.showNews(status);
+    return watch.summarize(status);
+  }
+
+  /** With --wait, an import that has ended already counts by how it ended. */
+  private int stop() throws IOException {
+    MigrationOptions.allowOnly(spec, "import stop", "--wait");
+    ImportWatch watch = ImportWatch.find(node, output);
+    Status before = watch.status();
+    if (ImportWatch.isRunning(before)) {
+      watch.send(waits ? List.of("STOP", "DRAIN") : List.of("STOP"));
+    } else if (!waits || before.summary().text("state").equals("none")) {
+      throw new UserError(UserError.OTHER, "no import is running");
+    }
+    Status after = watch.await();
+    if (!waits) {
+      output.print("the import is stopped; recent changes of the source may be missing");
+      return 0;
+    }
+    int code = watch.summarize(after);
+    if (!after.summary().text("stage").equals("following")) {
+      throw new UserError(
+          UserError.OTHER,
+          "the import did not follow its source, so writes since the scan began may be missing;"
+              + " run cartwheel import verify");
+    }
+    return code;
+  }
+
+  private int verify() throws IOException {
+    MigrationOptions.allowOnly(
+        spec, "import verify", "--match", "--db", "--rate", "--password-file", "--askpass");
+    Status.Line latest =
+        words.size() == 2 ? null : ImportWatch.find(node, output).status().summary();
+    if (latest != null && !latest.has("source")) {
+      throw UserError.usage(
+          "import verify: no node has run an import; allowed: verify redis://host:port");
+    }
+    ServerUrl source = options.redis(latest == null ? words.get(1) : latest.text("source"));
+    Selection selection =
+        options.selection(latest == null ? Selection.of(source) : Selection.of(latest));
+    Report report = output.newReport();
+    Verification verification =
+        new Verification(
+            new Verification.Options(
+                source,
+                MigrationOptions.urlOf(node, node.address()),
+                selection,
+                options.keysPerSecond(Verification.USUAL_KEYS_PER_SECOND)),
+            report);
+    return new Foreground(output, report)
+        .run(
+            () -> {
+              verification.run(output::print);
+              output.note(
+                  MigrationOutput.format(
+                      "keys compared: %,d; different: %,d; changing, so not verified: %,d",
+                      verification.compared(),
+                      verification.differences(),
+                      verification.changing()));
+              return verification.differences() + verification.changing() == 0
+                  ? 0
+                  : UserError.OTHER;
+            });
+  }
+}

@@ -1,0 +1,159 @@
+package io.cartwheel.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.support.Address;
+import io.cartwheel.server.support.UserError;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options that import and export share. */
+final class MigrationOptions {
+  static final String PASSWORD_VARIABLE = "CARTWHEEL_REDIS_PASSWORD";
+  static final String PASSWORD_HELP =
+      "Cartwheel's password is read from REDISCLI_AUTH. That of the Redis comes from the URL,"
+          + " --password-file, --askpass or "
+          + PASSWORD_VARIABLE
+          + ".";
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Only keys that match, as in SCAN.")
+  private @Nullable String match;
+
+  @Option(
+      names = "--db",
+      paramLabel = "N",
+      split = ",",
+      converter = Natural.class,
+      description = "Only this database; can be repeated. Default: all, or the one in the URL.")
+  private List<Integer> databases = new ArrayList<>();
+
+  @Option(
+      names = "--on-conflict",
+      paramLabel = "keep|replace",
+      converter = Conflict.class,
+      description = "What to do with a key that the target has already. Default: keep.")
+  private OnConflict onConflict = OnConflict.KEEP;
+
+  @Option(
+      names = "--delete-extra",
+      description = "Delete the target's selected keys that the source does not have.")
+  private boolean deletesExtra;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "KEYS",
+      converter = Natural.class,
+      description =
+          "Scan at most so many keys per second; 0 for no limit. Default: 0, but 10000 to verify.")
+  private @Nullable Integer keysPerSecond;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "File with the password of the Redis.")
+  private @Nullable Path passwordFile;
+
+  @Option(names = "--askpass", description = "Prompt for the password of the Redis.")
+  private boolean asksPassword;
+
+  static final class Natural extends WholeNumber {
+    Natural() {
+      super(0, 999_999_999);
+    }
+  }
+
+  static final class Conflict implements ITypeConverter<OnConflict> {
+    @Override
+    public OnConflict convert(String text) {
+      return switch (text) {
+        case "keep" -> OnConflict.KEEP;
+        case "replace" -> OnConflict.REPLACE;
+        default -> throw new TypeConversionException("allowed: keep, replace");
+      };
+    }
+  }
+
+  static ServerUrl urlOf(NodeOptions node, Address address) {
+    return new ServerUrl(address.host(), address.port(), node.password());
+  }
+
+  /** What the options select; what they leave open is as in {@code defaults}. */
+  Selection selection(Selection defaults) {
+    if (match != null) {
+      UserError.requireDecoded("option --match", match);
+    }
+    return new Selection(
+        match == null ? defaults.match() : match.getBytes(UTF_8),
+        databases.isEmpty() ? defaults.databases() : databases);
+  }
+
+  OnConflict onConflict() {
+    return onConflict;
+  }
+
+  boolean deletesExtra() {
+    return deletesExtra;
+  }
+
+  long keysPerSecond(long otherwise) {
+    return keysPerSecond == null ? otherwise : keysPerSecond;
+  }
+
+  /** The Redis that a URL names, with its password from wherever the user has put it. */
+  ServerUrl redis(String text) throws IOException {
+    ServerUrl url;
+    try {
+      url = ServerUrl.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+    if (passwordFile != null) {
+      return url.withPassword(Files.readString(passwordFile).replaceFirst("\\R\\z", ""));
+    } else if (asksPassword) {
+      return url.withPassword(prompt(url));
+    }
+    String variable = System.getenv(PASSWORD_VARIABLE);
+    return url.password() == null && variable != null && !variable.isEmpty()
+        ? url.withPassword(variable)
+        : url;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // It is null without a terminal on Java 17, and on 25.
+  private static String prompt(ServerUrl url) {
+    Console console = System.console();
+    char[] typed = console == null ? null : console.readPassword("Password of %s: ", url);
+    if (typed == null) {
+      throw UserError.usage("option --askpass needs a terminal; allowed: --password-file");
+    }
+    return new String(typed);
+  }
+
+  /** Refuses an option that was given but would have no effect. */
+  static void allowOnly(CommandSpec command, String usage, String... allowed) {
+    Set<String> names = new HashSet<>(List.of("--host", "--port"));
+    names.addAll(List.of(allowed));
+    for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
+      if (!names.contains(option.longestName())) {
+        throw UserError.usage("option " + option.longestName() + " does not apply to " + usage);
+      }
+    }
+  }
+}

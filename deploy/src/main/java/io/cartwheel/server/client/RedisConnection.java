@@ -1,0 +1,241 @@
+package io.cartwheel.server.client;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.TooLargeException;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * One connection, for one thread. Commands are buffered until a reply is asked for. A broken
+ * connection throws {@link LinkException}.
+ */
+public final class RedisConnection implements Closeable {
+  /** The longest string that Redis accepts by default. */
+  public static final int MAX_STRING_BYTES = 512 << 20;
+
+  private static final int CONNECT_MILLIS = 10_000;
+
+  /** A Redis can be busy for many seconds with the deletion of a large key. */
+  private static final int REPLY_MILLIS = 60_000;
+
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final byte[] LINE_END = {'\r', '\n'};
+
+  @FunctionalInterface
+  private interface Reading<T> {
+    T read() throws IOException;
+  }
+
+  @FunctionalInterface
+  private interface Step {
+    void run(RedisConnection connection) throws IOException;
+  }
+
+  private final ServerUrl url;
+  private final Socket socket;
+  private final RespInput in;
+  private final OutputStream out;
+  private final Map<Integer, ErrorReplyException> refusedDatabases = new HashMap<>();
+  private int database;
+
+  private RedisConnection(ServerUrl url, Socket socket) throws IOException {
+    this.url = url;
+    this.socket = socket;
+    this.in = new RespInput(socket.getInputStream());
+    this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+  }
+
+  /**
+   * Connects, logs in, and checks that the server takes commands from this client.
+   *
+   * @throws ErrorReplyException if it does not; the message names the server
+   */
+  public static RedisConnection open(ServerUrl url) throws IOException {
+    try {
+      return connect(url, REPLY_MILLIS).closedUnless(connection -> connection.call("PING"));
+    } catch (ErrorReplyException e) {
+      throw new ErrorReplyException(e.text() + " (from " + url + ")");
+    }
+  }
+
+  /** Connects, and logs in if the URL has a password. */
+  static RedisConnection connect(ServerUrl url, int replyMillis) throws IOException {
+    return dial(url, replyMillis).closedUnless(RedisConnection::logIn);
+  }
+
+  private RedisConnection closedUnless(Step succeeds) throws IOException {
+    try {
+      succeeds.run(this);
+      return this;
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private static RedisConnection dial(ServerUrl url, int replyMillis) throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(new InetSocketAddress(url.host(), url.port()), CONNECT_MILLIS);
+      socket.setTcpNoDelay(true);
+      socket.setSoTimeout(CONNECT_MILLIS);
+      Socket ready = url.usesTls() ? withTls(socket, url) : socket;
+      ready.setSoTimeout(replyMillis);
+      return new RedisConnection(url, ready);
+    } catch (IOException e) {
+      socket.close();
+      throw new LinkException(url, e);
+    }
+  }
+
+  /** Trusts what the JVM trusts, and checks the host's name. */
+  private static Socket withTls(Socket plain, ServerUrl url) throws IOException {
+    SSLSocketFactory factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    SSLSocket socket = (SSLSocket) factory.createSocket(plain, url.host(), url.port(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  private void logIn() throws IOException {
+    String user = url.user();
+    String password = url.password();
+    if (password != null) {
+      Reply reply = user == null ? ask("AUTH", password) : ask("AUTH", user, password);
+      // An error for an unknown command quotes the password, or the start of a long one.
+      if (reply instanceof Reply.Error error) {
+        throw new ErrorReplyException(new ErrorReplyException(error.text()).withoutArguments());
+      }
+    }
+  }
+
+  public ServerUrl url() {
+    return url;
+  }
+
+  public int database() {
+    return database;
+  }
+
+  /**
+   * Changes the database, unless it is the current one. No replies may be outstanding then.
+   *
+   * @throws ErrorReplyException if the server has no such database
+   */
+  public void select(int number) throws IOException {
+    if (number != database && !refusedDatabases.containsKey(number)) {
+      try {
+        call("SELECT", number);
+        database = number;
+      } catch (ErrorReplyException e) {
+        if (!e.concernsOneKey()) {
+          throw e;
+        }
+        refusedDatabases.put(number, e);
+      }
+    }
+    ErrorReplyException refusal = refusedDatabases.get(number);
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+
+  /** A word is a byte array, or anything whose {@code toString} gives its text. */
+  public void send(Object... words) throws IOException {
+    send(Arrays.asList(words));
+  }
+
+  public void send(List<?> words) throws IOException {
+    try {
+      writeHead('*', words.size());
+      for (Object word : words) {
+        byte[] bytes = word instanceof byte[] raw ? raw : word.toString().getBytes(UTF_8);
+        writeHead('$', bytes.length);
+        out.write(bytes);
+        out.write(LINE_END);
+      }
+    } catch (IOException e) {
+      throw new LinkException(url, e);
+    }
+  }
+
+  private void writeHead(char type, int length) throws IOException {
+    out.write(type);
+    out.write(Integer.toString(length).getBytes(US_ASCII));
+    out.write(LINE_END);
+  }
+
+  /** Sends what is buffered. Another thread may be waiting in {@link #receivePush} meanwhile. */
+  public void flush() throws IOException {
+    try {
+      out.flush();
+    } catch (IOException e) {
+      throw new LinkException(url, e);
+    }
+  }
+
+  /** The next reply, which may be an error. */
+  public Reply receive() throws IOException {
+    return receive(MAX_STRING_BYTES);
+  }
+
+  /** As {@link RespInput#read}. */
+  public Reply receive(int maxBytes) throws IOException {
+    flush();
+    return guarded(() -> in.read(maxBytes));
+  }
+
+  /** The next message of a subscribed connection. */
+  public Reply receivePush() throws IOException {
+    return guarded(() -> in.read(MAX_STRING_BYTES));
+  }
+
+  /** As {@link RespInput#arrayLength}. */
+  public long receiveArrayLength() throws IOException {
+    flush();
+    return guarded(in::arrayLength);
+  }
+
+  private <T> T guarded(Reading<T> reading) throws IOException {
+    try {
+      return reading.read();
+    } catch (TooLargeException | ErrorReplyException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new LinkException(url, e);
+    }
+  }
+
+  /** Sends a command and returns its reply, which may be an error. */
+  public Reply ask(Object... words) throws IOException {
+    send(words);
+    return receive();
+  }
+
+  /** The same, but throws {@link ErrorReplyException} for an error. */
+  public Reply call(Object... words) throws IOException {
+    return Replies.checked(ask(words));
+  }
+
+  /** May be called by any thread, and ends a read that is waiting. */
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

@@ -1,0 +1,155 @@
+package io.cartwheel.server.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.TooLargeException;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Reads RESP2 from a socket or an append-only file. Throws {@link EOFException} if the stream ends
+ * within a value, and {@link ProtocolException} for anything that is not RESP2.
+ */
+public final class RespInput {
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MAX_LINE_BYTES = 64 << 10;
+  private static final int MAX_DEPTH = 16;
+  private static final int ITEM_OVERHEAD_BYTES = 48;
+
+  private final InputStream source;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private int position;
+  private int limit;
+  private long bufferOffset;
+
+  /** Of the current value so far, whether kept or not. */
+  private long valueBytes;
+
+  public RespInput(InputStream source) {
+    this.source = source;
+  }
+
+  /** How many bytes have been consumed. */
+  public long offset() {
+    return bufferOffset + position;
+  }
+
+  /** The next byte, which stays unread; -1 at the end. */
+  public int peek() throws IOException {
+    if (position == limit) {
+      int count = Math.max(0, source.read(buffer));
+      bufferOffset += limit;
+      position = 0;
+      limit = count;
+    }
+    return position < limit ? buffer[position] & 0xff : -1;
+  }
+
+  private int next() throws IOException {
+    int next = peek();
+    if (next < 0) {
+      throw new EOFException("the connection was closed");
+    }
+    position++;
+    return next;
+  }
+
+  /** The rest of a line, without its end. */
+  public String line() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int next = next(); next != '\r'; next = next()) {
+      require(line.size() < MAX_LINE_BYTES);
+      line.write(next);
+    }
+    require(next() == '\n');
+    return line.toString(UTF_8);
+  }
+
+  /** Reads the head of an array, whose items the caller then reads; returns their number. */
+  public long arrayLength() throws IOException {
+    int type = next();
+    if (type == '-') {
+      throw new ErrorReplyException(line());
+    }
+    require(type == '*');
+    return number();
+  }
+
+  /**
+   * @param maxBytes for all strings of the value together, and a little for each item of an array
+   * @throws TooLargeException if the value exceeds that; all of it has been consumed then
+   */
+  public Reply read(int maxBytes) throws IOException {
+    valueBytes = 0;
+    Reply reply = read(maxBytes, 0);
+    if (valueBytes > maxBytes) {
+      throw new TooLargeException(valueBytes, maxBytes);
+    }
+    return reply;
+  }
+
+  private Reply read(int maxBytes, int depth) throws IOException {
+    int type = next();
+    require("+-:$*".indexOf(type) >= 0 && depth < MAX_DEPTH);
+    if (type == '+' || type == '-') {
+      String text = line();
+      valueBytes += depth == 0 ? 0 : text.length();
+      return type == '+' ? new Reply.Simple(text) : new Reply.Error(text);
+    }
+    long number = number();
+    if (type == ':') {
+      return Reply.integer(number);
+    } else if (number < 0) {
+      return Reply.NULL;
+    } else if (type == '$') {
+      return string(number, maxBytes);
+    }
+    List<Reply> items = new ArrayList<>();
+    for (long i = 0; i < number; i++) {
+      valueBytes += ITEM_OVERHEAD_BYTES;
+      Reply item = read(maxBytes, depth + 1);
+      if (valueBytes <= maxBytes) {
+        items.add(item);
+      }
+    }
+    return new Reply.Array(items);
+  }
+
+  private Reply string(long length, int maxBytes) throws IOException {
+    boolean keeps = length <= maxBytes - valueBytes;
+    byte[] bytes = new byte[keeps ? (int) length : 0];
+    for (long done = 0; done < length; ) {
+      next();
+      position--;
+      int count = (int) Math.min(limit - position, length - done);
+      if (keeps) {
+        System.arraycopy(buffer, position, bytes, (int) done, count);
+      }
+      position += count;
+      done += count;
+    }
+    require(next() == '\r' && next() == '\n');
+    valueBytes += length;
+    return new Reply.Bulk(bytes);
+  }
+
+  private long number() throws IOException {
+    OptionalLong number = RedisNumbers.parseLong(line().getBytes(UTF_8));
+    require(number.isPresent());
+    return number.getAsLong();
+  }
+
+  private static void require(boolean condition) throws ProtocolException {
+    if (!condition) {
+      throw new ProtocolException("the reply is not in the Redis protocol");
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.cartwheel.server.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a server is, and how to log in. {@link #toString} leaves the password out.
+ *
+ * @param database the one that the URL's path names, if any
+ */
+public record ServerUrl(
+    String host,
+    int port,
+    boolean usesTls,
+    @Nullable String user,
+    @Nullable String password,
+    @Nullable Integer database) {
+  private static final int DEFAULT_PORT = 6379;
+  private static final int MAX_PORT = 65_535;
+
+  /** Not {@code java.net.URI}, which refuses common passwords and quotes them in its errors. */
+  private static final Pattern URL =
+      Pattern.compile(
+          "(?:redis|valkey)(?<tls>s?)://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?"
+              + "(?:\\[(?<ipv6>[0-9a-fA-F:.]+)]|(?<host>[\\w.-]+))"
+              + "(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
+
+  public ServerUrl(String host, int port, @Nullable String password) {
+    this(host, port, false, null, password, null);
+  }
+
+  /** Whether the text is meant as a URL, and not as a path. */
+  public static boolean isUrl(String text) {
+    return text.contains("://");
+  }
+
+  /**
+   * @throws IllegalArgumentException with a message for users that does not repeat the text
+   */
+  public static ServerUrl parse(String text) {
+    Matcher url = URL.matcher(text);
+    int port = !url.matches() ? 0 : url.group("port") == null ? DEFAULT_PORT : number(url, "port");
+    if (port == 0 || port > MAX_PORT) {
+      throw new IllegalArgumentException(
+          "the URL is malformed; allowed: redis://[user:password@]host[:port][/db], or rediss://"
+              + " for TLS");
+    }
+    // Some clients take a lone word for the user, and redis-cli takes it for the password.
+    if (url.group("user") != null && url.group("password") == null) {
+      throw new IllegalArgumentException(
+          "the URL has no colon before its @; allowed: user:password@, :password@ or user:@");
+    }
+    return new ServerUrl(
+        Objects.requireNonNullElse(url.group("ipv6"), url.group("host")),
+        port,
+        !url.group("tls").isEmpty(),
+        decoded(url.group("user")),
+        decoded(url.group("password")),
+        url.group("database") == null ? null : number(url, "database"));
+  }
+
+  private static int number(Matcher url, String group) {
+    return Integer.parseInt(url.group(group));
+  }
+
+  /** A percent sign that begins no escape stands for itself, as does a plus. */
+  private static @Nullable String decoded(@Nullable String text) {
+    return text == null || text.isEmpty()
+        ? null
+        : URLDecoder.decode(
+            text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
+  }
+
+  public ServerUrl withPassword(@Nullable String other) {
+    return new ServerUrl(host, port, usesTls, user, other, database);
+  }
+
+  /** Another node of the same cluster. */
+  public ServerUrl at(String otherHost, int otherPort) {
+    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database);
+  }
+
+  @Override
+  public String toString() {
+    return (usesTls ? "rediss://" : "redis://")
+        + (user == null ? "" : URLEncoder.encode(user, UTF_8).replace("+", "%20") + ":@")
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + ":"
+        + port
+        + (database == null ? "" : "/" + database);
+  }
+}

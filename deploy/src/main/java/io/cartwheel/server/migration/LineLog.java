@@ -1,0 +1,43 @@
+package io.cartwheel.server.migration;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** A file of JSON lines that a job writes, started anew by each job. For one thread. */
+final class LineLog implements Closeable {
+  /** The file shares its disk with the node's data. */
+  private static final long MAX_CHARS = 256 << 20;
+
+  private final Writer out;
+  private long chars;
+
+  LineLog(Path path) throws IOException {
+    Files.createDirectories(Objects.requireNonNull(path.getParent()));
+    this.out = Files.newBufferedWriter(path);
+  }
+
+  /**
+   * @throws UncheckedIOException if the line cannot be written, which ends the job
+   */
+  void append(String line) {
+    try {
+      chars += line.length() + 1;
+      if (chars > MAX_CHARS) {
+        throw new IOException("too many keys are affected to list them all");
+      }
+      out.append(line).append('\n').flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    out.close();
+  }
+}

@@ -1,0 +1,167 @@
+package io.cartwheel.server.migration.file;
+
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.live.KeyVisitor;
+import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.KeySink;
+import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.migration.sink.ServerSink;
+import io.cartwheel.server.migration.sink.Transfer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Imports a snapshot or an append-only file, after checking all of it.
+ *
+ * <p>Commands are never sent to the target. There, FLUSHALL would delete the target's own keys,
+ * INCR would add to them, and a RENAME could cross the selection. They are replayed on a {@link
+ * ScratchNode} instead, whose keys are then copied like those of a snapshot. That also makes an
+ * interrupted import safe to repeat.
+ */
+public final class FileImport {
+
+  /** What to import, and how; {@code temporaryDirectory} is for the scratch node. */
+  public record Options(
+      Path path,
+      Selection selection,
+      OnConflict onConflict,
+      TargetLimits limits,
+      Path temporaryDirectory) {}
+
+  private final Options options;
+  private final ScratchNode.Starter starter;
+  private final Report report;
+  private final int maxValueBytes;
+
+  public FileImport(Options options, ScratchNode.Starter starter, Report report) {
+    this.options = options;
+    this.starter = starter;
+    this.report = report;
+    this.maxValueBytes = options.limits.maxValueBytes();
+  }
+
+  /** Runs on the caller's thread; an interrupt cancels it. */
+  public void run(KeySink.Opener target) throws IOException {
+    List<SavedFile> files = check(Manifest.filesOf(options.path));
+    if (files.stream().anyMatch(SavedFile::hasCommands)) {
+      try (ScratchNode node =
+          ScratchNode.start(starter, options.temporaryDirectory, options.limits)) {
+        replay(files, node.url());
+        copyFrom(node.url(), target);
+      }
+    } else {
+      copySnapshots(files, target);
+    }
+  }
+
+  private List<SavedFile> check(List<Path> paths) throws IOException {
+    long totalBytes = 0;
+    for (Path path : paths) {
+      if (Files.exists(path) && !Files.isRegularFile(path)) {
+        throw new IOException(path + " is not a regular file, and has to be read twice");
+      }
+      totalBytes += Files.size(path);
+    }
+    if (totalBytes == 0) {
+      throw new IOException(options.path + " is empty");
+    }
+    report.beginStage("checking", totalBytes);
+    List<SavedFile> files = new ArrayList<>();
+    for (Path path : paths) {
+      boolean isLast = files.size() == paths.size() - 1;
+      SavedFile file = SavedFile.check(path, isLast, maxValueBytes, report);
+      if (file.soundBytes() < file.sizeBytes()) {
+        report.add(
+            Problem.general(
+                Problem.Reason.INCOMPLETE,
+                "%s ends in an incomplete command or transaction; the %d bytes from offset %d are left out"
+                    .formatted(path, file.sizeBytes() - file.soundBytes(), file.soundBytes())));
+      }
+      files.add(file);
+    }
+    return files;
+  }
+
+  private void copySnapshots(List<SavedFile> files, KeySink.Opener target) throws IOException {
+    report.beginStage("copying", files.stream().mapToLong(SavedFile::snapshotBytes).sum());
+    try (KeySink sink = target.open()) {
+      Transfer transfer = new Transfer(sink, report);
+      for (SavedFile file : files) {
+        readSnapshot(
+            file,
+            transfer,
+            key -> {
+              if (options.selection.includes(key.database(), key.name())) {
+                transfer.copyUnlessExpired(key, options.onConflict);
+              }
+            });
+      }
+      transfer.flush();
+    }
+  }
+
+  private void readSnapshot(SavedFile file, Transfer libraries, KeyVisitor keys)
+      throws IOException {
+    file.readSnapshot(
+        maxValueBytes,
+        report,
+        record -> {
+          if (record instanceof RdbRecord.Key key) {
+            keys.visit(key);
+          } else if (record instanceof RdbRecord.Library library) {
+            libraries.copy(library, options.onConflict);
+          } else if (record instanceof RdbRecord.Skipped skipped) {
+            report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+          }
+        });
+  }
+
+  /** All keys take part, selected or not: a command can make a selected key from another. */
+  private void replay(List<SavedFile> files, ServerUrl node) throws IOException {
+    report.beginStage("replaying", files.stream().mapToLong(SavedFile::soundBytes).sum());
+    Report scratch =
+        new Report(
+            problem -> {
+              byte[] key = problem.key();
+              if (key == null || options.selection.includes(problem.database(), key)) {
+                report.add(problem);
+              }
+            },
+            report::warn);
+    for (SavedFile file : files) {
+      try (KeySink sink = ServerSink.open(node, scratch)) {
+        Transfer transfer = new Transfer(sink, scratch);
+        readSnapshot(
+            file, transfer, key -> transfer.copy(ExpiryShift.forward(key), OnConflict.REPLACE));
+        transfer.flush();
+      }
+      try (RedisConnection connection = RedisConnection.open(node)) {
+        new Replay(connection, scratch::add).run(file, maxValueBytes, report);
+      }
+    }
+  }
+
+  private void copyFrom(ServerUrl node, KeySink.Opener target) throws IOException {
+    try (Shard shard =
+            Shard.open(node, new Shard.Options(options.selection, maxValueBytes, true, 0));
+        KeySink sink = target.open()) {
+      Transfer transfer = new Transfer(sink, report);
+      report.beginStage("copying", shard.keyCount());
+      for (RdbRecord.Library library : shard.libraries(report)) {
+        transfer.copy(library, options.onConflict);
+      }
+      shard.readAll(
+          report, key -> transfer.copyUnlessExpired(ExpiryShift.back(key), options.onConflict));
+      transfer.flush();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.cartwheel.server.migration.file;
+
+import io.cartwheel.resp.rdb.RdbException;
+import io.cartwheel.resp.rdb.RdbReader;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.migration.report.Report;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A file that has been read to its end and found sound: a snapshot, commands, or a snapshot that
+ * commands follow.
+ *
+ * @param snapshotBytes 0 if it starts with commands
+ * @param soundBytes up to the end of the last whole command or transaction
+ */
+record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes) {
+  private static final int MAGIC_BYTES = 6;
+
+  /** Takes the records of a snapshot. */
+  @FunctionalInterface
+  interface RecordVisitor {
+    void visit(RdbRecord record) throws IOException;
+  }
+
+  /**
+   * Decodes the whole file. A checksum comes last, so damage would otherwise show only after the
+   * damaged keys have been imported.
+   *
+   * @param mayBeCut whether an incomplete command at the end is normal: a crash leaves one in the
+   *     file that was being written, and so does copying it
+   * @throws IOException that names the file and the offset of any damage
+   */
+  static SavedFile check(Path path, boolean mayBeCut, int maxValueBytes, Report report)
+      throws IOException {
+    long sizeBytes;
+    long snapshotBytes = 0;
+    if (startsWithSnapshot(path)) {
+      snapshotBytes = readSnapshot(path, maxValueBytes, report, SavedFile::decode);
+    }
+    long soundBytes = snapshotBytes;
+    try (CommandLog log = new CommandLog(path, snapshotBytes, maxValueBytes)) {
+      long offset = snapshotBytes;
+      try {
+        boolean isInTransaction = false;
+        for (CommandLog.Logged command = log.next(); command != null; command = log.next()) {
+          Backoff.checkCancelled();
+          String name = command.name();
+          isInTransaction = name.equals("MULTI") || (isInTransaction && !name.equals("EXEC"));
+          report.advance(0, log.offset() - offset);
+          offset = log.offset();
+          soundBytes = isInTransaction ? soundBytes : offset;
+        }
+        sizeBytes = isInTransaction ? log.offset() : soundBytes;
+      } catch (EOFException e) {
+        sizeBytes = log.offset();
+      } catch (ProtocolException e) {
+        throw damaged(
+            path,
+            (offset == 0 ? "neither an RDB header nor" : "not") + " a command at offset " + offset);
+      }
+    }
+    if (soundBytes < sizeBytes && !mayBeCut) {
+      throw damaged(path, "an incomplete command or transaction at offset " + soundBytes);
+    }
+    return new SavedFile(path, snapshotBytes, soundBytes, sizeBytes);
+  }
+
+  private static boolean startsWithSnapshot(Path path) throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      return RdbReader.isRdb(in.readNBytes(MAGIC_BYTES));
+    }
+  }
+
+  private static void decode(RdbRecord record) throws IOException {
+    try {
+      while (record instanceof RdbRecord.Key key && key.value().next() != null) {
+        Backoff.checkCancelled();
+      }
+    } catch (TooLargeException reportedWhenImported) {
+      // The file is sound nevertheless.
+    }
+  }
+
+  boolean hasCommands() {
+    return soundBytes > snapshotBytes;
+  }
+
+  /** Visits the records of the snapshot, if there is one, and advances the progress by bytes. */
+  void readSnapshot(int maxValueBytes, Report report, RecordVisitor visitor) throws IOException {
+    if (snapshotBytes > 0) {
+      long unusedLength = readSnapshot(path, maxValueBytes, report, visitor);
+    }
+  }
+
+  /** Returns the length of the snapshot. */
+  private static long readSnapshot(
+      Path path, int maxValueBytes, Report report, RecordVisitor visitor) throws IOException {
+    try (InputStream in = new ProgressInput(Files.newInputStream(path), report)) {
+      RdbReader reader = new RdbReader(in, maxValueBytes);
+      for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
+        visitor.visit(record);
+        report.advance(record instanceof RdbRecord.Key ? 1 : 0, 0);
+      }
+      return reader.offset();
+    } catch (RdbException e) {
+      throw damaged(path, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static IOException damaged(Path path, String what) {
+    return new IOException(path + " cannot be read: " + what);
+  }
+
+  /** Counts bytes and not keys, so that the progress moves within a large key too. */
+  private static final class ProgressInput extends FilterInputStream {
+    private final Report report;
+
+    ProgressInput(InputStream in, Report report) {
+      super(in);
+      this.report = report;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      Backoff.checkCancelled();
+      int count = super.read(bytes, offset, length);
+      report.advance(0, Math.max(0, count));
+      return count;
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.cartwheel.server.migration.live;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.migration.sink.Selection;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the names of the keys that change at one server, on a connection and a thread of its
+ * own. It keeps names and not changes, so a key that is written a thousand times is copied once.
+ *
+ * <p>A Redis is followed by its keyspace notifications. Cartwheel is followed by broadcast tracking
+ * instead: that needs no setting, and says so when it may have missed a change.
+ */
+final class ChangeFeed implements Closeable {
+  /** In place of the database, which an invalidation does not name. */
+  static final int ANY_DATABASE = -1;
+
+  private static final long MAX_BACKLOG_BYTES = 64 << 20;
+  private static final int NAME_OVERHEAD_BYTES = 128;
+
+  /** Pings keep a quiet connection from timing out, and reveal a dead one. */
+  private static final long PING_MILLIS = 5_000;
+
+  private static final Pattern CHANNEL =
+      Pattern.compile("__key(event|space)@(\\d{1,9})__:(.*)", Pattern.DOTALL);
+
+  /** Changes have been missed, so everything has to be copied again. */
+  static final class ChangesLostException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    ChangesLostException(String why) {
+      super(why);
+    }
+  }
+
+  private final RedisConnection connection;
+  private final Selection selection;
+
+  /** Names are ISO-8859-1 strings here, for their equality. Guarded by this, like what follows. */
+  private SortedMap<Integer, Set<String>> changed = new TreeMap<>();
+
+  private long backlogBytes;
+  private long pingsSent;
+  private long pongsReceived;
+  private @Nullable IOException failure;
+
+  private ChangeFeed(RedisConnection connection, Selection selection) {
+    this.connection = connection;
+    this.selection = selection;
+  }
+
+  /** Whether a value of {@code notify-keyspace-events} announces every change of a key. */
+  static boolean isComplete(String flags) {
+    return (flags.contains("E") || flags.contains("K"))
+        && (flags.contains("A") || "g$lshztxe".chars().allMatch(flag -> flags.indexOf(flag) >= 0));
+  }
+
+  /**
+   * Changes from the return on are collected.
+   *
+   * @param flags the server's {@code notify-keyspace-events}; null if unknown
+   */
+  static ChangeFeed open(Shard shard, @Nullable String flags, Selection selection)
+      throws IOException {
+    RedisConnection connection = RedisConnection.open(shard.url());
+    try {
+      if (shard.traits().isCartwheel()) {
+        long id = Replies.number(connection.call("CLIENT", "ID"));
+        connection.call("CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST");
+        connection.call("SUBSCRIBE", "__redis__:invalidate");
+      } else {
+        String kind = flags == null ? "*" : flags.contains("E") ? "event" : "space";
+        connection.call("PSUBSCRIBE", "__key" + kind + "@*__:*");
+      }
+    } catch (IOException e) {
+      connection.close();
+      throw e;
+    }
+    ChangeFeed feed = new ChangeFeed(connection, selection);
+    startDaemon("migration-changes", feed::listen);
+    startDaemon("migration-pings", feed::keepAlive);
+    return feed;
+  }
+
+  private static void startDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void listen() {
+    try {
+      while (true) {
+        onMessage(Replies.items(connection.receivePush(), 2));
+      }
+    } catch (IOException e) {
+      fail(e);
+    }
+  }
+
+  private synchronized void keepAlive() {
+    try {
+      for (long dueNanos = System.nanoTime(); failure == null; await(PING_MILLIS)) {
+        if (System.nanoTime() - dueNanos >= 0) {
+          ping();
+          dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PING_MILLIS);
+        }
+      }
+    } catch (IOException e) {
+      fail(e);
+    }
+  }
+
+  private synchronized void onMessage(List<Reply> message) throws IOException {
+    String kind = Replies.text(message.get(0));
+    Reply payload = message.get(message.size() - 1);
+    if (kind.equals("pong")) {
+      pongsReceived++;
+      notifyAll();
+    } else if (kind.equals("pmessage")) {
+      Matcher channel =
+          CHANNEL.matcher(new String(Replies.bytes(message.get(message.size() - 2)), ISO_8859_1));
+      if (channel.matches()) {
+        boolean isEvent = channel.group(1).equals("event");
+        add(
+            Integer.parseInt(channel.group(2)),
+            isEvent ? Replies.bytes(payload) : channel.group(3).getBytes(ISO_8859_1));
+      }
+    } else if (Replies.isNull(payload)) {
+      throw new ChangesLostException("a node came or went, or a database was flushed");
+    } else {
+      for (byte[] name : Replies.strings(payload)) {
+        add(ANY_DATABASE, name);
+      }
+    }
+  }
+
+  private void add(int database, byte[] name) throws ChangesLostException {
+    if ((database == ANY_DATABASE || selection.includesDatabase(database))
+        && selection.includesName(name)
+        && changed
+            .computeIfAbsent(database, unused -> new LinkedHashSet<>())
+            .add(new String(name, ISO_8859_1))) {
+      backlogBytes += name.length + NAME_OVERHEAD_BYTES;
+      if (backlogBytes > MAX_BACKLOG_BYTES) {
+        throw new ChangesLostException("keys changed faster than they could be copied");
+      }
+    }
+  }
+
+  private synchronized void fail(IOException cause) {
+    failure = failure == null ? cause : failure;
+    notifyAll();
+  }
+
+  /** How many changed keys wait to be taken. */
+  synchronized long backlog() {
+    return changed.values().stream().mapToLong(Set::size).sum();
+  }
+
+  /**
+   * The keys that have changed since the last call, by database; throws once the feed has ended.
+   */
+  synchronized SortedMap<Integer, List<byte[]>> take() throws IOException {
+    requireAlive();
+    SortedMap<Integer, List<byte[]>> taken = new TreeMap<>();
+    changed.forEach(
+        (database, names) ->
+            taken.put(database, names.stream().map(name -> name.getBytes(ISO_8859_1)).toList()));
+    changed = new TreeMap<>();
+    backlogBytes = 0;
+    return taken;
+  }
+
+  /** Returns once all that the server has announced so far is collected. */
+  synchronized void catchUp() throws IOException {
+    for (long awaited = ping(); pongsReceived < awaited; await(PING_MILLIS)) {
+      requireAlive();
+    }
+  }
+
+  private long ping() throws IOException {
+    connection.send("PING");
+    connection.flush();
+    return ++pingsSent;
+  }
+
+  private void requireAlive() throws IOException {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // Both callers loop.
+  private synchronized void await(long millis) throws InterruptedIOException {
+    try {
+      wait(millis);
+    } catch (InterruptedException e) {
+      throw new InterruptedIOException("cancelled");
+    }
+  }
+
+  /** The listening thread then fails, which ends the other one. */
+  @Override
+  public void close() throws IOException {
+    connection.close();
+  }
+}

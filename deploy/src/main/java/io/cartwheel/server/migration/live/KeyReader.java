@@ -1,0 +1,270 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.DumpPayload;
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
+import io.cartwheel.resp.rdb.RdbException;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.rdb.ValueReader;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.SkippedKeyException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads keys by name. A batch takes three pipelined round trips: for types, for lengths, and for
+ * values with their expiries. DUMP would block a Redis on a large collection, so those are read in
+ * pages afterwards.
+ */
+final class KeyReader {
+  /** A collection with more elements is not dumped. */
+  private static final int DUMPED_ELEMENTS = 1_024;
+
+  /** A longer dump is discarded, and the key read in pages. */
+  private static final int DUMPED_BYTES = 8 << 20;
+
+  /** What is known of one key of a batch. */
+  private static final class Lookup {
+    final byte[] name;
+    String type = "none";
+    ValueKind kind = ValueKind.STRING;
+    boolean isPaged;
+    long expiryMillis;
+
+    /** The reply to GET if the key has siblings. */
+    @Nullable List<byte[]> siblings;
+
+    @Nullable IOException failure;
+
+    Lookup(byte[] name) {
+      this.name = name;
+    }
+
+    boolean hasValue() {
+      return failure == null && !type.equals("none") && kind != ValueKind.OTHER;
+    }
+  }
+
+  private final RedisConnection connection;
+  private final ServerTraits traits;
+  private final boolean takesNewestSibling;
+
+  KeyReader(RedisConnection connection, ServerTraits traits, boolean takesNewestSibling) {
+    this.connection = connection;
+    this.traits = traits;
+    this.takesNewestSibling = takesNewestSibling;
+  }
+
+  /**
+   * Calls the visitor once for each name, in any order. The value of a key that does not exist has
+   * no parts, and that of a key that cannot be read throws.
+   */
+  void read(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
+    connection.select(database);
+    Backoff backoff = new Backoff();
+    for (List<Lookup> failed = attempt(names, visitor); !failed.isEmpty(); ) {
+      backoff.awaitRetry(Objects.requireNonNull(failed.get(0).failure));
+      failed = attempt(failed.stream().map(lookup -> lookup.name).toList(), visitor);
+    }
+  }
+
+  /** Returns the keys that are worth another attempt. */
+  private List<Lookup> attempt(List<byte[]> names, KeyVisitor visitor) throws IOException {
+    List<Lookup> batch = names.stream().map(Lookup::new).toList();
+    readTypes(batch);
+    readLengths(
+        batch.stream().filter(one -> one.hasValue() && one.kind != ValueKind.STRING).toList());
+    for (Lookup lookup : batch) {
+      if (lookup.hasValue()) {
+        requestValue(lookup);
+      }
+    }
+    List<Lookup> later = new ArrayList<>();
+    for (Lookup lookup : batch) {
+      Parts value = lookup.hasValue() ? receiveValue(lookup) : null;
+      if (value == null) {
+        later.add(lookup);
+      } else {
+        visit(lookup, value, visitor);
+      }
+    }
+    List<Lookup> failed = new ArrayList<>();
+    for (Lookup lookup : later) {
+      if (!readAlone(lookup, visitor)) {
+        failed.add(lookup);
+      }
+    }
+    return failed;
+  }
+
+  private void readTypes(List<Lookup> batch) throws IOException {
+    for (Lookup lookup : batch) {
+      connection.send("TYPE", lookup.name);
+    }
+    for (Lookup lookup : batch) {
+      try {
+        lookup.type = Replies.text(connection.receive());
+        lookup.kind = lookup.type.equals("none") ? ValueKind.STRING : ValueKind.named(lookup.type);
+      } catch (ErrorReplyException e) {
+        lookup.failure = e;
+      }
+    }
+  }
+
+  private void readLengths(List<Lookup> collections) throws IOException {
+    for (Lookup lookup : collections) {
+      connection.send(lengthCommand(lookup.kind), lookup.name);
+    }
+    for (Lookup lookup : collections) {
+      try {
+        lookup.isPaged = Replies.number(connection.receive()) > DUMPED_ELEMENTS;
+      } catch (ErrorReplyException e) {
+        lookup.failure = e;
+      }
+    }
+  }
+
+  private static String lengthCommand(ValueKind kind) {
+    return switch (kind) {
+      case LIST -> "LLEN";
+      case SET -> "SCARD";
+      case ZSET -> "ZCARD";
+      case HASH -> "HLEN";
+      default -> "XLEN";
+    };
+  }
+
+  private void requestValue(Lookup lookup) throws IOException {
+    if (!lookup.isPaged) {
+      connection.send(lookup.kind == ValueKind.STRING ? "GET" : "DUMP", lookup.name);
+    }
+    if (traits.hasExpiryTime()) {
+      connection.send("PEXPIRETIME", lookup.name);
+    } else {
+      connection.send("TIME");
+      connection.send("PTTL", lookup.name);
+    }
+  }
+
+  /** Null if the key needs {@link #readAlone}. */
+  private @Nullable Parts receiveValue(Lookup lookup) throws IOException {
+    Parts value = null;
+    try {
+      if (!lookup.isPaged) {
+        value = lookup.kind == ValueKind.STRING ? receiveString(lookup) : receiveDump(lookup);
+      }
+    } catch (TooLargeException | ErrorReplyException e) {
+      lookup.failure = e;
+    }
+    try {
+      long millis = receiveExpiry();
+      lookup.expiryMillis = millis < 0 ? Part.NO_EXPIRY : millis;
+      return millis == ServerTraits.ABSENT ? Parts.of(List.of()) : value;
+    } catch (ErrorReplyException e) {
+      lookup.failure = e;
+      return null;
+    }
+  }
+
+  private @Nullable Parts receiveString(Lookup lookup) throws IOException {
+    Reply reply = connection.receive(traits.maxValueBytes());
+    if (reply instanceof Reply.Array) {
+      lookup.siblings = Replies.strings(reply);
+      return null;
+    }
+    return Parts.of(
+        Replies.isNull(reply) ? List.of() : List.of(new Part.Text(Replies.bytes(reply))));
+  }
+
+  /** Whatever is wrong with a dump, the key can still be read in pages. */
+  private @Nullable Parts receiveDump(Lookup lookup) throws IOException {
+    try {
+      Reply reply = connection.receive(DUMPED_BYTES);
+      if (Replies.isNull(reply)) {
+        return Parts.of(List.of());
+      }
+      byte[] payload = Replies.bytes(reply);
+      if (DumpPayload.isSealed(payload)) {
+        ValueReader value =
+            DumpPayload.value(payload, DumpPayload.body(payload, traits.maxValueBytes()));
+        lookup.kind = value.type().kind();
+        return value;
+      }
+    } catch (TooLargeException | ErrorReplyException | RdbException e) {
+      // Falls through to pages.
+    }
+    lookup.isPaged = true;
+    return null;
+  }
+
+  private long receiveExpiry() throws IOException {
+    if (traits.hasExpiryTime()) {
+      return Replies.number(connection.receive());
+    }
+    Reply time = connection.receive();
+    long leftMillis = Replies.number(connection.receive());
+    List<Reply> now = Replies.items(time, 2);
+    long nowMillis = Replies.number(now.get(0)) * 1000 + Replies.number(now.get(1)) / 1000;
+    return leftMillis < 0 ? leftMillis : nowMillis + leftMillis;
+  }
+
+  /** For when no replies are outstanding. Returns false if the key is worth another attempt. */
+  private boolean readAlone(Lookup lookup, KeyVisitor visitor) throws IOException {
+    IOException failure = lookup.failure;
+    if (failure instanceof ErrorReplyException error
+        && (error.isTransient() || error.code().equals("WRONGTYPE"))) {
+      return false;
+    } else if (failure != null) {
+      visit(lookup, failing(failure), visitor);
+    } else if (lookup.siblings != null) {
+      return readSiblings(lookup, lookup.siblings, visitor);
+    } else if (lookup.isPaged) {
+      PagedValue value = new PagedValue(connection, traits, lookup.name, lookup.kind);
+      visit(lookup, value, visitor);
+      value.discardRest();
+    } else if (lookup.kind == ValueKind.OTHER) {
+      visit(lookup, Parts.of(List.of(new Part.Unsupported("the type " + lookup.type))), visitor);
+    } else {
+      visit(lookup, Parts.of(List.of()), visitor);
+    }
+    return true;
+  }
+
+  private boolean readSiblings(Lookup lookup, List<byte[]> read, KeyVisitor visitor)
+      throws IOException {
+    lookup.failure =
+        new SkippedKeyException(Problem.Reason.SIBLINGS, read.size() - 1 + " concurrent values");
+    if (!takesNewestSibling) {
+      visit(lookup, failing(lookup.failure), visitor);
+      return true;
+    }
+    byte[] newest = Siblings.newest(connection, lookup.name, read);
+    if (newest != null) {
+      visitor.onSiblings(connection.database(), lookup.name);
+      visit(lookup, Parts.of(List.of(new Part.Text(newest))), visitor);
+    }
+    return newest != null;
+  }
+
+  private static Parts failing(IOException failure) {
+    return () -> {
+      throw failure;
+    };
+  }
+
+  private void visit(Lookup lookup, Parts value, KeyVisitor visitor) throws IOException {
+    visitor.visit(
+        new RdbRecord.Key(
+            connection.database(), lookup.name, lookup.expiryMillis, lookup.kind, value));
+  }
+}

@@ -1,0 +1,14 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.resp.rdb.RdbRecord;
+import java.io.IOException;
+
+/** Takes the keys that are read from a server. */
+@FunctionalInterface
+public interface KeyVisitor {
+  /** The value can be read only during the call. */
+  void visit(RdbRecord.Key key) throws IOException;
+
+  /** The key that is visited next has concurrent values, of which the newest was chosen. */
+  default void onSiblings(int database, byte[] name) {}
+}

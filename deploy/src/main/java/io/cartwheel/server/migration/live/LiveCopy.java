@@ -1,0 +1,261 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.KeySink;
+import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.Transfer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the keys of a running server with SCAN, and can then keep the copy up to date.
+ *
+ * <p>It subscribes to changes before the scan starts, and copies each changed key again, whole.
+ * Since that is idempotent, the order of changes does not matter: once the source is quiet, the
+ * target converges. If changes were missed, the only remedy is another scan.
+ */
+public final class LiveCopy {
+  private static final long IDLE_MILLIS = 20;
+
+  /** Cartwheel's invalidations come from other nodes, so a PING can overtake them. */
+  private static final long INVALIDATION_MILLIS = 1_000;
+
+  /**
+   * What to copy, and how.
+   *
+   * @param follows whether to go on with changes after the scan, if the source announces them
+   * @param deletesExtra a server whose selected keys are deleted if the source lacks them: the
+   *     sink's, or null
+   */
+  public record Options(
+      ServerUrl source,
+      Shard.Options reading,
+      OnConflict onConflict,
+      boolean follows,
+      @Nullable ServerUrl deletesExtra) {}
+
+  private final Options options;
+  private final Report report;
+  private final BooleanSupplier isFinishing;
+  private volatile List<Follower> followers = List.of();
+  private volatile boolean isFollowing;
+  private boolean hasScanned;
+  private Backoff backoff = new Backoff();
+
+  /**
+   * @param isFinishing once it holds, a copy that follows ends as soon as all that the source has
+   *     then is copied
+   */
+  public LiveCopy(Options options, Report report, BooleanSupplier isFinishing) {
+    this.options = options;
+    this.report = report;
+    this.isFinishing = isFinishing;
+  }
+
+  /** Whether the scan is complete, and only changes are copied. From any thread. */
+  public boolean isFollowing() {
+    return isFollowing;
+  }
+
+  /** How many changed keys wait to be copied. From any thread. */
+  public long backlog() {
+    return followers.stream().mapToLong(Follower::backlog).sum();
+  }
+
+  /**
+   * Refuses to copy a cluster onto itself, where replacing a large key would delete it before it is
+   * read. A message reaches all nodes of one cluster, and needs no write.
+   */
+  public static void requireDistinct(ServerUrl cartwheel, ServerUrl other) throws IOException {
+    String channel = "cartwheel:probe:" + UUID.randomUUID();
+    try (RedisConnection listener = RedisConnection.open(cartwheel);
+        RedisConnection speaker = RedisConnection.open(other)) {
+      if (new ServerInfo(speaker).isCartwheel()) {
+        listener.call("SUBSCRIBE", channel);
+        if (Replies.number(speaker.call("PUBLISH", channel, "")) > 0) {
+          throw new IOException(other + " is a node of this same cluster");
+        }
+      }
+    }
+  }
+
+  /** Runs on the caller's thread; an interrupt cancels it. */
+  public void run(KeySink.Opener target) throws IOException {
+    for (OnConflict onConflict = options.onConflict; ; onConflict = OnConflict.REPLACE) {
+      try (Resources resources = new Resources()) {
+        KeySink sink = resources.add(target.open());
+        copy(resources, new Transfer(sink, report), onConflict);
+        sink.finish();
+        return;
+      } catch (LinkException | ChangeFeed.ChangesLostException e) {
+        prepareRestart(e);
+      }
+    }
+  }
+
+  private void prepareRestart(IOException cause) throws IOException {
+    if (followers.isEmpty()) {
+      throw cause;
+    } else if (options.onConflict == OnConflict.KEEP
+        && (!hasScanned || report.count(Report.Outcome.KEPT) > 0)) {
+      throw new IOException(
+          "changes were missed ("
+              + cause.getMessage()
+              + "), and copying everything again would replace the target's own keys",
+          cause);
+    }
+    isFollowing = false;
+    report.beginStage("restarting", 0);
+    backoff.awaitRetry(cause);
+    report.warn("changes were missed (" + cause.getMessage() + "), so all keys are copied again");
+  }
+
+  private void copy(Resources resources, Transfer transfer, OnConflict onConflict)
+      throws IOException {
+    List<Shard> shards = resources.addShards(options.source, options.reading);
+    warnOfEviction(shards.get(0).info());
+    boolean isRestart = !followers.isEmpty();
+    followers = subscribe(resources, shards, visitor(transfer, OnConflict.MIRROR));
+    if (isRestart && options.deletesExtra == null) {
+      report.add(
+          Problem.general(
+              Problem.Reason.INCOMPLETE,
+              "keys that the source deleted while changes were missed are still at the target;"
+                  + " import verify lists them, and --delete-extra deletes them"));
+    }
+    for (RdbRecord.Library library : shards.get(0).libraries(report)) {
+      transfer.copy(library, onConflict);
+    }
+    scan(shards, transfer, onConflict);
+    hasScanned = true;
+    if (options.deletesExtra != null) {
+      deleteExtra(
+          resources.add(Shard.open(options.deletesExtra, options.reading)), shards, transfer);
+    }
+    if (!followers.isEmpty()) {
+      follow(transfer, shards.get(0).traits().isCartwheel());
+    }
+  }
+
+  private void warnOfEviction(ServerInfo source) {
+    String policy = source.field("maxmemory_policy");
+    if (!policy.isEmpty()
+        && !policy.equals("noeviction")
+        && !source.field("maxmemory").equals("0")) {
+      report.warn(
+          "the source evicts keys (maxmemory-policy "
+              + policy
+              + "), and Cartwheel never does; set default-ttl for keys that have no expiry");
+    }
+  }
+
+  /** Empty unless all shards can be followed. */
+  private List<Follower> subscribe(Resources resources, List<Shard> shards, KeyVisitor mirror)
+      throws IOException {
+    List<Follower> all = new ArrayList<>();
+    for (Shard shard : options.follows ? shards : List.<Shard>of()) {
+      boolean isCartwheel = shard.traits().isCartwheel();
+      String flags = shard.info().setting("notify-keyspace-events");
+      if (!isCartwheel && flags != null && !ChangeFeed.isComplete(flags)) {
+        report.warn(
+            "the source does not announce all changes, so writes during and after the scan are not"
+                + " copied; stop its writers, or set notify-keyspace-events to EA there");
+        return List.of();
+      } else if (!isCartwheel) {
+        report.warn(
+            "scan mode copies a changed key again, whole; it cannot see FLUSHDB, FLUSHALL, SWAPDB or"
+                + " FUNCTION, so run import verify before you switch over");
+      }
+      if (!isCartwheel && flags == null) {
+        report.warn(
+            "the source hides its settings; changes are copied only if its notify-keyspace-events"
+                + " includes EA");
+      }
+      ChangeFeed feed = resources.add(ChangeFeed.open(shard, flags, options.reading.selection()));
+      all.add(new Follower(shard, feed, mirror, report));
+    }
+    return all;
+  }
+
+  private void scan(List<Shard> shards, Transfer transfer, OnConflict onConflict)
+      throws IOException {
+    long total = 0;
+    for (Shard shard : shards) {
+      total += shard.keyCount();
+    }
+    report.beginStage("copying", total);
+    for (Shard shard : shards) {
+      shard.readAll(report, visitor(transfer, onConflict));
+    }
+    transfer.flush();
+  }
+
+  private void deleteExtra(Shard target, List<Shard> shards, Transfer transfer) throws IOException {
+    report.beginStage("deleting", target.keyCount());
+    for (int database : target.keyCounts().keySet()) {
+      target.scan(
+          database,
+          null,
+          report,
+          names -> {
+            for (Shard shard : shards) {
+              for (byte[] name : shard.absent(database, names)) {
+                transfer.copy(
+                    new RdbRecord.Key(
+                        database, name, Part.NO_EXPIRY, ValueKind.STRING, Parts.of(List.of())),
+                    OnConflict.MIRROR);
+              }
+            }
+          });
+    }
+    transfer.flush();
+  }
+
+  private void follow(Transfer transfer, boolean isCartwheel) throws IOException {
+    report.beginStage("following", 0);
+    isFollowing = true;
+    while (!isFinishing.getAsBoolean()) {
+      boolean hadChanges = false;
+      for (Follower follower : followers) {
+        hadChanges |= follower.copyChanges();
+      }
+      transfer.flush();
+      backoff = new Backoff();
+      Backoff.sleep(hadChanges ? 0 : IDLE_MILLIS);
+    }
+    Backoff.sleep(isCartwheel ? INVALIDATION_MILLIS : 0);
+    for (Follower follower : followers) {
+      follower.drain();
+    }
+    transfer.flush();
+  }
+
+  private KeyVisitor visitor(Transfer transfer, OnConflict onConflict) {
+    return new KeyVisitor() {
+      @Override
+      public void visit(RdbRecord.Key key) throws IOException {
+        transfer.copy(key, onConflict);
+      }
+
+      @Override
+      public void onSiblings(int database, byte[] name) {
+        report.add(Report.Outcome.NEWEST_SIBLING);
+      }
+    };
+  }
+}

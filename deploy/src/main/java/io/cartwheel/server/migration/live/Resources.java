@@ -1,0 +1,41 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.server.client.ServerUrl;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** Closes any number of things, as one try-with-resources would. */
+final class Resources implements Closeable {
+  private final Deque<Closeable> open = new ArrayDeque<>();
+
+  <T extends Closeable> T add(T resource) {
+    open.push(resource);
+    return resource;
+  }
+
+  /** Connects to each server that has a part of the keys. */
+  List<Shard> addShards(ServerUrl url, Shard.Options options) throws IOException {
+    Shard first = add(Shard.open(url, options));
+    if (!first.info().isRedisCluster()) {
+      return List.of(first);
+    }
+    List<Shard> shards = new ArrayList<>();
+    for (ServerUrl master : first.info().shards()) {
+      shards.add(add(Shard.open(master, options)));
+    }
+    return shards;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Closeable last = open.poll()) {
+      if (last != null) {
+        close();
+      }
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.Selection;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** One connection to a server whose keys are read: the source, or one master of a Redis Cluster. */
+public final class Shard implements Closeable {
+  static final int BATCH_KEYS = 512;
+
+  /** Takes a page of a scan. */
+  @FunctionalInterface
+  interface PageVisitor {
+    void visit(List<byte[]> names) throws IOException;
+  }
+
+  /**
+   * How to read a server.
+   *
+   * @param maxValueBytes a key with a longer string or element is too large for the target
+   * @param keysPerSecond 0 for no limit
+   */
+  public record Options(
+      Selection selection, int maxValueBytes, boolean takesNewestSibling, long keysPerSecond) {}
+
+  private final RedisConnection connection;
+  private final ServerInfo info;
+  private final ServerTraits traits;
+  private final KeyReader reader;
+  private final Selection selection;
+  private final Throttle throttle;
+
+  private Shard(RedisConnection connection, Options options) throws IOException {
+    this.connection = connection;
+    this.info = new ServerInfo(connection);
+    this.traits = ServerTraits.of(connection, info, options.maxValueBytes);
+    this.reader = new KeyReader(connection, traits, options.takesNewestSibling);
+    this.selection = options.selection;
+    this.throttle = new Throttle(options.keysPerSecond);
+  }
+
+  public static Shard open(ServerUrl url, Options options) throws IOException {
+    RedisConnection connection = RedisConnection.open(url);
+    try {
+      return new Shard(connection, options);
+    } catch (IOException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  ServerUrl url() {
+    return connection.url();
+  }
+
+  ServerInfo info() {
+    return info;
+  }
+
+  ServerTraits traits() {
+    return traits;
+  }
+
+  /** As {@link ServerInfo#keyCounts}, of the selected databases. */
+  SortedMap<Integer, Long> keyCounts() throws IOException {
+    SortedMap<Integer, Long> counts = info.keyCounts();
+    counts.keySet().removeIf(database -> !selection.includesDatabase(database));
+    return counts;
+  }
+
+  /** An estimate, of the selected databases together. */
+  public long keyCount() throws IOException {
+    return keyCounts().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Reads the selected keys of all selected databases, and advances the report's progress. */
+  public void readAll(Report report, KeyVisitor visitor) throws IOException {
+    for (int database : keyCounts().keySet()) {
+      scan(database, null, report, names -> read(database, names, visitor));
+    }
+  }
+
+  /**
+   * Lists the selected keys of a database, of one type or of all. The pattern is applied here and
+   * not by the server, so that progress can be told against the number of all keys.
+   */
+  void scan(int database, @Nullable ValueKind only, Report report, PageVisitor visitor)
+      throws IOException {
+    String cursor = "0";
+    do {
+      connection.select(database);
+      List<Object> words =
+          new ArrayList<>(List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS)));
+      words.addAll(only == null ? List.of() : List.of("TYPE", only.text()));
+      List<Reply> page = Replies.items(Backoff.call(connection, words.toArray()), 2);
+      List<byte[]> listed = Replies.strings(page.get(1));
+      List<byte[]> names = listed.stream().filter(selection::includesName).toList();
+      throttle.admit(listed.size());
+      visitor.visit(names);
+      report.advance(names.size(), listed.size());
+      cursor = Replies.text(page.get(0));
+    } while (!cursor.equals("0"));
+  }
+
+  /** As {@link KeyReader#read}, for any number of names. */
+  void read(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
+    for (int from = 0; from < names.size(); from += BATCH_KEYS) {
+      reader.read(
+          database, names.subList(from, Math.min(names.size(), from + BATCH_KEYS)), visitor);
+    }
+  }
+
+  boolean hasDatabase(int database) throws IOException {
+    try {
+      connection.select(database);
+      return true;
+    } catch (ErrorReplyException e) {
+      if (!e.concernsOneKey()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Those of the names that this server is responsible for, and has no key of. */
+  List<byte[]> absent(int database, List<byte[]> names) throws IOException {
+    if (!hasDatabase(database)) {
+      return names;
+    }
+    for (byte[] name : names) {
+      connection.send("EXISTS", name);
+    }
+    List<byte[]> absent = new ArrayList<>();
+    List<byte[]> unanswered = new ArrayList<>();
+    for (byte[] name : names) {
+      Reply reply = connection.receive();
+      if (reply.equals(Reply.ZERO)) {
+        absent.add(name);
+      } else if (reply instanceof Reply.Error error && !error.text().matches("(MOVED|ASK) .*")) {
+        unanswered.add(name);
+      }
+    }
+    for (byte[] name : unanswered) {
+      if (Backoff.call(connection, "EXISTS", name).equals(Reply.ZERO)) {
+        absent.add(name);
+      }
+    }
+    return absent;
+  }
+
+  /** None if the server has no Redis Functions; with a warning if it does not let them be read. */
+  public List<RdbRecord.Library> libraries(Report report) throws IOException {
+    Reply reply;
+    try {
+      reply = Backoff.call(connection, "FUNCTION", "LIST", "WITHCODE");
+    } catch (ErrorReplyException e) {
+      if (!e.concernsOneKey()) {
+        throw e;
+      } else if (!e.text().startsWith("ERR unknown command")) {
+        report.warn("any libraries of functions are left out: " + e.text());
+      }
+      return List.of();
+    }
+    List<RdbRecord.Library> libraries = new ArrayList<>();
+    for (Reply library : Replies.items(reply)) {
+      Reply code = Replies.field(Replies.fields(library), "library_code");
+      libraries.add(new RdbRecord.Library(Replies.bytes(code)));
+    }
+    return libraries;
+  }
+
+  @Override
+  public void close() throws IOException {
+    connection.close();
+  }
+}

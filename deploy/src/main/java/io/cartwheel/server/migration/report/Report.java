@@ -1,0 +1,146 @@
+package io.cartwheel.server.migration.report;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.resp.rdb.ValueKind;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The running account of one migration. One thread writes it, and any may read it. */
+public final class Report {
+  /** What became of a key. */
+  public enum Outcome {
+    /** It is at the target. */
+    WRITTEN,
+    /** The target had a key of that name, which stays. */
+    KEPT,
+    /** It had expired, so it was left out. */
+    EXPIRED,
+    /** The source no longer has it, so it was deleted at the target. */
+    DELETED,
+    /** It had concurrent values, of which the newest was chosen. Counted beside its outcome. */
+    NEWEST_SIBLING
+  }
+
+  /** The keys of one type that were read, with the bytes of their names and data. */
+  private record Sizes(long keys, long bytes, long largestBytes) {}
+
+  /** A key that keeps changing would be reported with each change, if none were remembered. */
+  private static final int REMEMBERED_PROBLEMS = 10_000;
+
+  /** Warnings describe the source, so only a hostile file has more different ones. */
+  private static final int MAX_WARNINGS = 100;
+
+  private final Consumer<Problem> onProblem;
+  private final Consumer<String> onWarning;
+  private final Set<Long> reported = new LinkedHashSet<>();
+  private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+  private final Map<ValueKind, Sizes> sizes = new EnumMap<>(ValueKind.class);
+  private final Map<Problem.Reason, Long> problems = new EnumMap<>(Problem.Reason.class);
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  private String stage = "starting";
+  private long stageNanos = System.nanoTime();
+  private long stageKeys;
+  private long done;
+  private long total;
+
+  /** Both listeners are told at once, on the migration's thread. */
+  public Report(Consumer<Problem> onProblem, Consumer<String> onWarning) {
+    this.onProblem = onProblem;
+    this.onWarning = onWarning;
+  }
+
+  /** The arguments are as in {@link Progress}. */
+  public synchronized void beginStage(String name, long estimatedTotal) {
+    stage = name;
+    stageNanos = System.nanoTime();
+    stageKeys = 0;
+    done = 0;
+    total = estimatedTotal;
+  }
+
+  public synchronized void advance(long keys, long units) {
+    stageKeys += keys;
+    done += units;
+  }
+
+  public synchronized Progress progress() {
+    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stageNanos);
+    return new Progress(stage, stageKeys, done, total, elapsedMillis);
+  }
+
+  public synchronized void onRead(ValueKind kind, long bytes) {
+    Sizes before = sizes.getOrDefault(kind, new Sizes(0, 0, 0));
+    sizes.put(
+        kind,
+        new Sizes(before.keys + 1, before.bytes + bytes, Math.max(before.largestBytes, bytes)));
+  }
+
+  public synchronized void add(Outcome outcome) {
+    outcomes.merge(outcome, 1L, Long::sum);
+  }
+
+  public synchronized long count(Outcome outcome) {
+    return outcomes.getOrDefault(outcome, 0L);
+  }
+
+  public void add(Problem problem) {
+    synchronized (this) {
+      if (isRepeated(problem)) {
+        return;
+      }
+      problems.merge(problem.reason(), 1L, Long::sum);
+    }
+    onProblem.accept(problem);
+  }
+
+  private boolean isRepeated(Problem problem) {
+    if (problem.key() == null || problem.reason() == Problem.Reason.COMMAND) {
+      return false;
+    } else if (reported.size() == REMEMBERED_PROBLEMS) {
+      reported.remove(reported.iterator().next());
+    }
+    return !reported.add(Hashing.xxh3_64().hashCharsToLong(problem.toJson()));
+  }
+
+  public synchronized long problemCount() {
+    return problems.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Something that the user should know, though no data is missing. Repeats are dropped. */
+  public void warn(String text) {
+    synchronized (this) {
+      if (warnings.size() == MAX_WARNINGS || !warnings.add(text)) {
+        return;
+      }
+    }
+    onWarning.accept(text);
+  }
+
+  /** Adds all counts and warnings to a status. */
+  public synchronized Status describe(Status status) {
+    Status.Line summary = progress().describe(status.summary());
+    summary.put("bytes", sizes.values().stream().mapToLong(Sizes::bytes).sum());
+    for (Outcome outcome : Outcome.values()) {
+      summary.put(outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'), count(outcome));
+    }
+    summary.put("problems", problemCount());
+    sizes.forEach(
+        (kind, of) ->
+            status
+                .addLine()
+                .put("type", kind.text())
+                .put("keys", of.keys)
+                .put("bytes", of.bytes)
+                .put("largest", of.largestBytes));
+    problems.forEach(
+        (reason, count) -> status.addLine().put("reason", reason.text()).put("count", count));
+    warnings.forEach(text -> status.addLine().put("warning", text));
+    return status;
+  }
+}

@@ -1,0 +1,33 @@
+package io.cartwheel.server.migration.sink;
+
+import io.cartwheel.resp.rdb.RdbRecord;
+import java.io.Closeable;
+import java.io.IOException;
+
+/** Takes keys, and counts in a report what becomes of each. For one thread. */
+public interface KeySink extends Closeable {
+  /**
+   * Stores a key, possibly later. A value without parts means that the source has no such key.
+   * Whatever reading the value throws is thrown on, and no part of the key stays.
+   */
+  void write(RdbRecord.Key key, OnConflict onConflict) throws IOException;
+
+  void write(RdbRecord.Library library, OnConflict onConflict) throws IOException;
+
+  /** Returns once everything written so far is stored. */
+  default void flush() throws IOException {}
+
+  /** Called after the last key, if the migration has not failed. */
+  default void finish() throws IOException {
+    flush();
+  }
+
+  @Override
+  default void close() throws IOException {}
+
+  /** Opens a sink; again after a connection has broken. */
+  @FunctionalInterface
+  interface Opener {
+    KeySink open() throws IOException;
+  }
+}

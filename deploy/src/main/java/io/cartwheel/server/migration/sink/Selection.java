@@ -1,0 +1,78 @@
+package io.cartwheel.server.migration.sink;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.cartwheel.resp.protocol.GlobPattern;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Status;
+import java.util.Collection;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Which keys a migration concerns. */
+public final class Selection {
+  public static final Selection ALL = new Selection("*".getBytes(US_ASCII), Set.of());
+
+  private final byte[] match;
+  private final GlobPattern pattern;
+  private final Set<Integer> databases;
+
+  /**
+   * @param match a pattern as for SCAN
+   * @param databases empty for all
+   */
+  public Selection(byte[] match, Collection<Integer> databases) {
+    this.match = match;
+    this.pattern = new GlobPattern(match);
+    this.databases = Set.copyOf(databases);
+  }
+
+  /** The database that a URL names, or all. */
+  public static Selection of(ServerUrl url) {
+    return url.database() == null ? ALL : new Selection(ALL.match, Set.of(url.database()));
+  }
+
+  /** The reverse of {@link #describe}. */
+  public static Selection of(Status.Line line) {
+    return new Selection(
+        line.bytes("match"),
+        Pattern.compile("\\d+")
+            .matcher(line.text("db"))
+            .results()
+            .map(n -> Integer.valueOf(n.group()))
+            .toList());
+  }
+
+  public Status.Line describe(Status.Line line) {
+    return line.put("match", match)
+        .put("db", databases().stream().map(String::valueOf).collect(Collectors.joining(",")));
+  }
+
+  public byte[] match() {
+    return match;
+  }
+
+  public SortedSet<Integer> databases() {
+    return new TreeSet<>(databases);
+  }
+
+  /** Also the empty name, which Redis's patterns never match. */
+  private boolean includesAllNames() {
+    return match.length == 1 && match[0] == '*';
+  }
+
+  public boolean includesDatabase(int database) {
+    return databases.isEmpty() || databases.contains(database);
+  }
+
+  public boolean includesName(byte[] name) {
+    return includesAllNames() || pattern.matches(name);
+  }
+
+  public boolean includes(int database, byte[] name) {
+    return includesDatabase(database) && includesName(name);
+  }
+}

@@ -1,0 +1,108 @@
+package io.cartwheel.server.migration.sink;
+
+import io.cartwheel.resp.rdb.Part;
+import io.cartwheel.resp.rdb.Parts;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.SkippedKeyException;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes keys from a source to a sink, and accounts for each: its size, or the problem that kept it
+ * from arriving. A failure that concerns one key does not end the migration.
+ */
+public final class Transfer {
+  private final KeySink sink;
+  private final Report report;
+
+  public Transfer(KeySink sink, Report report) {
+    this.sink = sink;
+    this.report = report;
+  }
+
+  public void copy(RdbRecord.Key key, OnConflict onConflict) throws IOException {
+    MeasuredValue value = new MeasuredValue(key);
+    try {
+      sink.write(key.withValue(value), onConflict);
+      if (value.exists) {
+        report.onRead(key.kind(), key.name().length + value.bytes);
+      }
+    } catch (IOException e) {
+      report.add(problemOf(key, e));
+    }
+  }
+
+  /** As {@link #copy}, for a file, which can hold keys that have expired since it was written. */
+  public void copyUnlessExpired(RdbRecord.Key key, OnConflict onConflict) throws IOException {
+    if (key.expiryMillis() != Part.NO_EXPIRY && key.expiryMillis() <= System.currentTimeMillis()) {
+      report.add(Report.Outcome.EXPIRED);
+    } else {
+      copy(key, onConflict);
+    }
+  }
+
+  public void copy(RdbRecord.Library library, OnConflict onConflict) throws IOException {
+    sink.write(library, onConflict);
+  }
+
+  public void flush() throws IOException {
+    sink.flush();
+  }
+
+  /**
+   * The problem that a failure means for a key.
+   *
+   * @throws IOException the failure itself, if it concerns more than that key
+   */
+  public static Problem problemOf(RdbRecord.Key key, IOException failure) throws IOException {
+    Problem.Reason reason;
+    String detail = String.valueOf(failure.getMessage());
+    if (failure instanceof TooLargeException) {
+      reason = Problem.Reason.TOO_LARGE;
+    } else if (failure instanceof SkippedKeyException skipped) {
+      reason = skipped.reason();
+    } else if (failure instanceof ErrorReplyException error && error.concernsOneKey()) {
+      reason = Problem.Reason.REFUSED;
+      detail = error.withoutArguments();
+    } else {
+      throw failure;
+    }
+    return new Problem(reason, key.database(), key.name(), detail);
+  }
+
+  /** Adds up the sizes of a value's parts, and reports those that no sink can store. */
+  private final class MeasuredValue implements Parts {
+    private final RdbRecord.Key key;
+    private long bytes;
+    private boolean exists;
+
+    MeasuredValue(RdbRecord.Key key) {
+      this.key = key;
+    }
+
+    @Override
+    public @Nullable Part next() throws IOException {
+      Backoff.checkCancelled();
+      Part part = key.value().next();
+      for (; part instanceof Part.Unsupported lost; part = key.value().next()) {
+        if (key.kind() == ValueKind.OTHER) {
+          throw new SkippedKeyException(Problem.Reason.UNSUPPORTED_TYPE, lost.what());
+        }
+        report.add(
+            new Problem(
+                Problem.Reason.INCOMPLETE, key.database(), key.name(), "without " + lost.what()));
+      }
+      if (part != null) {
+        exists = true;
+        bytes += part.sizeBytes();
+      }
+      return part;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.cartwheel.resp.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.resp.command.Migrations;
+import io.cartwheel.resp.fake.Console;
+import io.cartwheel.resp.fake.FakeMigrations;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MigrationCommandsTest {
+  @Test
+  void sync_sendsTheSnapshotWithoutALineEnd_butOnlyToAClientThatWantsNoMore() throws IOException {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      assertTrue(client.ask("SYNC").startsWith("-ERR Cartwheel has no replicas"));
+      assertTrue(client.ask("REPLCONF", "listening-port", "1").startsWith("-ERR"));
+      client.call("REPLCONF", "capa", "eof", "rdb-only", "1").expect("+OK\r\n");
+
+      client.call("SYNC").call("PING").expect("$9\r\n" + FakeMigrations.SNAPSHOT + "+PONG\r\n");
+
+      assertEquals(List.of("release"), server.process.migrations.calls);
+    }
+  }
+
+  @Test
+  void slowLog_showsNoUrl_evenInPlaceOfTheAction() throws IOException {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      server.config.slowLogMicros = 0;
+      client.ask("RING", "IMPORT", "START", "redis://:sesame@h", "AUTH", "sesame");
+      client.ask("RING", "IMPORT", "redis://:sesame@h");
+
+      String log = client.ask("SLOWLOG", "GET");
+
+      assertTrue(log.contains("(redacted)") && !log.contains("sesame"), log);
+    }
+  }
+
+  @Test
+  void ringImport_passesItsOptionsOn_andRefusesOthers() {
+    Console console = new Console();
+    for (String wrong :
+        List.of("START", "START u DB", "START u DB -1", "START u MODE psync", "STOP now", "GO")) {
+      assertTrue(console.line("RING IMPORT " + wrong).startsWith("-ERR"), wrong);
+    }
+
+    console.line("RING IMPORT START u auth p db 3 db 1 replace once rate 7");
+    console.line("RING IMPORT STOP DRAIN");
+
+    List<Object> calls = console.process.migrations.calls;
+    Migrations.ImportRequest request = (Migrations.ImportRequest) calls.get(0);
+    assertEquals(
+        List.of(
+            new Migrations.ImportRequest(
+                "u", "p", request.match(), Set.of(1, 3), true, false, false, false, 7),
+            "drain"),
+        calls);
+  }
+}
