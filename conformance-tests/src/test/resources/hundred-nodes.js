@@ -31,7 +31,7 @@ window.fetch = async (url, options) => {
   cluster.nodes[0].status.importStatus = {
     state: "copying",
     source: "redis://old:6379",
-    keys: "600000",
+    written: "600000",
     percent: "60",
     bytes: "90000000",
     "seconds-left": "200",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
@@ -23,6 +25,7 @@ import org.openqa.selenium.Keys;
 @Tag("console")
 class ConsoleTest {
   private static final String PASSWORD = "open-sesame";
+  private static final String IMPORTS = "[data-activity=Imports]";
 
   private static TestCluster cluster;
   private static Browser browser;
@@ -150,6 +153,25 @@ class ConsoleTest {
   }
 
   @Test
+  void importOnAnotherNode_isShownUntilItsEnd(@TempDir Path directory) throws IOException {
+    try (RealRedis source = RealRedis.start(directory, "--notify-keyspace-events", "EA");
+        RawClient importer = new RawClient(cluster.node(1).port())) {
+      String url = MigrationKit.url(source);
+      MigrationKit.ask(source.port(), "MSET imported:1 a imported:2 b");
+      importer.call("AUTH", PASSWORD);
+      open("ring");
+
+      assertEquals("+OK", importer.ask("RING", "IMPORT", "START", url));
+      browser.awaitText(IMPORTS, "From " + url + " on 127.0.0.1:" + cluster.node(1).port());
+      browser.awaitText(IMPORTS, "following · 2 keys");
+      browser.screenshot("ring-import");
+
+      assertEquals("+OK", importer.ask("RING", "IMPORT", "STOP", "DRAIN"));
+      browser.awaitText(IMPORTS, "done · 2 keys");
+    }
+  }
+
+  @Test
   void siblingsInAnotherDatabase_areMergedByKeyboard() throws IOException {
     client.call("SELECT", "3");
     try {
@@ -213,7 +235,7 @@ class ConsoleTest {
     browser.find("nav a[href='#/ring']").click();
     browser.awaitText("tbody tr:first-child", "Down");
     browser.awaitText("[data-activity=Moves]", "80 of 120 copies moved");
-    browser.awaitText("[data-activity=Imports]", "600,000 keys");
+    browser.awaitText(IMPORTS, "600,000 keys");
     browser.find(".wheel");
     assertNothingOverflows();
     browser.screenshot("ring-100-nodes");

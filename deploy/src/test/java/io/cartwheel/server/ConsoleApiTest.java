@@ -2,10 +2,12 @@ package io.cartwheel.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.cartwheel.server.client.FakeRedis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -182,6 +185,30 @@ class ConsoleApiTest {
     assertEquals(409, merge("wrong", token, "\"keep\": 2").status());
     assertEquals(502, merge("wrong", "no-token", "\"value\": \"\"").status());
     assertEquals(2, siblings("key=wrong").size());
+  }
+
+  /** The status of the cluster is cached for a moment, so it is asked for until it is final. */
+  @Test
+  @Timeout(30)
+  void cluster_showsWhyAnImportHasFailed_butNotItsPassword() throws Exception {
+    assertTrue(importStatus().isJsonNull());
+    try (FakeRedis source = new FakeRedis(words -> "-WRONGPASS 100% wrong")) {
+      assertEquals("+OK", client.line("RING IMPORT START " + source.url() + " AUTH hunter2"));
+      while (!importStatus().toString().contains("\"state\":\"failed\"")) {
+        Thread.sleep(50);
+      }
+
+      JsonObject shown = importStatus().getAsJsonObject();
+      assertEquals(source.url().toString(), shown.get("source").getAsString());
+      assertEquals(
+          "WRONGPASS 100% wrong (from " + source.url() + ")", shown.get("error").getAsString());
+      assertFalse(get("/api/cluster").body().contains("hunter2"));
+    }
+  }
+
+  private static JsonElement importStatus() throws IOException {
+    JsonElement only = get("/api/cluster").json().getAsJsonArray("nodes").get(0);
+    return only.getAsJsonObject().getAsJsonObject("status").get("importStatus");
   }
 
   @Test

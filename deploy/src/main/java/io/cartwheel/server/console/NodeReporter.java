@@ -13,6 +13,7 @@ import io.cartwheel.server.console.Reports.NodeStatus;
 import io.cartwheel.server.console.Reports.SlowCommand;
 import io.cartwheel.server.console.Reports.StatusReport;
 import io.cartwheel.server.http.Workers;
+import io.cartwheel.server.migration.report.Status;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +87,12 @@ public final class NodeReporter implements Inspector.Reporter {
         inspector.conflictCount(),
         ring.repair().notCurrent(),
         metric("antientropy.rows"),
-        null);
+        importStatus());
+  }
+
+  private @Nullable Map<String, String> importStatus() {
+    Status.Line summary = Status.parse(node.process().migrations().importStatus()).summary();
+    return summary.text("state").equals("none") ? null : summary.texts();
   }
 
   private long metric(String name) {

@@ -38,6 +38,11 @@ public final class Status {
       return new String(bytes(name), UTF_8);
     }
 
+    /** All values as text, by their names. */
+    public Map<String, String> texts() {
+      return values.keySet().stream().collect(Collectors.toMap(name -> name, this::text));
+    }
+
     public long number(String name) {
       return has(name) ? Long.parseLong(text(name)) : 0;
     }
