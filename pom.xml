@@ -46,6 +46,7 @@
     <hash4j.version>0.31.0</hash4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- deploy/src/test/browser/package.json has the same version, for its types. -->
@@ -54,6 +55,7 @@
 
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.4.1</archunit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jedis.version>8.0.2</jedis.version>
@@ -88,6 +90,7 @@
       <dependency><groupId>io.cartwheel</groupId><artifactId>protocol-resp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cartwheel</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.sleepycat</groupId><artifactId>je</artifactId><version>${je.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
@@ -114,6 +117,7 @@
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-rng-sampling</artifactId><version>${commons-rng.version}</version></dependency>
