@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.RingCodec;
+import io.cartwheel.cluster.message.RingCodec.MemberLayout;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -32,10 +33,10 @@ record PersistedRingState(
     List<MemberState> seats,
     PartitionTable table) {
 
-  private static final int FORMAT = 3;
+  private static final int FORMAT = 4;
 
-  /** From this format on, a member has an address of its own for clients of Redis Cluster. */
-  private static final int WITH_CLUSTER_ADDRESSES = 2;
+  /** From this format on, the cluster's id and each member's status are stored. */
+  private static final int WITH_SEATS = 3;
 
   /** The members, in order of their names. */
   List<Member> members() {
@@ -117,12 +118,21 @@ record PersistedRingState(
     for (int n = in.readCount(2); n > 0; n--) {
       answeredBy.put(in.readString(), RingCodec.readName(in));
     }
-    if (format == FORMAT) {
+    MemberLayout layout =
+        switch (format) {
+          case 1 -> MemberLayout.ONE_CLIENT_ADDRESS;
+          case 2, 3 -> MemberLayout.CLUSTER_ADDRESS;
+          default -> MemberLayout.TLS_ADDRESSES;
+        };
+    if (format >= WITH_SEATS) {
       return new PersistedRingState(
-          seeds, answeredBy, in.readLong(), RingCodec.readSeats(in), RingCodec.readTable(in));
+          seeds,
+          answeredBy,
+          in.readLong(),
+          RingCodec.readSeats(in, layout),
+          RingCodec.readTable(in));
     }
-    List<Member> members =
-        format < WITH_CLUSTER_ADDRESSES ? RingCodec.readOldMembers(in) : RingCodec.readMembers(in);
+    List<Member> members = RingCodec.readMembers(in, layout);
     return new PersistedRingState(
         seeds,
         answeredBy,

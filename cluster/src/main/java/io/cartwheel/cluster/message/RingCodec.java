@@ -22,6 +22,16 @@ public final class RingCodec {
   private static final int LEAST_MEMBER_BYTES = 14;
   private static final int LEAST_ENTRY_BYTES = 4;
 
+  /** The layouts of a member that data directories can hold, oldest first. */
+  public enum MemberLayout {
+    /** Has one address for all clients. */
+    ONE_CLIENT_ADDRESS,
+    /** Has another for clients of Redis Cluster. */
+    CLUSTER_ADDRESS,
+    /** Has both for TLS too. This is the layout that is written. */
+    TLS_ADDRESSES
+  }
+
   private RingCodec() {}
 
   public static void writeName(ByteWriter out, NodeName name) {
@@ -47,51 +57,45 @@ public final class RingCodec {
         .writeString(member.respAddress())
         .writeString(member.clusterAddress())
         .writeString(member.rack())
-        .writeVarint(member.weight());
+        .writeVarint(member.weight())
+        .writeString(member.tls().resp())
+        .writeString(member.tls().cluster());
   }
 
   /**
    * @throws MalformedException if the bytes are not a member
    */
   public static Member readMember(ByteReader in) {
-    return readMember(in, true);
+    return readMember(in, MemberLayout.TLS_ADDRESSES);
   }
 
-  private static Member readMember(ByteReader in, boolean hasClusterAddress) {
+  private static Member readMember(ByteReader in, MemberLayout layout) {
     NodeName name = readName(in);
     long dataId = in.readLong();
     String peerAddress = in.readString();
     String respAddress = in.readString();
-    String clusterAddress = hasClusterAddress ? in.readString() : respAddress;
+    String clusterAddress =
+        layout == MemberLayout.ONE_CLIENT_ADDRESS ? respAddress : in.readString();
     String rack = in.readString();
     int weight = in.readVarint(Integer.MAX_VALUE);
     if (weight < 1) {
       throw new MalformedException("a weight of " + weight);
     }
-    return new Member(name, dataId, peerAddress, respAddress, clusterAddress, rack, weight);
+    Member.TlsAddresses tls =
+        layout == MemberLayout.TLS_ADDRESSES
+            ? new Member.TlsAddresses(in.readString(), in.readString())
+            : Member.TlsAddresses.NONE;
+    return new Member(name, dataId, peerAddress, respAddress, clusterAddress, rack, weight, tls);
   }
 
   /**
    * @throws MalformedException if the bytes are not members
    */
-  public static List<Member> readMembers(ByteReader in) {
-    return readMembers(in, true);
-  }
-
-  /**
-   * Members as they were written on disk when each had one address for all clients.
-   *
-   * @throws MalformedException if the bytes are not such members
-   */
-  public static List<Member> readOldMembers(ByteReader in) {
-    return readMembers(in, false);
-  }
-
-  private static List<Member> readMembers(ByteReader in, boolean haveClusterAddresses) {
+  public static List<Member> readMembers(ByteReader in, MemberLayout layout) {
     int count = in.readCount(LEAST_MEMBER_BYTES);
     List<Member> members = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      members.add(readMember(in, haveClusterAddresses));
+      members.add(readMember(in, layout));
     }
     return List.copyOf(members);
   }
@@ -108,12 +112,17 @@ public final class RingCodec {
    * @throws MalformedException if the bytes are not seats
    */
   public static List<MemberState> readSeats(ByteReader in) {
+    return readSeats(in, MemberLayout.TLS_ADDRESSES);
+  }
+
+  /** As {@link #readSeats(ByteReader)}, from a data directory of any age. */
+  public static List<MemberState> readSeats(ByteReader in, MemberLayout layout) {
     int count = in.readCount(LEAST_MEMBER_BYTES);
     List<MemberState> seats = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       seats.add(
           new MemberState(
-              readMember(in),
+              readMember(in, layout),
               in.readLong(),
               readStatus(in),
               readStatus(in),

@@ -277,7 +277,8 @@ public final class Node {
         told.respAnnounce(),
         told.clusterAnnounce(),
         told.rack(),
-        told.weight());
+        told.weight(),
+        told.tlsAnnounce());
   }
 
   private Membership membership(NodeStore store, Restore restore) {

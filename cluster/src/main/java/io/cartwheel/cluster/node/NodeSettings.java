@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import java.util.List;
@@ -81,6 +82,7 @@ public record NodeSettings(
    * @param respAnnounce {@code host:port} at which clients reach it
    * @param clusterAnnounce {@code host:port} at which clients of Redis Cluster reach it, perhaps
    *     the same
+   * @param tlsAnnounce the same two for clients that use TLS
    */
   public record Self(
       NodeName name,
@@ -88,7 +90,26 @@ public record NodeSettings(
       int weight,
       String peerAnnounce,
       String respAnnounce,
-      String clusterAnnounce) {
+      String clusterAnnounce,
+      Member.TlsAddresses tlsAnnounce) {
+    /** A node without a TLS port. */
+    public Self(
+        NodeName name,
+        String rack,
+        int weight,
+        String peerAnnounce,
+        String respAnnounce,
+        String clusterAnnounce) {
+      this(
+          name,
+          rack,
+          weight,
+          peerAnnounce,
+          respAnnounce,
+          clusterAnnounce,
+          Member.TlsAddresses.NONE);
+    }
+
     public Self {
       if (weight < 1) {
         throw new IllegalArgumentException("weight " + weight + ": 1 or more");

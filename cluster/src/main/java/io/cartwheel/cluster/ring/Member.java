@@ -12,6 +12,7 @@ package io.cartwheel.cluster.ring;
  *     respAddress} if it has no other for them
  * @param rack neighbours on the ring are in different racks where possible; empty for none
  * @param weight its share of the partitions, relative to the others', 1 or more
+ * @param tls where clients reach it over TLS
  */
 public record Member(
     NodeName name,
@@ -20,9 +21,30 @@ public record Member(
     String respAddress,
     String clusterAddress,
     String rack,
-    int weight) {
+    int weight,
+    TlsAddresses tls) {
   /** Redis Cluster's word for an address that is not known. */
   private static final String NO_ADDRESS = ":0";
+
+  /**
+   * The counterparts of {@code respAddress} and {@code clusterAddress} for clients that use TLS;
+   * both are empty if the node has no TLS port.
+   */
+  public record TlsAddresses(String resp, String cluster) {
+    public static final TlsAddresses NONE = new TlsAddresses("", "");
+  }
+
+  /** A node without a TLS port. */
+  public Member(
+      NodeName name,
+      long dataId,
+      String peerAddress,
+      String respAddress,
+      String clusterAddress,
+      String rack,
+      int weight) {
+    this(name, dataId, peerAddress, respAddress, clusterAddress, rack, weight, TlsAddresses.NONE);
+  }
 
   /** A member of a restored ring that has not been met: its stored addresses are the original's. */
   public Member withoutAddresses() {
@@ -37,6 +59,6 @@ public record Member(
   Member withWeight(int other) {
     return weight == other
         ? this
-        : new Member(name, dataId, peerAddress, respAddress, clusterAddress, rack, other);
+        : new Member(name, dataId, peerAddress, respAddress, clusterAddress, rack, other, tls);
   }
 }

@@ -19,7 +19,16 @@ class PersistedRingStateTest {
       new PartitionTable(List.of(new PartitionTable.Entry(1, A, List.of(A), List.of(A))));
 
   static PersistedRingState sample() {
-    Member member = new Member(A, 7, "h:17001", "h:7001", "h:8001", "rack", 2);
+    Member member =
+        new Member(
+            A,
+            7,
+            "h:17001",
+            "h:7001",
+            "h:8001",
+            "rack",
+            2,
+            new Member.TlsAddresses("h:7101", "h:8101"));
     return new PersistedRingState(
         List.of("h:17001"),
         new TreeMap<>(java.util.Map.of("h:17001", A)),
@@ -57,7 +66,24 @@ class PersistedRingStateTest {
   }
 
   @Test
+  void directoryFromBeforeTlsAddresses_isOpenedWithoutThem() {
+    ByteWriter out = new ByteWriter();
+    out.writeByte(3).writeVarint(0).writeVarint(0).writeLong(9).writeVarint(1);
+    RingCodec.writeName(out, A);
+    out.writeLong(7).writeString("h:17001").writeString("h:7001").writeString("h:8001");
+    out.writeString("rack").writeVarint(2);
+    MemberState seat =
+        MemberState.of(
+            new Member(A, 7, "h:17001", "h:7001", "h:8001", "rack", 2), MemberState.Status.MEMBER);
+    RingCodec.writeWord(out, seat);
+    RingCodec.writeTable(out, TABLE);
+    PersistedRingState read = PersistedRingState.decode(out.toByteArray());
+    assertEquals(List.of(seat), read.seats());
+    assertEquals(TABLE, read.table());
+  }
+
+  @Test
   void directoryOfALaterFormat_isRefused() {
-    assertThrows(StartRefusedException.class, () -> PersistedRingState.decode(new byte[] {4}));
+    assertThrows(StartRefusedException.class, () -> PersistedRingState.decode(new byte[] {5}));
   }
 }

@@ -170,7 +170,14 @@ final class RandomMessages {
       return entry();
     } else if (type == Member.class) {
       return new Member(
-          name(), random.nextLong(), "h:1", "h\u00e4:2", "h:3", "", 1 + random.nextInt(1000));
+          name(),
+          random.nextLong(),
+          "h:1",
+          "h\u00e4:2",
+          "h:3",
+          "",
+          1 + random.nextInt(1000),
+          new Member.TlsAddresses("h:4", "h:5"));
     } else if (type instanceof Class<?> known && known.isEnum()) {
       Object[] constants = known.getEnumConstants();
       return constants[random.nextInt(constants.length)];
