@@ -23,10 +23,11 @@ final class RedisUnits {
   private static final String OPTIONS = "--host 127.0.0.1 --durable --timeout 900";
 
   /**
-   * Redis's tags for tests that use DEBUG, read the stream that it sends to its replicas, or need a
-   * standalone server.
+   * Redis's tags for tests that use DEBUG, read the stream that it sends to its replicas, set
+   * maxmemory, or need a standalone server.
    */
-  private static final String DENIED_TAGS = "-needs:debug -needs:repl -cluster:skip";
+  private static final String DENIED_TAGS =
+      "-needs:debug -needs:repl -needs:config-maxmemory -cluster:skip";
 
   private final Path directory;
 

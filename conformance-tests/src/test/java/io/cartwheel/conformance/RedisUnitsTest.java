@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Redis 7.0's own tests of its types and of keys, against one node and against three. All must pass
- * but those of {@code redis-units-differences.txt}. What they print is in {@code
+ * Redis 7.0's own tests of its types, keys and functions, against one node and against three. All
+ * must pass but those of {@code redis-units-differences.txt}. What they print is in {@code
  * target/redis-units}; {@code -Dseed} gives them other random numbers, and {@code -Dunits} is a
  * pattern that chooses among them.
  */
@@ -67,6 +67,7 @@ class RedisUnitsTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "keyspace, 51, 0, 2",
+    "functions, 83, 3, 11",
     "type/incr, 23, 0, 2",
     "type/stream-cgroups, 48, 0, 6",
     "type/list, 216, 4, 26",

@@ -4,12 +4,8 @@ rename ::redis::__dispatch__ ::redis::send_to_server
 set ::unanswered {}
 
 proc ::redis::__dispatch__ {id method args} {
-    # They prepare a server with three commands that Cartwheel refuses: it has no functions, snapshots or compressed lists.
-    if {$method in {function config}} {
-        switch -- "$method [lrange $args 0 1]" {
-            "function flush" - "config set save" - "config set list-compress-depth" {return OK}
-        }
-    }
+    # They prepare a server with two settings that Cartwheel refuses: it has no snapshots or compressed lists.
+    if {"$method [lrange $args 0 1]" in {"config set save" "config set list-compress-depth"}} {return OK}
 
     # Some send on one connection and, without its answer, on another. They count on Redis's one thread to keep that
     # order; here the first gets a head start, unless its own timeout is shorter than that.

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The command table as Markdown, with each command's differences from Redis 7.2. */
+/** The command table as Markdown, with each command's differences from Redis 7.4. */
 final class CommandReference {
   /** Headings of the groups whose names in COMMAND DOCS would not do. */
   private static final Map<String, String> HEADINGS =
@@ -49,7 +49,7 @@ final class CommandReference {
       MarkdownTable table =
           byHeading.computeIfAbsent(
               heading(command.docs().group()),
-              heading -> new MarkdownTable("Command", "Description", "Compared with Redis 7.2"));
+              heading -> new MarkdownTable("Command", "Description", "Compared with Redis 7.4"));
       table.add(syntax(command), command.docs().summary(), note(command));
       command.subcommands().forEach(sub -> table.add(syntax(sub), sub.docs().summary(), ""));
     }

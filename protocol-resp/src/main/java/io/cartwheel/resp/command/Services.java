@@ -49,6 +49,9 @@ public interface Services {
   /** The scripts that EVALSHA finds. */
   ScriptCache scripts();
 
+  /** The libraries whose functions FCALL finds. */
+  FunctionStore functions();
+
   /** All connections of this node. */
   Clients clients();
 

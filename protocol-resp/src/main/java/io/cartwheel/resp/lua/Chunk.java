@@ -19,8 +19,10 @@ public final class Chunk {
   /** It is compiled on a loop, and travels with each call. */
   public static final int MAX_SOURCE_BYTES = 256 << 10;
 
-  /** What errors call a script, as in Redis. */
-  private static final String SCRIPT = "user_script";
+  /** What errors call a script and a library, as in Redis. */
+  public static final String SCRIPT = "user_script";
+
+  public static final String LIBRARY = "user_function";
 
   private static final int WORK_PER_SOURCE_BYTE = 4;
 
@@ -76,9 +78,16 @@ public final class Chunk {
    * @throws Halt beyond a bound
    */
   public static Chunk compile(byte[] source) {
+    return compile(source, SCRIPT);
+  }
+
+  /**
+   * @param name what errors call it
+   */
+  public static Chunk compile(byte[] source, String name) {
     String text = new String(source, ISO_8859_1);
     int from = text.startsWith("#!") ? Math.max(0, text.indexOf('\n')) : 0;
-    return compile(text.substring(from), SCRIPT, 0, false);
+    return compile(text.substring(from), name, 0, false);
   }
 
   /**

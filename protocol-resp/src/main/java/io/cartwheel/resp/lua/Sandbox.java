@@ -47,10 +47,15 @@ public final class Sandbox {
   public LuaValue run(Chunk chunk, LuaTable globals) {
     // Its constants are among what an instruction may compare.
     meter.onBytes(chunk.sourceBytes);
+    return run(new Closure(chunk), Varargs.none(), globals);
+  }
+
+  /** The same for a function that an earlier run in this sandbox has made. */
+  public LuaValue run(LuaValue function, Varargs arguments, LuaTable globals) {
     machine.globals = globals;
-    // What the caller has allocated is reachable from the globals, and must not count twice.
+    // What the caller has allocated is reachable from the call, and must not count twice.
     frame().allocatedBytes = 0;
-    Varargs results = call(new Closure(chunk), Varargs.none());
+    Varargs results = call(function, arguments);
     // The result stays in memory while the caller converts it.
     frame().pending = results;
     return results.first();

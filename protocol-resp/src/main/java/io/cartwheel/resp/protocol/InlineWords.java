@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * quotes {@code \n \r \t \b \a \xHH} and any escaped byte; in single quotes only {@code \'}; a
  * closing quote ends its word.
  */
-final class InlineWords {
+public final class InlineWords {
   private final byte[] line;
   private final int to;
   private int at;
@@ -22,7 +22,7 @@ final class InlineWords {
   }
 
   /** The words, none for an empty line; null if quotes are unbalanced. */
-  static byte @Nullable [][] split(byte[] line, int from, int to) {
+  public static byte @Nullable [][] split(byte[] line, int from, int to) {
     InlineWords words = new InlineWords(line, from, to);
     List<byte[]> all = new ArrayList<>();
     while (words.skipSpace()) {

@@ -3,6 +3,7 @@ package io.cartwheel.resp.server;
 import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
@@ -80,6 +81,7 @@ public final class FrontEnd {
             new Monitors(backend.clock()),
             router,
             scripts,
+            new FunctionStore(backend.system()),
             false);
     this.clusterServices = services.asClusterFace();
     for (ChannelLoop loop : loops) {

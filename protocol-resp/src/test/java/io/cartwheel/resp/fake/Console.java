@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
@@ -246,7 +247,14 @@ public final class Console implements Services {
     return new PushRouter(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
   }
 
-  private final ScriptCache scripts = ScriptCache.of(new LocalSystemDatabase(), clock);
+  private final LocalSystemDatabase system = new LocalSystemDatabase();
+  private final ScriptCache scripts = ScriptCache.of(system, clock);
+  private final FunctionStore functions = new FunctionStore(system);
+
+  @Override
+  public FunctionStore functions() {
+    return functions;
+  }
 
   @Override
   public ScriptCache scripts() {

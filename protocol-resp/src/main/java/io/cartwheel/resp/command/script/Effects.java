@@ -59,15 +59,21 @@ final class Effects {
             : script.reply();
     return new Plan.Task(
         done -> {
-          script
-              .lines()
-              .forEach(
-                  it ->
-                      LOG.atLevel(it.isWarning() ? Level.WARN : Level.INFO)
-                          .log("script: {}", it.line()));
+          write(script.lines());
           sendAll(
               script.messages(), call.services().switchboard().notices(), () -> done.accept(reply));
         });
+  }
+
+  /** For code that runs at the client's node, and is not repeated. */
+  void writeLog() {
+    write(lines);
+  }
+
+  private static void write(List<Logged> lines) {
+    for (Logged logged : lines) {
+      LOG.atLevel(logged.isWarning() ? Level.WARN : Level.INFO).log("script: {}", logged.line());
+    }
   }
 
   /** Batch after batch, since only what one thread publishes keeps its order. */

@@ -11,35 +11,51 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 
 /**
- * The compiled scripts of a node, and the commands that they may call. Making one loads no library.
- * Safe for use by all threads.
- *
- * @param compiled by the SHA-1 of their sources
+ * The compiled scripts and libraries of a node, each by the SHA-1 of its source, and the commands
+ * that they may call. Making one loads no class of the interpreter. Safe for use by all threads.
  */
-record Engine(CommandTable commands, RecentlyUsed<Chunk> compiled) {
+record Engine(CommandTable commands, RecentlyUsed<Chunk> scripts, RecentlyUsed<Chunk> libraries) {
   private static final long COMPILED_BYTES = 8 << 20;
 
   Engine(CommandTable commands) {
-    this(commands, new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes));
+    this(
+        commands,
+        new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
+        new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes));
   }
 
   /**
    * @throws ReplyException if it is no script
    */
   Chunk compile(Source source) throws ReplyException {
-    Chunk chunk = compiled.get(source.sha());
+    if (source.isFunction()) {
+      return compileLibrary(source.sha(), source.body());
+    }
+    Chunk chunk = scripts.get(source.sha());
     if (chunk == null) {
       List<String> unused = source.flags();
-      try {
-        chunk = Chunk.compile(source.body());
-      } catch (ScriptError wrong) {
-        throw new ReplyException(
-            Reply.err("Error compiling script (new function): " + Coercion.text(wrong.value())));
-      } catch (Halt tooLong) {
-        throw new ReplyException(new Reply.Error(String.valueOf(tooLong.getMessage())));
-      }
-      compiled.put(source.sha(), chunk);
+      chunk = compile(source.body(), Chunk.SCRIPT, "Error compiling script (new function): ");
+      scripts.put(source.sha(), chunk);
     }
     return chunk;
+  }
+
+  Chunk compileLibrary(String sha, byte[] code) throws ReplyException {
+    Chunk chunk = libraries.get(sha);
+    if (chunk == null) {
+      chunk = compile(code, Chunk.LIBRARY, "Error compiling function: ");
+      libraries.put(sha, chunk);
+    }
+    return chunk;
+  }
+
+  private static Chunk compile(byte[] code, String name, String errorPrefix) throws ReplyException {
+    try {
+      return Chunk.compile(code, name);
+    } catch (ScriptError wrong) {
+      throw new ReplyException(Reply.err(errorPrefix + Coercion.text(wrong.value())));
+    } catch (Halt tooLong) {
+      throw new ReplyException(new Reply.Error(String.valueOf(tooLong.getMessage())));
+    }
   }
 }

@@ -4,12 +4,14 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Chunk;
 import io.cartwheel.resp.lua.Halt;
+import io.cartwheel.resp.lua.LuaTable;
 import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Meter;
 import io.cartwheel.resp.lua.MeteredBytes;
 import io.cartwheel.resp.lua.ReadOnlyTable;
 import io.cartwheel.resp.lua.Sandbox;
 import io.cartwheel.resp.lua.ScriptError;
+import io.cartwheel.resp.lua.Varargs;
 import io.cartwheel.resp.lua.library.Libraries;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
@@ -51,16 +53,14 @@ final class Interpreter {
     RedisLibrary redis =
         new RedisLibrary(new InnerCommands(engine.commands(), call, keys, effects), effects);
     Sandbox sandbox = new Sandbox(meter, call.caller().seed(), Libraries.STRING_METATABLE);
-    ReplyToLua values = new ReplyToLua(sandbox, false);
-    List<Reply> words = call.words().stream().map(Reply::bulk).toList();
-    ReadOnlyTable globals =
-        Libraries.globals()
-            .with("redis", redis.table())
-            .with("KEYS", values.array(words.subList(0, call.keyCount())))
-            .with("ARGV", values.array(words.subList(call.keyCount(), words.size())));
+    ReadOnlyTable globals = Libraries.globals().with("redis", redis.table());
     meter.onSlowCall();
     try {
-      LuaValue result = sandbox.run(chunk, globals);
+      LuaValue result =
+          call.source().isFunction()
+              ? runFunction(sandbox, chunk, globals, effects)
+              : sandbox.run(
+                  chunk, globals.with("KEYS", keys(sandbox)).with("ARGV", arguments(sandbox)));
       return effects.with(
           new LuaToReply(
                   sandbox,
@@ -70,12 +70,37 @@ final class Interpreter {
               .of(result));
     } catch (ScriptError uncaught) {
       // As in Redis, what it has done until then stays.
-      return effects.with(LuaToReply.of(uncaught, call.source().sha()));
+      return effects.with(LuaToReply.of(uncaught, call.source()));
     } catch (RuntimeException fault) {
       throw Halt.ofFault(fault);
     } catch (StackOverflowError deep) {
       // Calls and nesting are bounded, so this thread has an unusually small stack.
       throw Halt.beyond("the stack");
     }
+  }
+
+  private LuaValue runFunction(
+      Sandbox sandbox, Chunk library, ReadOnlyTable globals, Effects effects) {
+    // What the top level logs was written by FUNCTION LOAD.
+    Registration registration = new Registration(new Effects());
+    registration.run(sandbox, library);
+    LuaValue callback = registration.takeCallback(call.source().function(), effects);
+    return sandbox.run(callback, Varargs.of(keys(sandbox), arguments(sandbox)), globals);
+  }
+
+  private LuaValue keys(Sandbox sandbox) {
+    return array(sandbox, call.words().subList(0, call.keyCount()));
+  }
+
+  private LuaValue arguments(Sandbox sandbox) {
+    return array(sandbox, call.words().subList(call.keyCount(), call.words().size()));
+  }
+
+  private static LuaValue array(Sandbox sandbox, List<byte[]> words) {
+    LuaTable table = sandbox.table();
+    for (int i = 0; i < words.size(); i++) {
+      sandbox.put(table, LuaValue.valueOf(i + 1), sandbox.string(words.get(i)));
+    }
+    return table;
   }
 }

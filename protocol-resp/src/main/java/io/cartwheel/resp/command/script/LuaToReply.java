@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.script;
 import static io.cartwheel.resp.lua.LuaValue.NIL;
 
 import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.lua.Chunk;
 import io.cartwheel.resp.lua.Coercion;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.LuaNumber;
@@ -39,17 +40,21 @@ record LuaToReply(Sandbox sandbox, int version, boolean hasBooleans, MeteredByte
   }
 
   /** The reply of a script that has not caught an error. */
-  static Reply of(ScriptError error, String sha) {
+  static Reply of(ScriptError error, Source source) {
+    String place = (source.isFunction() ? Chunk.LIBRARY : Chunk.SCRIPT) + ":" + error.line();
+    return new Reply.Error(textOf(error) + " script: " + source.name() + ", on @" + place + ".");
+  }
+
+  /** With its code. */
+  static String textOf(ScriptError error) {
     LuaValue value = error.value();
     LuaValue own = field(value, "err");
-    String text =
-        own.isStringOrNumber()
-            ? errorText(own)
-            : "ERR "
-                + (value.isStringOrNumber()
-                    ? errorText(value)
-                    : value.isNil() || value.isBoolean() ? Coercion.text(value) : "unknown error");
-    return new Reply.Error(text + " script: " + sha + ", on @user_script:" + error.line() + ".");
+    return own.isStringOrNumber()
+        ? errorText(own)
+        : "ERR "
+            + (value.isStringOrNumber()
+                ? errorText(value)
+                : value.isNil() || value.isBoolean() ? Coercion.text(value) : "unknown error");
   }
 
   private static String errorText(LuaValue text) {

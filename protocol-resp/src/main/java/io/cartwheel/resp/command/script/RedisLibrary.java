@@ -28,7 +28,8 @@ final class RedisLibrary {
   private static final int REPL_ALL = 3;
   private static final String BAD_ARGUMENT = "wrong number or type of arguments";
 
-  private static final ReadOnlyTable SHARED =
+  /** What the top level of a library sees too. */
+  static final ReadOnlyTable CONSTANTS =
       new ReadOnlyTable()
           .with("REDIS_VERSION", valueOf(ServerFacts.REDIS_VERSION))
           .with(
@@ -40,7 +41,10 @@ final class RedisLibrary {
           .with("LOG_DEBUG", valueOf(0))
           .with("LOG_VERBOSE", valueOf(1))
           .with("LOG_NOTICE", valueOf(LOG_NOTICE))
-          .with("LOG_WARNING", valueOf(LOG_WARNING))
+          .with("LOG_WARNING", valueOf(LOG_WARNING));
+
+  private static final ReadOnlyTable SHARED =
+      new ReadOnlyTable(CONSTANTS)
           .with("REPL_NONE", valueOf(0))
           .with("REPL_AOF", valueOf(1))
           .with("REPL_SLAVE", valueOf(2))
@@ -71,7 +75,7 @@ final class RedisLibrary {
         .function("call", this::call)
         .function("pcall", this::protectedCall)
         .function("setresp", this::setProtocol)
-        .function("log", this::log)
+        .function("log", in -> log(in, effects))
         .function("acl_check_cmd", this::isPermitted);
   }
 
@@ -138,7 +142,7 @@ final class RedisLibrary {
     return Varargs.none();
   }
 
-  private Varargs log(Passed in) {
+  static Varargs log(Passed in, Effects effects) {
     require(in, in.count() >= 2, "redis.log() requires two arguments or more.");
     require(in, !Coercion.number(in.at(1)).isNil(), "First argument must be a number (log level).");
     int level = in.integer(1);
@@ -194,9 +198,13 @@ final class RedisLibrary {
     return in.sandbox().table("err", in.sandbox().string("ERR " + text));
   }
 
-  private static void require(Passed in, boolean isSo, String otherwise) {
+  static void require(Passed in, boolean isSo, String otherwise) {
     if (!isSo) {
-      throw in.sandbox().raise(error(in, otherwise));
+      throw raise(in, otherwise);
     }
+  }
+
+  static ScriptError raise(Passed in, String text) {
+    return in.sandbox().raise(error(in, text));
   }
 }

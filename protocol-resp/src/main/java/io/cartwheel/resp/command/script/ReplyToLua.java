@@ -41,7 +41,7 @@ record ReplyToLua(Sandbox sandbox, boolean isResp3) {
     throw new IllegalArgumentException("no command on keys answers " + reply);
   }
 
-  LuaTable array(List<Reply> items) {
+  private LuaTable array(List<Reply> items) {
     LuaTable table = sandbox.table();
     for (int i = 0; i < items.size(); i++) {
       sandbox.put(table, valueOf(i + 1), of(items.get(i)));

@@ -27,12 +27,14 @@ record ScriptCall(
     return 64
         + caller.sizeBytes()
         + source.body().length
+        + source.function().length()
         + words.stream().mapToLong(word -> (long) Integer.BYTES + word.length).sum();
   }
 
   ByteWriter write(ByteWriter out) {
     out.writeBytes(source.sha().getBytes(ISO_8859_1))
         .writeBytes(source.body())
+        .writeBytes(source.function().getBytes(ISO_8859_1))
         .writeInt(words.size());
     words.forEach(out::writeBytes);
     caller.write(out.writeInt(keyCount).writeBoolean(isReadOnly));
@@ -40,7 +42,8 @@ record ScriptCall(
   }
 
   static ScriptCall read(ByteReader in) {
-    Source source = new Source(Args.text(in.readBytes()), in.readBytes());
+    Source source =
+        new Source(Args.text(in.readBytes()), in.readBytes(), Args.text(in.readBytes()));
     byte[][] words = new byte[in.readSize()][];
     Arrays.setAll(words, i -> in.readBytes());
     return new ScriptCall(source, List.of(words), in.readInt(), in.readBoolean(), Caller.read(in));

@@ -8,27 +8,29 @@ import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.StoredLibraries;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** EVAL, EVALSHA, EVAL_RO, EVALSHA_RO and SCRIPT. */
+/** EVAL, EVALSHA, FCALL, their read-only forms, SCRIPT and FUNCTION. */
 public final class ScriptCommands {
   private static final Reply NO_SCRIPT =
       new Reply.Error("NOSCRIPT No matching script. Please use EVAL.");
-  private static final Reply NOT_BUSY =
-      new Reply.Error("NOTBUSY No scripts in execution right now.");
+  private static final Reply NO_FUNCTION = Reply.err("Function not found");
   private static final int SHA_BYTES = 40;
   private static final int FIRST_KEY = 3;
 
@@ -54,6 +56,9 @@ public final class ScriptCommands {
         evaluating("evalsha", "Runs a script that the cluster knows."),
         evaluating("eval_ro", "Runs a Lua script that only reads."),
         evaluating("evalsha_ro", "Runs a script that the cluster knows, and that only reads."),
+        evaluating("fcall", "Runs a function of a library atomically, on any keys."),
+        evaluating("fcall_ro", "Runs a function that only reads."),
+        new FunctionCommands(engine, resources).spec(),
         CommandSpec.command("script", -2, "scripting", "2.6.0")
             .subcommands(subcommands())
             .build("Keeps scripts for EVALSHA.", null));
@@ -63,7 +68,7 @@ public final class ScriptCommands {
     return List.of(ScriptUpdate.opcode(engine));
   }
 
-  /** Whether a call is an EVAL or EVALSHA whose script is not known to be {@code no-writes}. */
+  /** Whether a call runs a script or function that is not known to be {@code no-writes}. */
   public static boolean mayWrite(Call call) {
     return switch (call.name()) {
       case "eval" -> !Source.declaresNoWrites(call.arg(1));
@@ -71,15 +76,21 @@ public final class ScriptCommands {
         Source source = known(call, call.arg(1));
         yield source == null || !Source.declaresNoWrites(source.body());
       }
+      case "fcall" -> {
+        StoredLibraries.Found found = function(call);
+        yield found == null || !found.function().flags().contains(Source.NO_WRITES);
+      }
       default -> false;
     };
   }
 
   private CommandSpec evaluating(String name, String summary) {
     boolean isBySha = name.startsWith("evalsha");
+    boolean isFunction = name.startsWith("fcall");
     boolean isReadOnly = name.endsWith("_ro");
     CommandSpec.Builder command =
-        CommandSpec.command(name, -FIRST_KEY, "scripting", isReadOnly ? "7.0.0" : "2.6.0");
+        CommandSpec.command(
+            name, -FIRST_KEY, "scripting", isReadOnly || isFunction ? "7.0.0" : "2.6.0");
     if (isReadOnly) {
       command
           .flags(
@@ -94,8 +105,13 @@ public final class ScriptCommands {
         .acl("scripting")
         .order(Order.SCRIPT)
         .complexity("O(N), N what the script does")
-        .arguments((isBySha ? "sha1" : "script") + " numkeys [key [key ...]] [arg [arg ...]]")
-        .build(summary, call -> evaluate(call, isBySha, isReadOnly));
+        .arguments(
+            (isFunction ? "function" : isBySha ? "sha1" : "script")
+                + " numkeys [key [key ...]] [arg [arg ...]]")
+        .build(
+            summary,
+            call ->
+                isFunction ? callFunction(call, isReadOnly) : evaluate(call, isBySha, isReadOnly));
   }
 
   private List<CommandSpec> subcommands() {
@@ -125,7 +141,7 @@ public final class ScriptCommands {
             .tips("request_policy:all_shards", "response_policy:one_succeeded")
             .build(
                 "Ends the longest-running script of this node, and undoes its writes.",
-                Handler.local(call -> resources.longScripts.killOldest() ? Reply.OK : NOT_BUSY)),
+                Handler.local(call -> resources.longScripts.killOldest(false))),
         subcommand("help", 2)
             .flags("loading", "stale")
             .since("5.0.0")
@@ -154,25 +170,48 @@ public final class ScriptCommands {
     if (isBySha && call.arg(1).length != SHA_BYTES) {
       return Plan.answering(NO_SCRIPT);
     }
-    long keyCount = Arguments.integer(call.arg(2));
-    if (keyCount < 0 || keyCount > call.argc() - FIRST_KEY) {
-      return Plan.answering(
-          Reply.err(
-              "Number of keys can't be "
-                  + (keyCount < 0 ? "negative" : "greater than number of args")));
-    }
+    int keyCount = checkedKeyCount(call, Arguments.integer(call.arg(2)));
     Source source = isBySha ? known(call, call.arg(1)) : learn(call, call.arg(1));
     if (source == null) {
       return Plan.answering(NO_SCRIPT);
     }
-    List<byte[]> words = Arrays.asList(call.argv()).subList(FIRST_KEY, call.argc());
-    ScriptCall script =
-        new ScriptCall(
-            source, words, (int) keyCount, source.isReadOnly(isReadOnly), Caller.of(call));
-    return plan(call, new ScriptUpdate(engine, script));
+    return plan(call, source, keyCount, source.isReadOnly(source.flags(), isReadOnly));
   }
 
-  private Plan plan(Call call, ScriptUpdate update) {
+  private Plan callFunction(Call call, boolean isReadOnly) throws ReplyException {
+    StoredLibraries.Found found = function(call);
+    if (found == null) {
+      return Plan.answering(NO_FUNCTION);
+    }
+    OptionalLong given = RedisNumbers.parseLong(call.arg(2));
+    if (given.isEmpty()) {
+      return Plan.answering(Reply.err("Bad number of keys provided"));
+    }
+    int keyCount = checkedKeyCount(call, given.getAsLong());
+    Source source =
+        new Source(found.library().sha(), found.library().code(), found.function().name());
+    return plan(call, source, keyCount, source.isReadOnly(found.function().flags(), isReadOnly));
+  }
+
+  private static StoredLibraries.@Nullable Found function(Call call) {
+    return call.services().functions().libraries().function(Args.text(call.arg(1)));
+  }
+
+  private static int checkedKeyCount(Call call, long keyCount) throws ReplyException {
+    if (keyCount < 0 || keyCount > call.argc() - FIRST_KEY) {
+      throw new ReplyException(
+          Reply.err(
+              "Number of keys can't be "
+                  + (keyCount < 0 ? "negative" : "greater than number of args")));
+    }
+    return (int) keyCount;
+  }
+
+  private Plan plan(Call call, Source source, int keyCount, boolean isReadOnly) {
+    List<byte[]> words = Arrays.asList(call.argv()).subList(FIRST_KEY, call.argc());
+    ScriptUpdate update =
+        new ScriptUpdate(
+            engine, new ScriptCall(source, words, keyCount, isReadOnly, Caller.of(call)));
     Plan.Write write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
     return new Plan.Script(
         new Plan.Task(
@@ -188,11 +227,13 @@ public final class ScriptCommands {
   }
 
   /**
-   * Whether a call names a script about which this node should ask the others before it answers.
+   * Whether a call names a script or function about which this node should ask the others before it
+   * answers.
    */
   public static boolean namesUncertainScript(Call call) {
     return switch (call.name()) {
       case "evalsha", "evalsha_ro" -> isUncertain(call, call.arg(1));
+      case "fcall", "fcall_ro" -> !call.services().functions().isCertainOf(Args.text(call.arg(1)));
       case "script|exists" ->
           Stream.of(call.argv()).skip(2).anyMatch(name -> isUncertain(call, name));
       default -> false;

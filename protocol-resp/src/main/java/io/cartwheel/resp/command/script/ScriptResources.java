@@ -28,16 +28,16 @@ final class ScriptResources {
   }
 
   ScriptHistory historyOf(Source source) {
-    ScriptHistory history = histories.get(source.sha());
+    ScriptHistory history = histories.get(source.id());
     if (history == null) {
       history = new ScriptHistory();
-      histories.put(source.sha(), history);
+      histories.put(source.id(), history);
     }
     return history;
   }
 
   boolean isKnownToExceedShortPath(Source source) {
-    ScriptHistory history = histories.get(source.sha());
+    ScriptHistory history = histories.get(source.id());
     return history != null && history.exceedsShortPath();
   }
 }

@@ -13,8 +13,6 @@ import java.util.function.LongSupplier;
  * memory, or can no longer commit. On that thread.
  */
 final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
-  static final String KILLED = "ERR Script killed by user with SCRIPT KILL; nothing was written";
-
   /** Reading the processor clock is a system call. */
   private static final int REPORTS_PER_CLOCK_READ = 16;
 
@@ -35,6 +33,7 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
 
   private final ScriptThreads threads;
   private final LongScripts longScripts;
+  private final LongScripts.Run run;
   private final long limitMillis;
   private final BooleanSupplier isAborted;
   private final LongSupplier transactionBytes;
@@ -45,8 +44,6 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
   private int reports;
   private boolean isLong;
   private boolean hasTimedOut;
-  private volatile boolean isKilled;
-  private final Runnable killSwitch = () -> isKilled = true;
 
   /**
    * @param limitMillis of processor time; 0 for no limit
@@ -54,12 +51,14 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
    */
   ScriptSupervisor(
       ScriptResources resources,
+      LongScripts.Run run,
       long limitMillis,
       BooleanSupplier isAborted,
       LongSupplier transactionBytes,
       LongConsumer reserve) {
     this.threads = resources.threads;
     this.longScripts = resources.longScripts;
+    this.run = run;
     this.limitMillis = limitMillis;
     this.isAborted = isAborted;
     this.transactionBytes = transactionBytes;
@@ -83,8 +82,8 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
 
   /** Also called before each command, since the meter does not know how long one takes. */
   void check() {
-    if (isKilled) {
-      throw new Halt(KILLED);
+    if (run.isKilled()) {
+      throw new Halt(run.killedError());
     } else if (isAborted.getAsBoolean()) {
       throw new Halt(Failures.ABORTED.text());
     }
@@ -92,7 +91,7 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
     boolean hasWorkedMuch = work > ShortPath.MAX_WORK;
     if (!isLong && (hasWorkedMuch || nanos > LONG_NANOS)) {
       isLong = true;
-      longScripts.add(killSwitch);
+      longScripts.add(run);
     }
     long earnedNanos =
         EARNED_NANOS_PER_BYTE * Math.max(0, transactionBytes.getAsLong() - startBytes);
@@ -109,15 +108,11 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
     return hasTimedOut;
   }
 
-  /** Final once this is closed. A script may be killed after its last instruction. */
-  boolean isKilled() {
-    return isKilled;
-  }
-
+  /** A script may be killed until here, also after its last instruction. */
   @Override
   public void close() {
     if (isLong) {
-      longScripts.remove(killSwitch);
+      longScripts.remove(run);
     }
   }
 }

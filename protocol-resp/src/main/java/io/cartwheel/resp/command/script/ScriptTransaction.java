@@ -151,9 +151,11 @@ final class ScriptTransaction {
       TransactionRun<UpdateResult> run,
       TransactionKeys keys,
       long heldBytes) {
+    LongScripts.Run killable = new LongScripts.Run(script.call(), call.nowMillis());
     ScriptSupervisor supervisor =
         new ScriptSupervisor(
             resources,
+            killable,
             call.services().config().scriptTimeLimitMillis(),
             run::isAborted,
             run::sizeBytes,
@@ -175,10 +177,10 @@ final class ScriptTransaction {
     if (result instanceof UpdateResult.Evaluated) {
       recorder.end(meter.work());
     }
-    if (supervisor.isKilled()) {
-      result = new UpdateResult.Aborted(new Reply.Error(ScriptSupervisor.KILLED));
+    if (killable.isKilled()) {
+      result = new UpdateResult.Aborted(new Reply.Error(killable.killedError()));
     }
-    if (supervisor.isKilled() || supervisor.hasTimedOut()) {
+    if (killable.isKilled() || supervisor.hasTimedOut()) {
       stoppedStep = index;
       stopped = result;
     }

@@ -5,28 +5,49 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
- * A script as a client has written it: Lua, perhaps after a line such as {@code #!lua
- * flags=no-writes}.
+ * What a call runs. A script is Lua, perhaps after a line such as {@code #!lua flags=no-writes}.
+ *
+ * @param function empty for a script; else the body is a library that registers this function
  */
-record Source(String sha, byte[] body) {
-  private static final int MAX_SHEBANG_BYTES = 256;
-  private static final String NO_WRITES = "no-writes";
+record Source(String sha, byte[] body, String function) {
+  static final String NO_WRITES = "no-writes";
   private static final String NO_CLUSTER = "no-cluster";
-  private static final String FLAGS = "flags=";
-  private static final Set<String> KNOWN =
-      Set.of(NO_WRITES, NO_CLUSTER, "allow-oom", "allow-stale", "allow-cross-slot-keys");
+
+  /** Of scripts and of functions, in Redis's order. */
+  static final List<String> FLAGS =
+      List.of(NO_WRITES, "allow-oom", "allow-stale", NO_CLUSTER, "allow-cross-slot-keys");
+
+  private static final int MAX_SHEBANG_BYTES = 256;
+  private static final String FLAGS_OPTION = "flags=";
+
+  Source(String sha, byte[] body) {
+    this(sha, body, "");
+  }
+
+  boolean isFunction() {
+    return !function.isEmpty();
+  }
+
+  /** What errors call it. */
+  String name() {
+    return isFunction() ? function : sha;
+  }
+
+  /** Differs between all scripts and functions. */
+  String id() {
+    return isFunction() ? sha + function : sha;
+  }
 
   /**
    * Whether it may not write.
    *
-   * @param isCalledSo by EVAL_RO or EVALSHA_RO
+   * @param flags its own
+   * @param isCalledSo by a command whose name ends in _RO
    * @throws ReplyException if its flags forbid the call
    */
-  boolean isReadOnly(boolean isCalledSo) throws ReplyException {
-    List<String> flags = flags();
+  boolean isReadOnly(List<String> flags, boolean isCalledSo) throws ReplyException {
     require(
         !flags.contains(NO_CLUSTER), "Can not run script on cluster, 'no-cluster' flag is set.");
     require(
@@ -45,6 +66,8 @@ record Source(String sha, byte[] body) {
   }
 
   /**
+   * Those of a script.
+   *
    * @throws ReplyException if that first line is wrong
    */
   List<String> flags() throws ReplyException {
@@ -57,13 +80,13 @@ record Source(String sha, byte[] body) {
     require(words[0].equals("#!lua"), "Unexpected engine in script shebang: " + words[0]);
     List<String> flags = new ArrayList<>();
     for (int i = 1; i < words.length; i++) {
-      require(words[i].startsWith(FLAGS), "Unknown lua shebang option: " + words[i]);
-      if (!words[i].equals(FLAGS)) {
-        flags.addAll(List.of(words[i].substring(FLAGS.length()).split(",", -1)));
+      require(words[i].startsWith(FLAGS_OPTION), "Unknown lua shebang option: " + words[i]);
+      if (!words[i].equals(FLAGS_OPTION)) {
+        flags.addAll(List.of(words[i].substring(FLAGS_OPTION.length()).split(",", -1)));
       }
     }
     for (String flag : flags) {
-      require(KNOWN.contains(flag), "Unexpected flag in script shebang: " + flag);
+      require(FLAGS.contains(flag), "Unexpected flag in script shebang: " + flag);
     }
     return flags;
   }

@@ -1,5 +1,6 @@
 /**
- * EVAL and SCRIPT. A script runs in one of two ways:
+ * EVAL, FCALL, SCRIPT and FUNCTION. A function is a script whose {@code Source} is a library; see
+ * {@code Registration}. A script runs in one of two ways:
  *
  * <ul>
  *   <li>On the {@code ShortPath}, as one update at the coordinator of its declared keys, on that
@@ -14,7 +15,7 @@
  * it publishes and logs comes back with its reply ({@code Effects}).
  *
  * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session} and {@code
- * update}, and {@code lua}, which is not loaded before the first script. Start with {@code
- * ScriptCommands}, then {@code ScriptPipeline}.
+ * update}, {@code rdb}, and {@code lua}, which is not loaded before the first script. Start with
+ * {@code ScriptCommands}, then {@code ScriptPipeline}.
  */
 package io.cartwheel.resp.command.script;

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.server;
 
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.StoredLibraries;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -42,12 +43,13 @@ final class InfoMemory {
     fields.put("used_memory_vm_eval", 0);
     fields.put("used_memory_scripts_eval", services.scripts().sizeBytes());
     fields.put("number_of_cached_scripts", services.scripts().count());
-    fields.put("number_of_functions", 0);
-    fields.put("number_of_libraries", 0);
+    StoredLibraries libraries = services.functions().libraries();
+    fields.put("number_of_functions", libraries.functionCount());
+    fields.put("number_of_libraries", libraries.all().size());
     fields.put("used_memory_vm_functions", 0);
     size(fields, "used_memory_vm_total", 0);
-    fields.put("used_memory_functions", 0);
-    size(fields, "used_memory_scripts", services.scripts().sizeBytes());
+    fields.put("used_memory_functions", libraries.sizeBytes());
+    size(fields, "used_memory_scripts", services.scripts().sizeBytes() + libraries.sizeBytes());
     size(fields, "maxmemory", 0);
     fields.put("maxmemory_policy", "noeviction");
     fields.put("maxmemory_clients", services.config().clientsMaxMemoryBytes());

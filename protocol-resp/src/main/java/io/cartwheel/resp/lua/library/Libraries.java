@@ -38,6 +38,11 @@ public final class Libraries {
     return globals.with("_G", globals);
   }
 
+  /** Makes it an error to read what a table lacks, as with the globals. */
+  public static ReadOnlyTable strict(ReadOnlyTable table) {
+    return table.orElse(Libraries::refuse);
+  }
+
   private static Varargs refuse(Passed in) {
     throw in.sandbox()
         .error("Script attempted to access nonexistent global variable '" + in.text(2) + "'");

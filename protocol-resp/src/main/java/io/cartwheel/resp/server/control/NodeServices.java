@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Databases;
+import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
@@ -38,6 +39,7 @@ public record NodeServices(
     Monitors monitors,
     PushRouter switchboard,
     ScriptCache scripts,
+    FunctionStore functions,
     boolean clusterFace)
     implements Services {
 
@@ -73,6 +75,7 @@ public record NodeServices(
         monitors,
         switchboard,
         scripts,
+        functions,
         true);
   }
 }

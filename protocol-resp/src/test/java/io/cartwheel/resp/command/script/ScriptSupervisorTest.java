@@ -1,11 +1,12 @@
 package io.cartwheel.resp.command.script;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.lua.Halt;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -16,9 +17,12 @@ class ScriptSupervisorTest {
   private long processorMillis;
   private long transactionBytes;
   private final ScriptResources resources = new ScriptResources(new Threads());
+  private final LongScripts.Run run =
+      new LongScripts.Run(
+          new ScriptCall(new Source("", new byte[0]), List.of(), 0, false, null), 0);
   private final ScriptSupervisor supervisor =
       new ScriptSupervisor(
-          resources, LIMIT_MILLIS, () -> false, () -> transactionBytes, bytes -> {});
+          resources, run, LIMIT_MILLIS, () -> false, () -> transactionBytes, bytes -> {});
 
   @Test
   void scriptThatHasDoneLittle_survivesAColdJvm_andCannotBeKilledByMistake() {
@@ -26,7 +30,7 @@ class ScriptSupervisorTest {
     processorMillis = 4 * LIMIT_MILLIS;
 
     assertDoesNotThrow(supervisor::check);
-    assertFalse(resources.longScripts.killOldest());
+    assertNull(resources.longScripts.oldest(false));
   }
 
   @Test
