@@ -56,7 +56,7 @@ class IntrospectionTest {
     assertTrue(two.startsWith("*14\r\n"), two);
     String three = client.call("HELLO", "3", "SETNAME", "probe");
     assertTrue(three.startsWith("%7\r\n"), three);
-    for (String part : List.of("$5 redis", "$5 7.2.0", ":3", "$4 mode $7 cluster", "$6 master")) {
+    for (String part : List.of("$5 redis", "$5 7.4.0", ":3", "$4 mode $7 cluster", "$6 master")) {
       assertTrue(RawClient.shown(three).contains(part), three);
     }
     assertEquals("$5 probe", client.ask("CLIENT", "GETNAME"));
@@ -145,7 +145,7 @@ class IntrospectionTest {
   @Test
   void info_hasTheFieldsThatClientsAndDashboardsRead() throws IOException {
     Map<String, String> info = info("INFO");
-    assertEquals("7.2.0", info.get("redis_version"));
+    assertEquals("7.4.0", info.get("redis_version"));
     assertEquals("cluster", info.get("redis_mode"));
     assertEquals("1", info.get("cluster_enabled"));
     assertEquals("master", info.get("role"));

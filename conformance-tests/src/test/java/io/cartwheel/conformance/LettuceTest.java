@@ -83,7 +83,7 @@ class LettuceTest {
     RedisCommandExecutionException wrong =
         assertThrows(RedisCommandExecutionException.class, () -> redis.incrby("lettuce:f", 1));
     assertEquals("ERR value is not an integer or out of range", wrong.getMessage());
-    assertTrue(redis.info("server").contains("redis_version:7.2.0"));
+    assertTrue(redis.info("server").contains("redis_version:7.4.0"));
     assertTrue(redis.clientList().contains("lib-name=Lettuce"));
   }
 

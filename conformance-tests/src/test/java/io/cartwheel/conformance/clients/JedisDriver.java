@@ -20,7 +20,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.builders.AbstractClientBuilder;
-import redis.clients.jedis.csc.DefaultCache;
+import redis.clients.jedis.csc.CacheConfig;
 import redis.clients.jedis.params.GetExParams;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.util.JedisClusterCRC16;
@@ -153,15 +153,7 @@ final class JedisDriver implements Driver {
   @Override
   public String getCached(String key) {
     if (caching == null) {
-      // Otherwise Jedis refuses every server that says it is older than Redis 7.4.
-      var cache =
-          new DefaultCache(100) {
-            @Override
-            public boolean compatibilityMode() {
-              return true;
-            }
-          };
-      caching = builder().cache(cache).build();
+      caching = builder().cacheConfig(CacheConfig.builder().maxSize(100).build()).build();
     }
     return caching.get(key);
   }

@@ -30,7 +30,7 @@ public record ServerFacts(
     long startHeapBytes,
     ServerMode mode) {
   /** What clients are told this server is: the Redis whose commands it speaks. */
-  public static final String REDIS_VERSION = "7.2.0";
+  public static final String REDIS_VERSION = "7.4.0";
 
   /** The same process at another of its ports. */
   public ServerFacts at(int port, ServerMode modeOfPort) {

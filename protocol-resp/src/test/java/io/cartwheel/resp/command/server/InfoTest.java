@@ -21,7 +21,7 @@ class InfoTest {
     for (String line :
         List.of(
             "# Server",
-            "redis_version:7.2.0",
+            "redis_version:7.4.0",
             "cartwheel_version:0.1.0",
             "cartwheel_commit:0123abcd",
             "redis_mode:cluster",
