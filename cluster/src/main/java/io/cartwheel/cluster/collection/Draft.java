@@ -75,6 +75,11 @@ public final class Draft {
   private int longestValueBytes;
 
   private boolean isOverwritten;
+
+  /** Overwritten by more than an increment, so that nothing of the earlier value is left. */
+  private boolean isReplaced;
+
+  private boolean keepsImportMark;
   private boolean isHeadChanged;
   private boolean setsDeadline;
   private @Nullable Stamp stamp;
@@ -227,7 +232,7 @@ public final class Draft {
   /** Sets when the collection expires, or {@link Sibling#NO_EXPIRY}. */
   public void expireAt(long millis) {
     born();
-    expiryMillis = millis;
+    expiryMillis = execution.storedExpiry(millis);
     setsDeadline = true;
     isHeadChanged = true;
   }
@@ -235,6 +240,7 @@ public final class Draft {
   /** Deletes all that is known of the key, of whatever type; O(1). */
   public void delete() {
     isOverwritten = true;
+    isReplaced = true;
     edits.clear();
     strings = List.of();
     head = null;
@@ -268,17 +274,24 @@ public final class Draft {
     // Only the last one is stored: a script may set many bits of a long bitmap.
     execution.onChanged(Math.max(0, value.length - longestValueBytes));
     longestValueBytes = Math.max(longestValueBytes, value.length);
-    Sibling sibling = stamp().head(type, value, valueExpiryMillis);
+    Sibling sibling = stamp().head(type, value, execution.storedExpiry(valueExpiryMillis));
     strings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
   }
 
   /** As {@link #set}, for the one string that is there, if any, plus some amount. */
   public void increment(byte[] sum, long sumExpiryMillis) {
     Sibling shown = reading().single();
+    boolean wasReplaced = isReplaced;
     set(sum, Sibling.STRING, sumExpiryMillis);
+    isReplaced = wasReplaced;
     if (!strings.isEmpty()) {
       strings = List.of(StringCounters.counted(strings.get(0), shown, original.context()));
     }
+  }
+
+  /** The changes made here do not count as a client's: an imported key stays imported. */
+  public void keepImportMark() {
+    keepsImportMark = true;
   }
 
   /** A command has ended: if it has emptied the collection, the next one founds another. */
@@ -370,15 +383,27 @@ public final class Draft {
 
   private Sibling nextSibling() {
     if (edits.type() != NONE) {
-      return nextHead();
+      return nextHead().marked(nextImportMark());
     }
     if (isOverwritten && !strings.isEmpty()) {
-      return strings.get(0);
+      return strings.get(0).marked(nextImportMark());
     }
     // What has expired is reaped sooner than a tombstone.
     return expiredMillis == 0
         ? stamp().tombstone(isOverwritten ? Sibling.STRING : Sibling.EMPTIED)
         : stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
+  }
+
+  /** A key is marked as imported only while it holds nothing that a client has written. */
+  private int nextImportMark() {
+    int mark = original.importMark();
+    if (execution.importMark() != Sibling.NOT_IMPORTED) {
+      boolean isClients = original.exists() && mark == Sibling.NOT_IMPORTED && !isReplaced;
+      return isClients ? Sibling.NOT_IMPORTED : execution.importMark();
+    }
+    boolean isMaintenance =
+        !isOverwritten && !setsDeadline && edits.changed().size() == edits.expired();
+    return isMaintenance || keepsImportMark ? mark : Sibling.NOT_IMPORTED;
   }
 
   /** The last remove does not raise the floor: there may be elements that have not come here. */
@@ -415,7 +440,10 @@ public final class Draft {
       // No deadline of a collection that is known to have ended may take this one.
       setsDeadline = isOverwritten || !before.row().isEmpty();
       long ttlMillis = keyspace.defaultTtlMillis();
-      expiryMillis = ttlMillis == 0 ? Sibling.NO_EXPIRY : execution.nowMillis() + ttlMillis;
+      expiryMillis =
+          ttlMillis == 0
+              ? Sibling.NO_EXPIRY
+              : execution.storedExpiry(execution.nowMillis() + ttlMillis);
     }
     return head;
   }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,6 +127,15 @@ public final class ElementIndex {
     return first == tree.size()
         ? 0
         : tree.rank(Items.byExpiry(nowMillis + 1, Element.NO_VALUE)) - first;
+  }
+
+  /** The first items by expiry whose expiry is held, which are the last of that order. */
+  List<Item> held(int most) {
+    if (rankOf(Integer.MAX_VALUE) == tree.size()) {
+      return List.of();
+    }
+    long first = tree.rank(Items.byExpiry(HeldExpiry.BASE, Element.NO_VALUE));
+    return tree.items(first, Math.min(first + most, tree.size()));
   }
 
   /** So many of the first items by expiry. */

@@ -93,7 +93,7 @@ public final class Elements {
   public boolean put(Element element) {
     Edits.Known known = edits.get(kind.stored(element.name()), Use.OVERWRITE);
     boolean isNew = !Element.isIn(known.row());
-    edits.put(known, element);
+    edits.put(known, asStored(element));
     return isNew;
   }
 
@@ -103,12 +103,19 @@ public final class Elements {
    * @param sum with its new value: decimal digits, or a {@link Score}
    */
   public void increment(Element sum) {
-    edits.increment(known(sum.name()), sum);
+    edits.increment(known(sum.name()), asStored(sum));
   }
 
   /** Gives another expiry, or {@link Sibling#NO_EXPIRY}, to an element that is there. */
   public void expireAt(Element element, long millis) {
     increment(new Element(element.name(), element.value(), millis));
+  }
+
+  /** The names of the first {@code most} fields whose expiry is {@link HeldExpiry held}. */
+  public List<byte[]> held(int most) {
+    return edits.index(kind).held(most).stream()
+        .map(item -> kind.nameIn(Items.storedOf(item)))
+        .toList();
   }
 
   /** Removes all known values of a name; returns what was there, or null. */
@@ -129,6 +136,13 @@ public final class Elements {
   /** In unsigned order of value, then name; only for a ranked kind. It reads no rows. */
   public Ranking byValue() {
     return new Ranking(edits, kind, true);
+  }
+
+  private Element asStored(Element element) {
+    long millis = edits.execution().storedExpiry(element.expiryMillis());
+    return millis == element.expiryMillis()
+        ? element
+        : new Element(element.name(), element.value(), millis);
   }
 
   private Edits.Known known(byte[] name) {

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.version.DotAllocator;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ public final class ExecutionContext {
   private long maxRead = MAX_READ;
   private long maxChanged = MAX_CHANGED;
   private long command;
+  private int importMark = Sibling.NOT_IMPORTED;
   private boolean isAbandoned;
   private boolean isOverdue;
 
@@ -109,6 +112,29 @@ public final class ExecutionContext {
   /** The time by which expiry is judged. */
   public long nowMillis() {
     return nowMillis;
+  }
+
+  /**
+   * The rest of the request, later commands of its transaction included, is an import's: the keys
+   * that it writes get this {@link Sibling#importMark}, and their expiries are {@link HeldExpiry
+   * held}.
+   */
+  public void importAs(int mark) {
+    importMark = mark;
+  }
+
+  public int importMark() {
+    return importMark;
+  }
+
+  /** A new expiry up to this time deletes at once. An import holds even one that has passed. */
+  public long expiredUpToMillis() {
+    return importMark == Sibling.NOT_IMPORTED ? nowMillis : 0;
+  }
+
+  /** An expiry as this request stores it. */
+  long storedExpiry(long millis) {
+    return importMark == Sibling.NOT_IMPORTED ? millis : HeldExpiry.of(millis);
   }
 
   /** How many elements have been read or changed, or could have been while scripts ran. */

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,7 @@ public interface Coordinator {
    *     more than N; otherwise enough owners are asked to find every acknowledged write
    * @param partitions to search; others are skipped
    * @param types of the keys that are wanted, as their siblings have them
+   * @param filter accepts the keys that are wanted, by their versions; strings' values are left out
    */
   record ScanRequest(
       int database,
@@ -155,7 +157,8 @@ public interface Coordinator {
       int granularityBits,
       boolean misses,
       PartitionSet partitions,
-      IntPredicate types) {
+      IntPredicate types,
+      Predicate<Reading> filter) {
     /** For keys of all types. */
     public ScanRequest(
         int database,
@@ -165,7 +168,16 @@ public interface Coordinator {
         int granularityBits,
         boolean misses,
         PartitionSet partitions) {
-      this(database, from, to, limit, granularityBits, misses, partitions, type -> true);
+      this(
+          database,
+          from,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          type -> true,
+          key -> true);
     }
 
     /** A page of all partitions that asks as many owners as a read does. */

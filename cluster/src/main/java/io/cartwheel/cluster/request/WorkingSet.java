@@ -89,6 +89,11 @@ public final class WorkingSet {
     return nowMillis;
   }
 
+  /** As {@link ExecutionContext#expiredUpToMillis}. */
+  public long expiredUpToMillis() {
+    return drafts == null ? nowMillis : drafts.get(0).execution().expiredUpToMillis();
+  }
+
   /** Collects what happens to the keys, in order; null if nobody listens. */
   public @Nullable List<Event> events() {
     return events;

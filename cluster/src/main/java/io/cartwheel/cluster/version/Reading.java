@@ -27,6 +27,16 @@ public record Reading(VersionVector context, List<Sibling> live) {
     return live.size() > 1;
   }
 
+  /** As {@link Sibling#importMark}; none if the key is missing, or a client wrote any value. */
+  public int importMark() {
+    for (Sibling value : live) {
+      if (value.importMark() == Sibling.NOT_IMPORTED) {
+        return Sibling.NOT_IMPORTED;
+      }
+    }
+    return live.isEmpty() ? Sibling.NOT_IMPORTED : live.get(0).importMark();
+  }
+
   /** The only live sibling, or null if nothing lives; not for a conflict. */
   public @Nullable Sibling single() {
     if (isConflict()) {

@@ -13,7 +13,7 @@ import java.util.List;
  *           index of its actor in the vector (varint), flags (1 byte), type (1 byte),
  *           [LAST unset: counter (varint), time (8 bytes)] [EXPIRES: ms (8 bytes)],
  *           request (8 bytes, varint), [form VALUE: length (varint), bytes],
- *           [COUNTED: tally, see {@link TallyCodec}]
+ *           [IMPORTED: mark (4 bytes)], [COUNTED: tally, see {@link TallyCodec}]
  * head    = 0, 1 (no row begins so), element context, row: in place of a row that has one
  * stored  = format (1 byte), local flags (1 byte),
  *           [MINT: actor (8 bytes), counter (varint), process (8 bytes)], row
@@ -31,8 +31,10 @@ public final class RowCodec {
   private static final int LAST = 0x10;
 
   private static final int COUNTED = 0x20;
+  private static final int IMPORTED = 0x40;
 
-  private static final int SIBLING_FLAGS = FORM_MASK | EXPIRES | READ_MODIFY_WRITE | LAST | COUNTED;
+  private static final int SIBLING_FLAGS =
+      FORM_MASK | EXPIRES | READ_MODIFY_WRITE | LAST | COUNTED | IMPORTED;
 
   private static final int LOCAL_MINT = 0x01;
   private static final int LOCAL_FLAGS = LOCAL_MINT;
@@ -205,6 +207,7 @@ public final class RowCodec {
     boolean last =
         context.counterAt(index) == sibling.counter() && context.timeAt(index) == sibling.time();
     boolean expires = sibling.expiryMillis() != Sibling.NO_EXPIRY;
+    boolean isImported = sibling.importMark() != Sibling.NOT_IMPORTED;
     Tally tally = sibling.tally();
     out.writeVarint(index);
     out.writeByte(
@@ -212,7 +215,8 @@ public final class RowCodec {
             | (expires ? EXPIRES : 0)
             | (sibling.readModifyWrite() ? READ_MODIFY_WRITE : 0)
             | (last ? LAST : 0)
-            | (tally != null ? COUNTED : 0));
+            | (tally != null ? COUNTED : 0)
+            | (isImported ? IMPORTED : 0));
     out.writeByte(sibling.type());
     if (!last) {
       out.writeVarint(sibling.counter()).writeLong(sibling.time());
@@ -223,6 +227,9 @@ public final class RowCodec {
     out.writeLong(sibling.requestProcess()).writeVarint(sibling.requestSequence());
     if (sibling.form() == Sibling.Form.VALUE) {
       out.writeBytes(sibling.value());
+    }
+    if (isImported) {
+      out.writeInt(sibling.importMark());
     }
     if (tally != null) {
       TallyCodec.write(out, tally);
@@ -273,6 +280,12 @@ public final class RowCodec {
             requestProcess,
             requestSequence,
             (flags & READ_MODIFY_WRITE) != 0);
+    if ((flags & IMPORTED) != 0) {
+      sibling = sibling.marked(in.readInt());
+      if (sibling.importMark() == Sibling.NOT_IMPORTED) {
+        throw new MalformedException("an import mark of none");
+      }
+    }
     return isCounted ? sibling.with(TallyCodec.read(in)) : sibling;
   }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class Sibling {
   public static final long NO_EXPIRY = 0;
 
+  /** The {@link #importMark} of a client's write. */
+  public static final int NOT_IMPORTED = 0;
+
   /** The types of keys. Of several that were written concurrently, the greatest is shown. */
   public static final byte STRING = 1;
 
@@ -36,6 +39,7 @@ public final class Sibling {
   private final long expiryMillis;
   private final long requestProcess;
   private final long requestSequence;
+  private final int importMark;
   private final byte @Nullable [] value;
   private final @Nullable Tally tally;
   private final Form form;
@@ -109,13 +113,14 @@ public final class Sibling {
     this.form = form;
     this.value = value;
     this.tally = null;
+    this.importMark = NOT_IMPORTED;
     this.requestProcess = requestProcess;
     this.requestSequence = requestSequence;
     this.readModifyWrite = readModifyWrite;
   }
 
-  /** The same write, with less of its value or with a tally. */
-  private Sibling(Sibling whole, Form form, @Nullable Tally tally) {
+  /** The same write, with less of its value, a tally or a mark. */
+  private Sibling(Sibling whole, Form form, @Nullable Tally tally, int importMark) {
     this.actor = whole.actor;
     this.counter = whole.counter;
     this.time = whole.time;
@@ -124,6 +129,7 @@ public final class Sibling {
     this.form = form;
     this.value = form == Form.VALUE ? whole.value : null;
     this.tally = tally;
+    this.importMark = importMark;
     this.requestProcess = whole.requestProcess;
     this.requestSequence = whole.requestSequence;
     this.readModifyWrite = whole.readModifyWrite;
@@ -182,7 +188,22 @@ public final class Sibling {
 
   /** The same write with a tally, if there is one and the value is here. */
   public Sibling with(@Nullable Tally counted) {
-    return counted == null || form != Form.VALUE ? this : new Sibling(this, form, counted);
+    return counted == null || form != Form.VALUE
+        ? this
+        : new Sibling(this, form, counted, importMark);
+  }
+
+  /**
+   * Which import has brought the key's value, or {@link #NOT_IMPORTED}. The front end chooses the
+   * numbers. Only strings and heads have one.
+   */
+  public int importMark() {
+    return importMark;
+  }
+
+  /** The same write with this {@link #importMark}. */
+  public Sibling marked(int mark) {
+    return mark == importMark ? this : new Sibling(this, form, tally, mark);
   }
 
   long requestProcess() {
@@ -231,17 +252,20 @@ public final class Sibling {
    * The same write without its value's bytes. A head keeps its few: {@link Deadlines} needs them.
    */
   public Sibling versionOnly() {
-    return form == Form.VALUE && !isCollection() ? new Sibling(this, Form.OMITTED, null) : this;
+    return form == Form.VALUE && !isCollection()
+        ? new Sibling(this, Form.OMITTED, null, importMark)
+        : this;
   }
 
   /** The same write after its expiry, without its value's bytes. */
   public Sibling stripped() {
-    return new Sibling(this, Form.STRIPPED, null);
+    return new Sibling(this, Form.STRIPPED, null, importMark);
   }
 
   /** The same write, as readers see it together with concurrent ones that expire then. */
   Sibling expiringAt(long millis) {
-    return new Sibling(dot(), time, millis, type, form, value, request(), readModifyWrite);
+    return new Sibling(dot(), time, millis, type, form, value, request(), readModifyWrite)
+        .marked(importMark);
   }
 
   /** Whether it comes after the other by hybrid time, and then by dot. */
@@ -266,6 +290,7 @@ public final class Sibling {
         && compareDots(that) == 0
         && time == that.time
         && expiryMillis == that.expiryMillis
+        && importMark == that.importMark
         && type == that.type
         && form == that.form
         && isOfRequestOf(that)

@@ -75,6 +75,7 @@ public final class StringCounters {
             sum.value(),
             later.request(),
             true)
-        .with(sum.tally());
+        .with(sum.tally())
+        .marked(a.importMark() == Sibling.NOT_IMPORTED ? Sibling.NOT_IMPORTED : b.importMark());
   }
 }

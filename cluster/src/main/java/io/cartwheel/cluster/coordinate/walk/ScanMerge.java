@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -36,7 +35,7 @@ final class ScanMerge {
       List<Scanned> pages,
       StorageKey to,
       Predicate<EntryId> newest,
-      IntPredicate types,
+      Predicate<Reading> wanted,
       long nowMillis) {
     StorageKey until = to;
     for (Scanned page : pages) {
@@ -54,7 +53,7 @@ final class ScanMerge {
     rows.forEach(
         (key, row) -> {
           Reading shown = Reading.of(row, newest.test(key), nowMillis);
-          if (shown.exists() && types.test(shown.live().get(0).type())) {
+          if (shown.exists() && wanted.test(shown)) {
             live.add(key);
           }
         });

@@ -182,7 +182,7 @@ public final class ScanOperation {
             scan.pages(),
             range.to(),
             key -> shard.ring().keyspaces().of(key).conflicts() == Keyspace.Conflicts.NEWEST,
-            request.types(),
+            key -> request.types().test(key.live().get(0).type()) && request.filter().test(key),
             shard.hybrid().expiry().nowMillis());
     passedRows += page.rows();
     keys.addAll(page.live());

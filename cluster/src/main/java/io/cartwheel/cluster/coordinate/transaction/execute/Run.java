@@ -12,6 +12,7 @@ import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ final class Run<R> implements TransactionRun<R> {
   private final long changesBefore;
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
+
+  /** As the last command has left it: see {@link ExecutionContext#importAs}. */
+  private int importMark = Sibling.NOT_IMPORTED;
 
   /** Set once a command was too large for the loop. */
   private boolean needsWorker;
@@ -105,6 +109,7 @@ final class Run<R> implements TransactionRun<R> {
     long maxBytes = isOnLoop ? executor.shard().settings().writeLimitBytes() : limitBytes;
     ExecutionContext context = workspace.newContext(keys, id, nowMillis, maxBytes);
     context.numberCommand(commands);
+    context.importAs(importMark);
     if (!isOnLoop) {
       context.limitElements(
           limitBytes / READ_ELEMENT_BYTES,
@@ -113,6 +118,7 @@ final class Run<R> implements TransactionRun<R> {
     try {
       T result = workspace.execute(keys, update, context);
       commands++;
+      importMark = context.importMark();
       return new Result<>(result, null);
     } catch (CacheMiss miss) {
       if (context.isOverdue()) {

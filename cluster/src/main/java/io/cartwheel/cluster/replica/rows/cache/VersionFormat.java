@@ -103,6 +103,7 @@ final class VersionFormat {
     return row.context().counterAt(0) == only.counter()
         && row.context().timeAt(0) == only.time()
         && only.expiryMillis() == Sibling.NO_EXPIRY
+        && only.importMark() == Sibling.NOT_IMPORTED
         && !only.isCollection()
         && only.form() != Sibling.Form.STRIPPED
         && placeOf(only.request().process()) >= 0

@@ -47,9 +47,10 @@ public final class NodeStore implements Memory {
 
   /**
    * What the tables may hold; a release refuses a later format. Format 2 adds keys outside database
-   * 0, the system database and the records of transactions, and reads format 1 as it is.
+   * 0, the system database and the records of transactions, and format 3 the marks of imported
+   * rows. Each reads the earlier ones as they are.
    */
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   private static final String FORMAT_NAME = "directory/stored-format";
 

@@ -67,7 +67,7 @@ class NodeStoreTest {
     NodeStore store = NodeStore.open(engine, 256, () -> 2);
     assertEquals(1, ByteBuffer.wrap(store.get("directory/stored-format")).getLong());
     store.raiseFormat();
-    assertEquals(2, ByteBuffer.wrap(store.get("directory/stored-format")).getLong());
+    assertEquals(3, ByteBuffer.wrap(store.get("directory/stored-format")).getLong());
     assertEquals(1, store.dataId());
   }
 
