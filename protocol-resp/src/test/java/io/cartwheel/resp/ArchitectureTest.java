@@ -102,7 +102,7 @@ class ArchitectureTest {
   /**
    * Order, slots and coordination go by the same {@code Key}. Keys that are not among the arguments
    * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, from a pattern of
-   * SORT, or from a script: its KEYS, and guesses at its other keys.
+   * SORT, or from a script: its KEYS, and guesses at its other keys. An import has a ring key.
    */
   @Test
   void aKeyIsHashedOnce_whenItsCommandArrives() {
@@ -111,7 +111,7 @@ class ArchitectureTest {
         .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
         .haveNameNotMatching(
-            ".*\\.(MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyReadAhead\\$KeyPattern)")
+            ".*\\.(ImportState|MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyReadAhead\\$KeyPattern)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -34,6 +34,9 @@ final class Call {
   /** Whether it began in a cluster that was healthy, and stayed so. */
   boolean healthy;
 
+  /** The start of an error that it may get in any state of the cluster; null for none. */
+  @Nullable String expectedError;
+
   long beganNanos;
   long endedNanos = Long.MAX_VALUE;
 
@@ -56,6 +59,12 @@ final class Call {
 
   static Call last(List<Call> calls) {
     return calls.get(calls.size() - 1);
+  }
+
+  /** Lets it end with an error that begins like this. */
+  Call orError(String start) {
+    expectedError = "-" + start;
+    return this;
   }
 
   byte[] encode() {

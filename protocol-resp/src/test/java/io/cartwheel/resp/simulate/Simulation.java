@@ -37,6 +37,8 @@ final class Simulation {
               TransferWorkload::new,
               "increment",
               IncrementWorkload::new,
+              "import",
+              ImportWorkload::new,
               "blpop",
               QueueWorkload::popping,
               "blmove",
@@ -105,6 +107,14 @@ final class Simulation {
     }
   }
 
+  /** Starts the nodes for a test that sends its own commands, and closes them. */
+  static Simulation start(Setup setup, Path directory) {
+    Simulation simulation = new Simulation(setup, directory, false);
+    simulation.nodes.forEach(SimulatedNode::start);
+    simulation.awaitConvergence();
+    return simulation;
+  }
+
   private void runPhases(List<String> names) {
     nodes.forEach(SimulatedNode::start);
     awaitConvergence();
@@ -133,7 +143,7 @@ final class Simulation {
     clients.setLoad(false);
   }
 
-  private void awaitConvergence() {
+  void awaitConvergence() {
     await("reply to every command", clients::areIdle);
     await("contact between all nodes", () -> nodes.stream().allMatch(SimulatedNode::reachesAll));
     await("equal replicas", () -> NodeProbe.treeDifference(servers().toList()) == null);
@@ -168,9 +178,14 @@ final class Simulation {
 
   /** Runs a command to its end, for an oracle that reads the recovered cluster. */
   Call query(Object... words) {
-    Call call = new Call(words);
+    return query(List.of(new Call(words)));
+  }
+
+  /** The same for a pipeline on one connection; returns its last call. */
+  Call query(List<Call> calls) {
+    Call call = Call.last(calls);
     Connection connection = Objects.requireNonNull(connect());
-    connection.send(call, connection::reset);
+    connection.send(calls, connection::reset);
     await("reply to " + call, () -> !connection.isOpen());
     return call;
   }
@@ -218,6 +233,7 @@ final class Simulation {
     for (String text : call.texts()) {
       boolean isAllowed =
           text.startsWith("-CONFLICT")
+              || (call.expectedError != null && text.startsWith(call.expectedError))
               || (mayFail && FAULT_ERRORS.stream().anyMatch(text::startsWith));
       if (text.matches("-[A-Z].*") && !isAllowed) {
         throw new AssertionError("unexpected error at " + node + ": " + call);

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.argument;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -68,14 +69,12 @@ public final class Expiry {
       }
       millis = time * MILLIS;
     }
-    if (!unit.relative) {
-      return millis;
-    }
-    long now = call.nowMillis();
+    long now = unit.relative ? call.nowMillis() : 0;
     if (millis > Long.MAX_VALUE - now) {
       throw invalid(call);
     }
-    return now + millis;
+    // A client's time, 217 million years from now, must not be taken for an import's.
+    return HeldExpiry.isHeld(now + millis) ? HeldExpiry.END : now + millis;
   }
 
   private static ReplyException invalid(Call call) {

@@ -11,6 +11,8 @@ import io.cartwheel.resp.command.durability.WaitCommands;
 import io.cartwheel.resp.command.geo.GeoCommands;
 import io.cartwheel.resp.command.hash.HashCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
+import io.cartwheel.resp.command.importer.ImportBatch;
+import io.cartwheel.resp.command.importer.ImporterCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.list.ListCommands;
 import io.cartwheel.resp.command.migration.SnapshotCommands;
@@ -63,7 +65,7 @@ public final class Commands {
   private static List<CommandSpec> specs(CommandTable table, ScriptCommands scripts) {
     List<CommandSpec> all = new ArrayList<>();
     all.addAll(ConnectionCommands.specs(table));
-    all.addAll(TransactionCommands.specs(table));
+    all.addAll(TransactionCommands.specs(table, ImportBatch::orElse));
     all.addAll(PubSubCommands.specs());
     all.addAll(scripts.specs());
     all.addAll(StringCommands.specs());
@@ -79,6 +81,7 @@ public final class Commands {
     all.addAll(WaitCommands.specs());
     all.addAll(DumpCommands.specs());
     all.addAll(SnapshotCommands.specs());
+    all.add(ImporterCommands.spec());
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
     all.addAll(RingCommands.specs());

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.hash.Hashes;
 import io.cartwheel.resp.command.sortedset.SortedSets;
@@ -64,7 +65,7 @@ final class ElementWriter {
   }
 
   private static Part fieldOf(Element field) {
-    long millis = field.expiryMillis();
+    long millis = HeldExpiry.real(field.expiryMillis());
     return new Part.Field(
         field.name(), field.value(), millis == Sibling.NO_EXPIRY ? Part.NO_EXPIRY : millis);
   }

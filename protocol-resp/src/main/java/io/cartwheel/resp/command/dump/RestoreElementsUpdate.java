@@ -98,7 +98,7 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
   }
 
   private static boolean hasPassed(long expiryMillis, Draft key) {
-    return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= key.execution().nowMillis();
+    return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= key.execution().expiredUpToMillis();
   }
 
   private void add(Draft key, ElementKind kind, List<Element> elements) throws ReplyException {

@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Expiry;
@@ -131,7 +132,9 @@ final class FieldExpiryCommands {
             field.expiryMillis() == Sibling.NO_EXPIRY
                 ? NO_EXPIRY
                 : Reply.integer(
-                    -Math.floorDiv(originMillis - field.expiryMillis(), unit.millis())));
+                    -Math.floorDiv(
+                        Math.min(0, originMillis - HeldExpiry.real(field.expiryMillis())),
+                        unit.millis())));
   }
 
   private Reply persist(byte[][] argv) throws ReplyException {
@@ -160,7 +163,7 @@ final class FieldExpiryCommands {
     }
     // Redis makes the key before it finds that the time has passed.
     boolean comesAndGoes =
-        fields.size() == 0 && options.expiryMillis().orElse(Long.MAX_VALUE) <= step.nowMillis();
+        fields.size() == 0 && options.expiryMillis().stream().anyMatch(this::hasPassed);
     if (comesAndGoes) {
       tell(KeyEvent.NEW);
     }
@@ -169,7 +172,7 @@ final class FieldExpiryCommands {
       if (options.expiryMillis().isEmpty()) {
         Element kept = options.hasKeyword() ? fields.get(field.name()) : null;
         put(field, kept == null ? Sibling.NO_EXPIRY : kept.expiryMillis());
-      } else if (options.expiryMillis().getAsLong() <= step.nowMillis()) {
+      } else if (hasPassed(options.expiryMillis().getAsLong())) {
         delete(field);
       } else {
         put(field, options.expiryMillis().getAsLong());
@@ -193,13 +196,17 @@ final class FieldExpiryCommands {
   }
 
   private Reply expireAt(Element field, long millis) {
-    if (millis <= step.nowMillis()) {
+    if (hasPassed(millis)) {
       delete(field);
       return DELETED;
     }
     Hashes.expireAt(step.key(0), field, millis, step.limits());
     tell(KeyEvent.HEXPIRE);
     return Reply.ONE;
+  }
+
+  private boolean hasPassed(long newExpiryMillis) {
+    return newExpiryMillis <= step.execution().expiredUpToMillis();
   }
 
   private Reply makeLasting(Element field) {

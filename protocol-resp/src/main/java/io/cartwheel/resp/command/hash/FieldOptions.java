@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.hash;
 
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
@@ -110,7 +111,8 @@ final class FieldOptions {
 
   /** Whether the condition of HEXPIRE holds. */
   boolean allowsExpiry(Element field) {
-    return condition == null || condition.holds(field.expiryMillis(), expiryMillis.orElseThrow());
+    return condition == null
+        || condition.holds(HeldExpiry.real(field.expiryMillis()), expiryMillis.orElseThrow());
   }
 
   /** Whether the condition of HSETEX holds. */

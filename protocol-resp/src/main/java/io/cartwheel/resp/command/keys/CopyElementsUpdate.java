@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.collection.Snapshot;
@@ -255,7 +256,7 @@ record CopyElementsUpdate(
       target.delete();
     }
     target.note(source.note());
-    target.expireAt(source.reading().live().get(0).expiryMillis());
+    target.expireAt(HeldExpiry.real(source.reading().live().get(0).expiryMillis()));
     events.add(KeyEvent.NEW.of(1));
   }
 
@@ -265,7 +266,9 @@ record CopyElementsUpdate(
    */
   private static void add(List<Element> elements, Elements target) {
     target.expect(elements.stream().map(Element::name).toList());
-    elements.forEach(target::put);
+    for (Element one : elements) {
+      target.put(new Element(one.name(), one.value(), HeldExpiry.real(one.expiryMillis())));
+    }
   }
 
   private UpdateResult done(Draft source, Draft target, List<Event> events) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.keys;
 
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.KeyUpdate;
@@ -30,7 +31,9 @@ public record CopyUpdate(boolean replaces) implements ValueUpdate {
     if (value.isCollection()) {
       return ValueUpdate.unchanged(current, KeyUpdate.WRONG_TYPE);
     }
-    Change copy = new Change.Put(value.value(), value.type(), value.expiryMillis());
+    // The source of an import would never delete a client's copy, so its expiry is not held.
+    Change copy =
+        new Change.Put(value.value(), value.type(), HeldExpiry.real(value.expiryMillis()));
     return new Decision(List.of(Change.NONE, copy), Reply.ONE);
   }
 

@@ -6,6 +6,7 @@ import static io.cartwheel.resp.command.update.ExpireUpdate.IF_EXISTS;
 import static io.cartwheel.resp.command.update.ExpireUpdate.IF_LATER;
 import static io.cartwheel.resp.command.update.ExpireUpdate.IF_NONE;
 
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
@@ -137,7 +138,7 @@ final class ExpiryCommands {
       if (value.expiryMillis() == Sibling.NO_EXPIRY) {
         return NO_EXPIRY;
       }
-      latest = Math.max(latest, value.expiryMillis());
+      latest = Math.max(latest, HeldExpiry.real(value.expiryMillis()));
     }
     return latest;
   }

@@ -112,7 +112,8 @@ final class WalkCommands {
             KeyspaceScan.CURSOR_BITS,
             true,
             call.services().scope(),
-            types);
+            types,
+            key -> true);
     return new Plan.Task(
         done ->
             call.scan(

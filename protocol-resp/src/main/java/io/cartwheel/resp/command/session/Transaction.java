@@ -45,6 +45,9 @@ public final class Transaction {
     /** In lower case. */
     String name();
 
+    /** The words as sent. */
+    byte[][] argv();
+
     /** Of its keys; of a SELECT, the one that it selects. */
     int database();
 

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Gathers the replies of a transaction's commands. */
-final class Replies {
+public final class Replies {
   private Replies() {}
 
   /** Begins all tasks at once, in their order. {@code done} may run on any thread. */
-  static void gather(List<Plan.Task> tasks, Consumer<List<Reply>> done) {
+  public static void gather(List<Plan.Task> tasks, Consumer<List<Reply>> done) {
     Reply[] replies = new Reply[tasks.size()];
     Fanout.run(
         replies.length,

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
@@ -22,14 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the conditions and commands of EXEC or TXN as steps, and has the cluster execute them
- * atomically. Steps on one slot travel to its coordinator as a {@link TransactionUpdate}. Otherwise
- * this node locks the keys and executes the steps itself. On the connection's loop.
+ * Collects the conditions and commands of EXEC, TXN or an import as steps, and has the cluster
+ * execute them atomically. Steps on one slot travel to its coordinator as a {@link
+ * TransactionUpdate}. Otherwise this node locks the keys and executes the steps itself. On the
+ * connection's loop.
  */
-final class TransactionBuilder extends AtomicExecutor {
+public final class TransactionBuilder extends AtomicExecutor {
   private static final Reply ALONE_ONLY =
       Reply.err(
           "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
@@ -52,6 +55,7 @@ final class TransactionBuilder extends AtomicExecutor {
   private Plan.@Nullable ScriptRunner scriptRunner;
 
   private boolean mayWrite;
+  private boolean wasTooLarge;
 
   /** The greatest W that a command asks for, and the greatest of those that ask for none. */
   private int w;
@@ -62,13 +66,13 @@ final class TransactionBuilder extends AtomicExecutor {
    * @param call the EXEC or TXN
    * @param requestBytes of the commands and watched keys that the client has sent before the call
    */
-  TransactionBuilder(Call call, long requestBytes) {
+  public TransactionBuilder(Call call, long requestBytes) {
     this.call = call;
     this.requestBytes = requestBytes;
   }
 
   /** The steps after this one are executed only if the condition holds. It precedes all writes. */
-  void require(Key key, CommandUpdate condition) {
+  public void require(Key key, CommandUpdate condition) {
     conditions.add(steps.size());
     steps.add(new AtomicStep.Write(new int[] {indexOf(key)}, condition));
   }
@@ -79,7 +83,7 @@ final class TransactionBuilder extends AtomicExecutor {
    * @return makes the command's reply after the commit, and does what the command asks of this node
    *     or this connection
    */
-  Plan.Task addCommand(Plan plan, List<Key> keys) {
+  public Plan.Task addCommand(Plan plan, List<Key> keys) {
     if (plan instanceof Plan.Task task && keys.isEmpty()) {
       return task;
     }
@@ -96,13 +100,37 @@ final class TransactionBuilder extends AtomicExecutor {
     return new Plan.Task(done -> done.accept(reply.get()));
   }
 
+  /** As {@link #add(Plan)}, with each update of the plan wrapped. */
+  public Supplier<Reply> add(Plan plan, UnaryOperator<CommandUpdate> wrap) {
+    int first = steps.size();
+    Supplier<Reply> reply = add(plan);
+    steps
+        .subList(first, steps.size())
+        .replaceAll(
+            step ->
+                step instanceof AtomicStep.Write write
+                    ? new AtomicStep.Write(write.indices(), wrap.apply(write.update()))
+                    : step);
+    return reply;
+  }
+
+  /** How many steps have been added so far. */
+  public int stepCount() {
+    return steps.size();
+  }
+
+  /** After a failure: whether fewer steps might fit into {@code transaction.max-memory}. */
+  public boolean wasTooLarge() {
+    return wasTooLarge;
+  }
+
   /** Whether a command that has been added so far may change a key. */
   boolean mayWrite() {
     return mayWrite || scriptRunner != null;
   }
 
   /** After the commit: the first condition that was not met, counted from 1; else 0. */
-  int failedCondition() {
+  public int failedCondition() {
     int last = results.size() - 1;
     return last >= 0 && results.get(last) instanceof UpdateResult.Unmet
         ? conditions.indexOf(last) + 1
@@ -114,7 +142,7 @@ final class TransactionBuilder extends AtomicExecutor {
    *
    * @param onCommitted also if a condition was not met
    */
-  void commit(Runnable onCommitted, Consumer<Reply> onFailed) {
+  public void commit(Runnable onCommitted, Consumer<Reply> onFailed) {
     if (indices.isEmpty() && scriptRunner != null) {
       indexOf(Key.EMPTY);
     }
@@ -195,6 +223,9 @@ final class TransactionBuilder extends AtomicExecutor {
       results = all.results();
       onCommitted.run();
     } else {
+      wasTooLarge =
+          result instanceof UpdateResult.Failed failed
+              && failed.failure() instanceof Failure.TransactionTooLarge;
       onFailed.accept(result.reply());
     }
   }

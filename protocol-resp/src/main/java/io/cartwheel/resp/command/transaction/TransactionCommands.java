@@ -6,6 +6,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
 import io.cartwheel.resp.command.session.Transaction;
@@ -13,6 +14,7 @@ import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * MULTI, EXEC, DISCARD, WATCH, UNWATCH, TXN. What comes after MULTI is queued by the connection.
@@ -25,8 +27,9 @@ public final class TransactionCommands {
 
   /**
    * @param table has the commands that TXN may call
+   * @param aroundExec wraps the handler of EXEC, to take over some transactions
    */
-  public static List<CommandSpec> specs(CommandTable table) {
+  public static List<CommandSpec> specs(CommandTable table, UnaryOperator<Handler> aroundExec) {
     return List.of(
         transaction("multi", 1, "1.2.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
@@ -35,7 +38,9 @@ public final class TransactionCommands {
         transaction("exec", 1, "1.2.0")
             .flags("noscript", "loading", "stale", "skip_slowlog")
             .order(Order.BLOCK)
-            .build("Carries out the commands since MULTI in one step.", TransactionCommands::exec),
+            .build(
+                "Carries out the commands since MULTI in one step.",
+                aroundExec.apply(TransactionCommands::exec)),
         transaction("discard", 1, "2.0.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")
             .order(Order.READING)

@@ -47,7 +47,7 @@ final class TransactionDriver {
   void proceed() {
     while (results.size() < steps.size()) {
       AtomicStep step = steps.get(results.size());
-      CommandUpdate update = step.update();
+      CommandUpdate update = step.update().after(results);
       Result<UpdateResult> executed =
           run.tryExecute(Arrays.stream(step.indices()).mapToObj(keys::get).toList(), update);
       if (executed == null) {

@@ -54,6 +54,11 @@ public interface CommandUpdate extends Update<UpdateResult> {
     return this;
   }
 
+  /** The same as a step of a transaction across slots, whose earlier steps had these results. */
+  default CommandUpdate after(List<UpdateResult> earlier) {
+    return this;
+  }
+
   @Override
   default Codec<UpdateResult> results() {
     return ResultCodec.INSTANCE;

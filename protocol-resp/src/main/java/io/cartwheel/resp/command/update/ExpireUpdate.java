@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -31,7 +32,7 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
 
   @Override
   public Outcome decide(@Nullable Sibling current, long nowMillis) {
-    if (current == null || !holds(current.expiryMillis())) {
+    if (current == null || !holds(HeldExpiry.real(current.expiryMillis()))) {
       return Outcome.reply(Reply.ZERO);
     }
     return expiryMillis <= nowMillis

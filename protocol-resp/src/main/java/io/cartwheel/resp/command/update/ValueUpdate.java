@@ -22,14 +22,15 @@ public interface ValueUpdate extends CommandUpdate {
 
   /**
    * @param current what each key holds
-   * @param nowMillis the time by which expiry is judged
+   * @param nowMillis a new expiry up to this time has passed, see {@link
+   *     WorkingSet#expiredUpToMillis}
    */
   Decision decide(List<Reading> current, long nowMillis);
 
   @Override
   default UpdateResult execute(WorkingSet keys) {
     List<Reading> current = keys.readings();
-    Decision decision = decide(current, keys.nowMillis());
+    Decision decision = decide(current, keys.expiredUpToMillis());
     for (int k = 0; k < current.size(); k++) {
       keys.apply(k, decision.changes.get(k));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandsTest {
   /** Not Redis's. */
-  private static final Set<String> OURS = Set.of("ring", "txn");
+  private static final Set<String> OURS = Set.of("importer", "ring", "txn");
 
   /** Redis's, but not in every version that may be installed. */
   private static final Set<String> NEWER_THAN_7_0 =
@@ -76,7 +76,7 @@ class CommandsTest {
     try (RealRedis redis = RealRedis.start(directory)) {
       redis.run("HELLO", "3");
       for (CommandSpec spec : all()) {
-        if (OURS.contains(spec.name()) || spec.name().startsWith("ring|") || isRefused(spec)) {
+        if (OURS.contains(spec.name().split("\\|", -1)[0]) || isRefused(spec)) {
           continue;
         }
         String raw = redis.run("COMMAND", "INFO", spec.name());
