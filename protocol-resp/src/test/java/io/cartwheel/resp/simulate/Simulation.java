@@ -28,27 +28,18 @@ final class Simulation {
   /** By name, in a fixed order. */
   static final Map<String, Function<Simulation, Workload>> WORKLOADS =
       new TreeMap<>(
-          Map.of(
-              "append",
-              AppendWorkload::new,
-              "serial",
-              SerialWorkload::new,
-              "transfer",
-              TransferWorkload::new,
-              "increment",
-              IncrementWorkload::new,
-              "import",
-              ImportWorkload::new,
-              "blpop",
-              QueueWorkload::popping,
-              "blmove",
-              QueueWorkload::moving,
-              "undeclared",
-              UndeclaredWorkload::new,
-              "pipeline",
-              PipelineWorkload::new,
-              "overwrite",
-              OverwriteWorkload::new));
+          Map.ofEntries(
+              Map.entry("append", AppendWorkload::new),
+              Map.entry("serial", SerialWorkload::new),
+              Map.entry("transfer", TransferWorkload::new),
+              Map.entry("increment", IncrementWorkload::new),
+              Map.entry("import", ImportWorkload::new),
+              Map.entry("blpop", QueueWorkload::popping),
+              Map.entry("blmove", QueueWorkload::moving),
+              Map.entry("undeclared", UndeclaredWorkload::new),
+              Map.entry("pipeline", PipelineWorkload::new),
+              Map.entry("overwrite", OverwriteWorkload::new),
+              Map.entry("watch", WatchWorkload::new)));
 
   /** The errors that faults may cause. Workloads judge {@code -CONFLICT} themselves. */
   private static final List<String> FAULT_ERRORS = List.of("-NOQUORUM", "-BUSY", "-CLUSTERDOWN");
