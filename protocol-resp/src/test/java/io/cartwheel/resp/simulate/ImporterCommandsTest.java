@@ -107,6 +107,20 @@ class ImporterCommandsTest {
   }
 
   @Test
+  void script_writesAsTheImport_alsoToUndeclaredKeys() {
+    String[] batch = {
+      "IMPORTER ADVANCE job a 0 one",
+      "EVAL redis.call('INCR','n');redis.call('PEXPIREAT','n',1000) 0",
+      "EVAL redis.call('LPUSH',KEYS[1],'x') 1 n"
+    };
+    assertEquals("1 WRONGTYPE", exec(batch));
+    assertEquals("1 WRONGTYPE", exec(batch));
+    assertEquals("1", run("GET n"));
+    end();
+    assertEquals("0", run("EXISTS n"));
+  }
+
+  @Test
   void batchThatCannotBeFenced_writesNothing() {
     assertEquals("-ERR", batch("", "SET k v", "FLUSHALL"));
     assertEquals("-ERR", batch("", "SELECT 99999", "SET k v"));

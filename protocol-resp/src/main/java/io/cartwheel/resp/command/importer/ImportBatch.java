@@ -110,21 +110,18 @@ public final class ImportBatch {
         throw new ReplyException(error);
       }
     } else if (plan instanceof Plan.Script) {
-      throw notInBatch(command);
+      scriptEndings.add(transaction.addCommand(plan, command.keys()));
     } else if (command.keys().isEmpty()) {
-      throw notInBatch(command);
+      // It would run outside the transaction, and so perhaps twice.
+      throw new ReplyException(
+          Reply.err(
+              "'" + command.name() + "' cannot be in a batch of an import; nothing was written"));
     } else {
       Supplier<Reply> reply = transaction.add(plan, this::guarded);
       if (transaction.stepCount() == firstSteps.get(index)) {
         addNote(refused, index, reply.get());
       }
     }
-  }
-
-  private static ReplyException notInBatch(Transaction.Command command) {
-    return new ReplyException(
-        Reply.err(
-            "'" + command.name() + "' cannot be in a batch of an import; nothing was written"));
   }
 
   private CommandUpdate guarded(CommandUpdate write) {

@@ -131,7 +131,7 @@ final class ScriptTransaction {
       UpdateResult result =
           step.update() instanceof ScriptUpdate script
               ? runScript(script, results.size(), run, keys, resultBytes)
-              : keys.execute(step.keys(), step.update());
+              : keys.execute(step.keys(), step.update().after(results));
       if (result instanceof UpdateResult.Aborted) {
         return result;
       }
