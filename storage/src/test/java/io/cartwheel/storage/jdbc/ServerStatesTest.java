@@ -141,10 +141,7 @@ class ServerStatesTest {
       String url = settings.get("url");
       int port = Integer.parseInt(url.replaceAll(".*:([0-9]+)/.*", "$1"));
       try (SlowProxy proxy = new SlowProxy(port, 3_300)) {
-        settings.put(
-            "url",
-            url.replace(":" + port + "/", ":" + proxy.port() + "/")
-                .replaceAll("socketTimeout=[0-9]+", ""));
+        settings.put("url", url.replace(":" + port + "/", ":" + proxy.port() + "/"));
         try (BackingStore store = open(settings)) {
           load(store, Map.of(key(1), key(1)));
           assertEquals("001", get(store, "001"));
@@ -195,6 +192,8 @@ class ServerStatesTest {
     private BackingStore open(Map<String, String> connection) {
       Map<String, String> settings = new HashMap<>(connection);
       settings.put("table-prefix", "t" + stores++);
+      // The short timeout is for the tests of outages; a busy machine exceeds it.
+      settings.put("url", settings.get("url").replaceAll("socketTimeout=[0-9]+", ""));
       return new JdbcProvider().openBehindLog(directory, List.of(ROWS), settings);
     }
   }
