@@ -236,6 +236,12 @@ final class Sight {
    * @param asked how many replicas its coordinator asks
    */
   private boolean mayMakeSiblings(Known earlier, Request later, int asked) {
+    long pauseNanos = later.begunNanos - earlier.write.request.endedNanos;
+    if (pauseNanos < ARRIVES_NANOS
+        && !calm.isButForSlowLinksSince(earlier.write.request.begunNanos)) {
+      // Its retry may have passed over the first owner, which does not have it yet.
+      return excuses.excuse(Excuse.SIBLINGS);
+    }
     if (calm.isSince(later.begunNanos)) {
       int w = Math.min(history.keyspaceOf(earlier.write.key).w(), copiesOf(earlier.write.key));
       boolean byFallbacks = earlier.write.ownersAtAcknowledgement.cardinality() < w;
@@ -245,7 +251,6 @@ final class Sight {
       return excuses.excuse(Excuse.SIBLINGS);
     }
     boolean isOnlyOne = calm.slowLinksSince(later.begunNanos) == 1;
-    long pauseNanos = later.begunNanos - earlier.write.request.endedNanos;
     boolean mustSee =
         isOnlyOne && pauseNanos >= ARRIVES_NANOS && meetWithoutOne(later, earlier, asked);
     return !mustSee && excuses.excuse(Excuse.SLOW_LINKS);
