@@ -165,6 +165,31 @@ class TransactionRecoveryTest extends TransactionCluster {
   }
 
   @Test
+  void coordinatorsDieOneAfterTheOther_aTransactionThatWaitsForALockGoesOn() {
+    start(3);
+    Machine executor = owner("a", 2);
+    List<Machine> coordinators = List.of(owner("a", 0), owner("a", 1));
+    beginAndHold(executor.index, runs, push("a", "holder"));
+    List<Result<List<String>>> answer = new ArrayList<>();
+    // With a declared key it would wait for the holder's batch, and not at the lock.
+    executor
+        .node
+        .coordinator()
+        .transact(TestLists.transaction(List.of(), List.of(push("a", "t"))), answer::add);
+
+    for (Machine coordinator : coordinators) {
+      cluster.time.advanceMillis(1_000);
+      coordinator.kill();
+      cluster.time.advanceMillis(3_000);
+      coordinator.start();
+    }
+    assertEquals(List.of(), answer);
+    runs.forEach(run -> run.commit(List.of()));
+
+    valueOf(answer);
+  }
+
+  @Test
   void readerWhoseLockWasBroken_readsAgain() {
     start(3);
     String other = keyWhere(key -> partitionOf(key) % 2 != partitionOf("a") % 2);

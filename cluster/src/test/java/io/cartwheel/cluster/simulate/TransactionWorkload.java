@@ -313,7 +313,16 @@ final class TransactionWorkload implements Update.Decoder {
     if (result.failure() == null) {
       request.outcome = Request.Outcome.OK;
     } else {
-      oracle.onFailed(request, result.failure());
+      try {
+        oracle.onFailed(request, result.failure());
+      } catch (Violation found) {
+        // The node would take it for a defect of the transaction, and go on.
+        time.after(
+            0,
+            () -> {
+              throw found;
+            });
+      }
       boolean isUncertain =
           result.failure() instanceof Failure.NoQuorum failure && failure.mayTakeEffect();
       request.outcome = isUncertain ? Request.Outcome.UNCERTAIN : Request.Outcome.REFUSED;

@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,12 +22,13 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   static final long NO_FAULT = Long.MAX_VALUE;
 
   /**
-   * A member is given up after so many request timeouts of faults: enough to notice a dead node.
+   * A member is given up after so many request timeouts of faults if too few owners of its key are
+   * reachable.
    */
   private static final int PATIENCE = 2;
 
-  /** And after so many while no node is missing. */
-  private static final int BUSY_PATIENCE = 8;
+  /** And after so many if enough are, so that another attempt may well succeed. */
+  private static final int QUORUM_PATIENCE = 8;
 
   /** The scheduler. */
   interface Listener {
@@ -105,9 +109,18 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     }
     long patienceNanos =
         shard.settings().requestTimeoutNanos()
-            * (shard.ring().isWhole() ? BUSY_PATIENCE : PATIENCE);
+            * (lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE);
     failConcerned(
         why, running, member -> now - Math.max(faultNanos, member.arrivalNanos()) >= patienceNanos);
+  }
+
+  private boolean lacksQuorum(@Nullable Key key) {
+    if (key == null) {
+      return false;
+    }
+    KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
+    Quorum needed = replicas.policy().read().and(replicas.policy().write(0));
+    return replicas.owners().count(shard.ring()::isReachable) < needed.size();
   }
 
   /** The members that do not use the key which has failed go on without those that do. */
@@ -142,5 +155,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   @Override
   protected void onReachable(NodeName peer) {
     suspects.remove(peer);
+    if (shard.ring().isWhole()) {
+      // That failure is over, and must not count against the next one.
+      faultNanos = NO_FAULT;
+    }
   }
 }
