@@ -191,6 +191,18 @@ class TransactionTest {
   }
 
   @Test
+  void secondWatch_doesNotCoverAReadAfterAFailedOne() throws Exception {
+    server.faults.fail("k", new Failure.NoQuorum(1, 2, 1_000, false), 1);
+    assertTrue(client.send("WATCH k\r\n").line().startsWith("-NOQUORUM"));
+    client.send("GET k\r\n").expect("$-1\r\n");
+    try (RawClient other = server.client()) {
+      other.send("SET k 1\r\n").expect("+OK\r\n");
+    }
+    client.send("WATCH k other\r\nMULTI\r\nSET k 2\r\nEXEC\r\nGET k\r\n");
+    client.expect("+OK\r\n+OK\r\n" + QUEUED + "*-1\r\n$1\r\n1\r\n");
+  }
+
+  @Test
   void aTransactionThatIsTooLong_isRefused() throws Exception {
     server.config.maxValueSizeBytes = 1_000;
     server.config.clientsMaxMemoryBytes = 2_000_000;

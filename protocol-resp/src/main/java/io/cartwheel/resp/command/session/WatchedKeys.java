@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The keys that a connection watches, and what was there when it began to. */
 public final class WatchedKeys {
@@ -18,6 +19,9 @@ public final class WatchedKeys {
   private final Map<Key, KeyVersion> seen = new ConcurrentHashMap<>();
 
   private long sizeBytes;
+
+  /** The reads by WATCH that have not succeeded, whether they are under way or have failed. */
+  private final AtomicInteger unread = new AtomicInteger();
 
   /** Whether there was no room for some key, or a read has shown another version of one. */
   private volatile boolean isSpoilt;
@@ -35,6 +39,7 @@ public final class WatchedKeys {
         return false;
       }
       keys.add(key);
+      unread.incrementAndGet();
       sizeBytes += bytes;
     }
     return true;
@@ -50,6 +55,7 @@ public final class WatchedKeys {
     if (seen.putIfAbsent(key, KeyVersion.of(reading)) != null) {
       onRead(key, reading);
     }
+    unread.decrementAndGet();
   }
 
   /**
@@ -71,9 +77,12 @@ public final class WatchedKeys {
     return keys;
   }
 
-  /** False if a key has changed, or could not be watched. On the connection's loop. */
+  /**
+   * False if a key has changed, or could not be watched. A later WATCH of that key does not help:
+   * the client may have read an older version in between. On the connection's loop.
+   */
   public boolean mayBeUnchanged() {
-    return !isSpoilt && seen.size() == keys.size();
+    return !isSpoilt && unread.get() == 0;
   }
 
   /** What WATCH has seen of one of the {@link #keys}; only if they {@link #mayBeUnchanged}. */
