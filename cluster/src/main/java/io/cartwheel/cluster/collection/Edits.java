@@ -125,6 +125,11 @@ final class Edits {
     getAll(elements, Use.READ);
   }
 
+  /** As {@link ElementIndex#held}; fields that have expired do not stand in its way. */
+  List<Item> held(int most) {
+    return index().held(most);
+  }
+
   long overdue() {
     return overdue;
   }

@@ -113,9 +113,7 @@ public final class Elements {
 
   /** The names of the first {@code most} fields whose expiry is {@link HeldExpiry held}. */
   public List<byte[]> held(int most) {
-    return edits.index(kind).held(most).stream()
-        .map(item -> kind.nameIn(Items.storedOf(item)))
-        .toList();
+    return edits.held(most).stream().map(item -> kind.nameIn(Items.storedOf(item))).toList();
   }
 
   /** Removes all known values of a name; returns what was there, or null. */

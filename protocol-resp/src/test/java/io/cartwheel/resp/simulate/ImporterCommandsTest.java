@@ -2,6 +2,7 @@ package io.cartwheel.resp.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.version.HeldExpiry;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,9 @@ class ImporterCommandsTest {
 
   private Simulation cluster;
   private int version;
+
+  /** The node that gets the commands; null for any. */
+  private @Nullable SimulatedNode node;
 
   @BeforeEach
   void start(@TempDir Path directory) {
@@ -38,7 +43,7 @@ class ImporterCommandsTest {
 
   /** The scalars of the last reply, each up to its first space. */
   private String send(List<Call> calls) {
-    cluster.query(calls);
+    cluster.query(node == null ? cluster.connect() : new Connection(cluster, node), calls);
     return String.join(
         " ", Call.last(calls).texts().stream().map(text -> text.split(" ", -1)[0]).toList());
   }
@@ -78,6 +83,12 @@ class ImporterCommandsTest {
   private int end() {
     assertEquals("OK", run("IMPORTER CLOSE job"));
     return sweep("IMPORTER RELEASE %s");
+  }
+
+  private void restartAll() {
+    cluster.nodes.forEach(SimulatedNode::kill);
+    cluster.nodes.forEach(SimulatedNode::start);
+    cluster.awaitConvergence();
   }
 
   private long now() {
@@ -150,9 +161,7 @@ class ImporterCommandsTest {
         "HSET hash lasting 1 field 2",
         "HPEXPIREAT hash " + soon + " FIELDS 1 field");
     run("SET own v PX 100");
-    cluster.nodes.forEach(SimulatedNode::kill);
-    cluster.nodes.forEach(SimulatedNode::start);
-    cluster.awaitConvergence();
+    restartAll();
     cluster.time.advanceMillis(12_000);
 
     assertEquals("4", run("DBSIZE"));
@@ -191,6 +200,44 @@ class ImporterCommandsTest {
     assertEquals("0 0", exec("EXISTS copy renewed", "HLEN hash-copy"));
     end();
     assertEquals("0 0", exec("EXISTS counter text", "HLEN hash"));
+  }
+
+  @Test
+  void batchOnBothSidesOfAPartition_demandsAFullResync(@TempDir Path directory) {
+    stop();
+    cluster = Simulation.start(new Setup(1, 4, 1, Set.of(), true), directory);
+    run("IMPORTER OPEN job");
+    batch("", "INCR n");
+    List<SimulatedNode> left = cluster.nodes.subList(0, 2);
+    List<SimulatedNode> right = cluster.nodes.subList(2, 4);
+    left.forEach(a -> right.forEach(b -> cluster.network.cut(a.address, b.address)));
+    cluster.time.advanceMillis(3_000);
+    for (List<SimulatedNode> side : List.of(left, right)) {
+      node = side.get(0);
+      assertEquals("", exec("IMPORTER ADVANCE job a 1 two", "INCR n"));
+    }
+    cluster.network.heal();
+    cluster.awaitConvergence();
+
+    assertEquals("3", run("IMPORTER POSITION job a"));
+    version = 3;
+    assertEquals(STALE, batch("", "INCR n"));
+    assertEquals("", batch("RESYNC KEEP", "SET n 2"));
+    assertEquals("", batch("", "INCR n"));
+    assertEquals("3", run("GET n"));
+  }
+
+  @Test
+  void release_takesSmallerPages_ifOneExceedsTheMemoryOfATransaction() {
+    List<String> keys = IntStream.range(0, 60).mapToObj(i -> "SET " + i + " v PXAT 1000").toList();
+    batch("", keys.toArray(String[]::new));
+    cluster.nodes.forEach(
+        one ->
+            one.nodeLimits =
+                new NodeSettings.Limits(1 << 10, 10, 100, 86_400_000, 5_000, 0, 0, 128 << 10));
+    restartAll();
+    assertEquals(60, end());
+    assertEquals("", run("KEYS *"));
   }
 
   @Test

@@ -49,6 +49,10 @@ final class SimulatedNode {
 
   final String name;
   final String address;
+
+  /** For its next start. */
+  NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
+
   private final Setup setup;
   private final SimulatedTime time;
   private final VirtualNetwork network;
@@ -188,7 +192,7 @@ final class SimulatedNode {
         new NodeSettings.Self(new NodeName(name), "", 1, address, address + "0", address + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         NodeSettings.Timeouts.DEFAULTS,
-        NodeSettings.Limits.DEFAULTS,
+        nodeLimits,
         REPAIR);
   }
 

@@ -58,6 +58,7 @@ final class Simulation {
   final SplittableRandom random;
   final List<SimulatedNode> nodes = new ArrayList<>();
   final Clients clients;
+  final VirtualNetwork network;
   private final FaultInjector faults;
   private final boolean verbose;
   private final Map<String, Long> counts = new TreeMap<>();
@@ -74,7 +75,7 @@ final class Simulation {
     this.verbose = verbose;
     this.time = new SimulatedTime(setup.seed());
     this.random = time.newRandom();
-    VirtualNetwork network = new VirtualNetwork(time, this::throughCodec);
+    this.network = new VirtualNetwork(time, this::throughCodec);
     for (int i = 0; i < setup.nodes(); i++) {
       nodes.add(new SimulatedNode(i, setup, time, network, directory));
     }
@@ -174,8 +175,12 @@ final class Simulation {
 
   /** The same for a pipeline on one connection; returns its last call. */
   Call query(List<Call> calls) {
+    return query(Objects.requireNonNull(connect()), calls);
+  }
+
+  /** The same on this connection, which it closes. */
+  Call query(Connection connection, List<Call> calls) {
     Call call = Call.last(calls);
-    Connection connection = Objects.requireNonNull(connect());
     connection.send(calls, connection::reset);
     await("reply to " + call, () -> !connection.isOpen());
     return call;

@@ -38,12 +38,10 @@ public final class ImporterCommands {
                     .build(
                         "Makes the commands of its MULTI the next batch of a stream.",
                         call -> Plan.answering(ONLY_IN_MULTI)),
-                alone("prune", -6, "job stream version cursor [FLUSH <index | ALL>]")
-                    .complexity("O(1) for each call, O(N) for all keys")
+                sweep("prune", -6, "job stream version cursor [FLUSH <index | ALL>]")
                     .build("Deletes imported keys that the source no longer has.", Prune::plan),
                 alone("close", 3, "job").build("Ends an import.", ImporterCommands::close),
-                alone("release", 3, "cursor")
-                    .complexity("O(1) for each call, O(N) for all keys")
+                sweep("release", 3, "cursor")
                     .build("Lets imported keys and fields expire.", Release::plan),
                 CommandSpec.subcommand("importer", "help", 2)
                     .flags("loading", "stale")
@@ -59,6 +57,12 @@ public final class ImporterCommands {
         .order(CommandSpec.Order.ALL)
         .group("ring")
         .arguments(arguments);
+  }
+
+  private static CommandSpec.Builder sweep(String name, int arity, String arguments) {
+    return alone(name, arity, arguments)
+        .flags("admin", "noscript", "no_multi", "write")
+        .complexity("O(1) for each call, O(N) for all keys");
   }
 
   private static Handler help() {
