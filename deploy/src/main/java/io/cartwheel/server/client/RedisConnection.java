@@ -65,8 +65,13 @@ public final class RedisConnection implements Closeable {
    * @throws ErrorReplyException if it does not; the message names the server
    */
   public static RedisConnection open(ServerUrl url) throws IOException {
+    return open(url, REPLY_MILLIS);
+  }
+
+  /** The same, with another limit on the time to wait for a reply. */
+  public static RedisConnection open(ServerUrl url, int replyMillis) throws IOException {
     try {
-      return connect(url, REPLY_MILLIS).closedUnless(connection -> connection.call("PING"));
+      return connect(url, replyMillis).closedUnless(connection -> connection.call("PING"));
     } catch (ErrorReplyException e) {
       throw new ErrorReplyException(e.text() + " (from " + url + ")");
     }
@@ -210,6 +215,17 @@ public final class RedisConnection implements Closeable {
   public long receiveArrayLength() throws IOException {
     flush();
     return guarded(in::arrayLength);
+  }
+
+  /** As {@link RespInput#lineAfterKeepAlives}. */
+  public String receiveLine() throws IOException {
+    flush();
+    return guarded(in::lineAfterKeepAlives);
+  }
+
+  /** As {@link RespInput#bytes}. Another thread may send meanwhile. */
+  public int receiveBytes(byte[] into, int offset, int maxLength) throws IOException {
+    return guarded(() -> in.bytes(into, offset, maxLength));
   }
 
   private <T> T guarded(Reading<T> reading) throws IOException {

@@ -62,6 +62,29 @@ public final class RespInput {
     return next;
   }
 
+  /** Whether a byte can be read without waiting. */
+  public boolean isReady() throws IOException {
+    return position < limit || source.available() > 0;
+  }
+
+  /** Reads one or more raw bytes, and returns their number. */
+  public int bytes(byte[] into, int offset, int maxLength) throws IOException {
+    next();
+    position--;
+    int count = Math.min(limit - position, maxLength);
+    System.arraycopy(buffer, position, into, offset, count);
+    position += count;
+    return count;
+  }
+
+  /** The next line after the bare line feeds with which a master keeps a waiting replica alive. */
+  public String lineAfterKeepAlives() throws IOException {
+    while (peek() == '\n') {
+      position++;
+    }
+    return line();
+  }
+
   /** The rest of a line, without its end. */
   public String line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
