@@ -15,6 +15,7 @@ import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.ImportHost;
 import io.cartwheel.server.migration.NodeMigrations;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.support.Version;
@@ -132,7 +133,9 @@ final class Server implements AutoCloseable {
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
       NodeConfig config = config(settings, file, files);
-      NodeMigrations migrations = migrations(settings, config, data);
+      NodeMigrations migrations =
+          new NodeMigrations(
+              node.system(), node.ring(), importHost(settings, config, commands, data));
       ServerProcess process =
           new ServerProcess(
               data,
@@ -167,6 +170,7 @@ final class Server implements AutoCloseable {
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
       http.onStarted();
+      migrations.start();
       node.whenReady(() -> log.info("serving"));
       return new Server(node, resp, sentinel, http, migrations);
     } catch (IOException | IllegalStateException e) {
@@ -188,13 +192,15 @@ final class Server implements AutoCloseable {
     return new NodeConfig(settings, file.isEmpty() ? null : Path.of(file), files.maxClients());
   }
 
-  /** They are clients of this node, over loopback if it listens on all addresses. */
-  private static NodeMigrations migrations(Settings settings, NodeConfig config, Path data) {
+  /** Migrations are clients of this node, over loopback if it listens on all addresses. */
+  private static ImportHost importHost(
+      Settings settings, NodeConfig config, Commands.Catalogue commands, Path data) {
     String bound = settings.hosts("resp").get(0);
     String host = bound.equals("0.0.0.0") || bound.equals("::") ? "127.0.0.1" : bound;
     int port = settings.number("resp.port");
-    return new NodeMigrations(
+    return new ImportHost(
         () -> new ServerUrl(host, port, config.password()),
+        commands.table(),
         data.resolve("migration"),
         new DataDisk(data, settings.minFreeDisk())::hasRoomForFiles);
   }
@@ -222,7 +228,7 @@ final class Server implements AutoCloseable {
     if (closed.compareAndSet(false, true)) {
       log.info("stopping");
       http.onStopping();
-      migrations.cancelAll();
+      migrations.close();
       if (sentinel != null) {
         sentinel.close();
       }

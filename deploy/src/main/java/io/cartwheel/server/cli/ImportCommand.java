@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,14 +64,34 @@ final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--mode",
-      paramLabel = "scan",
-      description = "How to read a running Redis. The only mode is scan.")
-  private String mode = "scan";
+      paramLabel = "psync|scan",
+      description =
+          "Read a running Redis as its replica, or by SCAN if it allows none. Default: psync.")
+  private String mode = "psync";
+
+  @Option(
+      names = "--psync-command",
+      paramLabel = "NAME",
+      description = "The source's name for PSYNC, if it has renamed that command.")
+  private @Nullable String psyncCommand;
+
+  @Option(
+      names = "--spool-size",
+      paramLabel = "MB",
+      converter = Megabytes.class,
+      description =
+          "Disk space of the importing node for what is received and not yet applied. Default: 4096.")
+  private @Nullable Integer spoolMegabytes;
 
   @Option(
       names = "--once",
-      description = "End after the scan, and do not follow the source's changes.")
+      description = "End after the first copy, and do not follow the source's changes.")
   private boolean isOnce;
+
+  @Option(
+      names = "--detach",
+      description = "Return once the import has started, and do not watch it.")
+  private boolean detaches;
 
   @Option(names = "--wait", description = "With stop: first copy all that the source has now.")
   private boolean waits;
@@ -86,6 +107,12 @@ final class ImportCommand implements Callable<Integer> {
 
   private final ScratchNode.Starter scratch;
   private final MigrationOutput output = new MigrationOutput();
+
+  static final class Megabytes extends WholeNumber {
+    Megabytes() {
+      super(1, 999_999_999);
+    }
+  }
 
   ImportCommand(ScratchNode.Starter scratch) {
     this.scratch = scratch;
@@ -164,44 +191,44 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private int start(String url) throws IOException {
+    if (!mode.equals("psync") && !mode.equals("scan")) {
+      throw UserError.usage("option --mode is '" + mode + "'; allowed: psync, scan");
+    }
+    List<String> allowed =
+        new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate", "--password-file"));
+    Collections.addAll(allowed, "--askpass", "--dry-run", "--mode", "--once", "--detach");
+    allowed.addAll(
+        mode.equals("scan")
+            ? List.of("--delete-extra")
+            : List.of("--psync-command", "--spool-size"));
     MigrationOptions.allowOnly(
-        spec,
-        "the import from a URL",
-        "--match",
-        "--db",
-        "--on-conflict",
-        "--delete-extra",
-        "--rate",
-        "--password-file",
-        "--askpass",
-        "--dry-run",
-        "--mode",
-        "--once");
-    if (!mode.equals("scan")) {
-      throw UserError.usage("option --mode is '" + mode + "'; allowed: scan");
-    }
+        spec, "an import with --mode " + mode, allowed.toArray(String[]::new));
     ServerUrl source = options.redis(url);
-    ImportWatch earlier = ImportWatch.find(node, output);
-    if (ImportWatch.isRunning(earlier.status())) {
-      throw new UserError(
-          UserError.OTHER,
-          "an import is running on " + earlier.address() + "; see cartwheel import status");
+    ImportWatch watch = new ImportWatch(node, output);
+    if (ImportWatch.isRunning(watch.status())) {
+      throw new UserError(UserError.OTHER, "an import is running; see cartwheel import status");
     }
-    ImportWatch watch = new ImportWatch(node, node.address(), output);
     watch.send(startWords(source));
-    output.note("The import runs on " + node.address() + ". Ctrl-C leaves it running.");
+    if (detaches) {
+      Status started = watch.await(status -> !status.summary().text("stage").equals("starting"));
+      output.note("The import runs in the cluster; see cartwheel import status.");
+      return ImportWatch.isRunning(started) ? 0 : watch.summarize(started);
+    }
+    output.note("The import runs in the cluster. Ctrl-C leaves it running.");
     return watch.summarize(watch.await());
   }
 
   private List<String> startWords(ServerUrl source) {
     Selection selection = options.selection(Selection.of(source));
-    List<String> start = new ArrayList<>(List.of("START", source.toString()));
+    List<String> start = new ArrayList<>(List.of("START", source.toString(), "MODE", mode));
     Collections.addAll(start, "MATCH", new String(selection.match(), UTF_8));
     Collections.addAll(start, "RATE", Long.toString(options.keysPerSecond(0)));
     selection.databases().forEach(database -> Collections.addAll(start, "DB", database.toString()));
     start.addAll(source.password() == null ? List.of() : List.of("AUTH", source.password()));
     start.addAll(options.onConflict() == OnConflict.REPLACE ? List.of("REPLACE") : List.of());
     start.addAll(options.deletesExtra() ? List.of("DELETEEXTRA") : List.of());
+    start.addAll(psyncCommand == null ? List.of() : List.of("COMMAND", psyncCommand));
+    start.addAll(spoolMegabytes == null ? List.of() : List.of("SPOOL", spoolMegabytes.toString()));
     start.addAll(isOnce ? List.of("ONCE") : List.of());
     start.addAll(isDryRun ? List.of("DRYRUN") : List.of());
     return start;
@@ -209,16 +236,16 @@ final class ImportCommand implements Callable<Integer> {
 
   private int status() throws IOException {
     MigrationOptions.allowOnly(spec, "import status");
-    ImportWatch watch = ImportWatch.find(node, output);
+    ImportWatch watch = new ImportWatch(node, output);
     Status status = watch.status();
     Status.Line summary = status.summary();
     if (summary.text("state").equals("none")) {
-      output.print("no node has run an import since it started");
+      output.print("the cluster has run no import");
       return 0;
     }
     output.print(
-        "import from %s on %s: %s"
-            .formatted(summary.text("source"), watch.address(), summary.text("state")));
+        "import from %s on node %s: %s"
+            .formatted(summary.text("source"), summary.text("node"), summary.text("state")));
     if (ImportWatch.isRunning(status)) {
       output.print(MigrationOutput.progress(summary));
     }
@@ -229,7 +256,7 @@ final class ImportCommand implements Callable<Integer> {
   /** With --wait, an import that has ended already counts by how it ended. */
   private int stop() throws IOException {
     MigrationOptions.allowOnly(spec, "import stop", "--wait");
-    ImportWatch watch = ImportWatch.find(node, output);
+    ImportWatch watch = new ImportWatch(node, output);
     Status before = watch.status();
     if (ImportWatch.isRunning(before)) {
       watch.send(waits ? List.of("STOP", "DRAIN") : List.of("STOP"));
@@ -242,10 +269,10 @@ final class ImportCommand implements Callable<Integer> {
       return 0;
     }
     int code = watch.summarize(after);
-    if (!after.summary().text("stage").equals("following")) {
+    if (!after.summary().text("cut-over").equals("yes")) {
       throw new UserError(
           UserError.OTHER,
-          "the import did not follow its source, so writes since the scan began may be missing;"
+          "the import did not follow its source, so writes since its copy began may be missing;"
               + " run cartwheel import verify");
     }
     return code;
@@ -255,10 +282,10 @@ final class ImportCommand implements Callable<Integer> {
     MigrationOptions.allowOnly(
         spec, "import verify", "--match", "--db", "--rate", "--password-file", "--askpass");
     Status.Line latest =
-        words.size() == 2 ? null : ImportWatch.find(node, output).status().summary();
+        words.size() == 2 ? null : new ImportWatch(node, output).status().summary();
     if (latest != null && !latest.has("source")) {
       throw UserError.usage(
-          "import verify: no node has run an import; allowed: verify redis://host:port");
+          "import verify: the cluster has run no import; allowed: verify redis://host:port");
     }
     ServerUrl source = options.redis(latest == null ? words.get(1) : latest.text("source"));
     Selection selection =

@@ -9,61 +9,46 @@ import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Starts, finds, stops and watches the import that a node runs, through RING IMPORT. */
+/** Starts, stops and watches the cluster's import, through RING IMPORT at any node. */
 final class ImportWatch {
   private static final long POLL_MILLIS = 200;
   private static final Set<String> RUNNING = Set.of("copying", "following", "stopping");
+  private static final String COPIED =
+      "All keys are copied. To cut over, stop the writers and run: cartwheel import stop --wait";
+  private static final String CUT_OVER =
+      "The source's last writes are here, so clients can switch. Releasing the held expiries.";
 
   private final NodeOptions options;
-  private final Address address;
   private final MigrationOutput output;
+
+  /** The node that is asked, then those to ask if it fails. */
+  private final List<Address> nodes = new ArrayList<>();
+
   private int shownWarnings;
   private int shownProblems;
 
-  ImportWatch(NodeOptions options, Address address, MigrationOutput output) {
+  ImportWatch(NodeOptions options, MigrationOutput output) {
     this.options = options;
-    this.address = address;
     this.output = output;
-  }
-
-  /**
-   * The node that runs an import, else the first that remembers one, else the one that was named.
-   */
-  static ImportWatch find(NodeOptions options, MigrationOutput output) throws IOException {
-    List<Address> nodes = new ArrayList<>(List.of(options.address()));
+    nodes.add(options.address());
     try (NodeClient client = options.connect()) {
       for (Map<String, String> node : Replies.pairs(client.text("RING", "NODES"))) {
         Address other = Address.parse(node.getOrDefault("resp", ""));
-        if (other != null && "yes".equals(node.get("reachable")) && "no".equals(node.get("self"))) {
+        if (other != null && "no".equals(node.get("self"))) {
           nodes.add(other);
         }
       }
     } catch (IOException e) {
       throw options.failure(e);
     }
-    ImportWatch ended = null;
-    for (Address node : nodes) {
-      ImportWatch watch = new ImportWatch(options, node, output);
-      try {
-        String state = watch.status().summary().text("state");
-        if (RUNNING.contains(state)) {
-          return watch;
-        }
-        ended = ended != null || state.equals("none") ? ended : watch;
-      } catch (IOException e) {
-        output.warn("cannot ask " + node + " whether it runs an import: " + e.getMessage());
-      }
-    }
-    return ended != null ? ended : new ImportWatch(options, options.address(), output);
-  }
-
-  Address address() {
-    return address;
   }
 
   static boolean isRunning(Status status) {
@@ -71,12 +56,24 @@ final class ImportWatch {
   }
 
   Status status() throws IOException {
-    return Status.parse(send(List.of("STATUS")));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return Status.parse(send(List.of("STATUS")));
+      } catch (IOException e) {
+        if (attempt == nodes.size()) {
+          throw new IOException(
+              "no node answers (%s); an import resumes when the cluster is back"
+                  .formatted(e.getMessage()),
+              e);
+        }
+        Collections.rotate(nodes, -1);
+      }
+    }
   }
 
   /** Sends RING IMPORT with these further words. */
   String send(List<String> words) throws IOException {
-    try (NodeClient client = options.connect(address)) {
+    try (NodeClient client = options.connect(nodes.get(0))) {
       return client.text(
           Stream.concat(Stream.of("RING", "IMPORT"), words.stream()).toArray(String[]::new));
     }
@@ -84,24 +81,26 @@ final class ImportWatch {
 
   /** Shows the import until it has ended, and returns its last status. */
   Status await() throws IOException {
-    boolean hasFollowed = false;
+    return await(status -> false);
+  }
+
+  /** The same, but only until a status is enough. */
+  Status await(Predicate<Status> isEnough) throws IOException {
+    Set<String> notes = new HashSet<>();
+    String job = status().summary().text("job");
     while (true) {
-      Status status;
-      try {
-        status = status();
-      } catch (IOException e) {
-        throw new IOException(
-            "no answer from %s (%s); if that node has stopped, so has its import"
-                .formatted(address, e.getMessage()),
-            e);
+      Status status = status();
+      Status.Line summary = status.summary();
+      if (!summary.text("job").equals(job)) {
+        throw new IOException("the import has ended, and another has started");
       }
       showNews(status);
-      if (!isRunning(status)) {
+      if (!isRunning(status) || isEnough.test(status)) {
         return status;
-      } else if (!hasFollowed && status.summary().text("state").equals("following")) {
-        hasFollowed = true;
-        output.note(
-            "The scan is complete. To cut over, stop the writers and run: cartwheel import stop --wait");
+      } else if (summary.text("state").equals("following") && notes.add(COPIED)) {
+        output.note(COPIED);
+      } else if (summary.text("cut-over").equals("yes") && notes.add(CUT_OVER)) {
+        output.note(CUT_OVER);
       }
       output.onProgress(status.summary());
       Backoff.sleep(POLL_MILLIS);
@@ -122,14 +121,15 @@ final class ImportWatch {
   int summarize(Status status) {
     Status.Line summary = status.summary();
     String state = summary.text("state");
-    if (state.equals("none")) {
-      throw new UserError(UserError.OTHER, address + " has restarted, which has ended its import");
-    } else if (state.equals("failed") && summary.text("stage").equals("starting")) {
+    if (state.equals("failed") && summary.number("written") + summary.number("problems") == 0) {
       throw new UserError(UserError.OTHER, "the import has failed: " + summary.text("error"));
     }
     int code = output.summarize(status, summary.text("dry-run").equals("yes"));
     if (summary.number("problems") > shownProblems) {
-      output.print("all problems are listed in " + summary.text("problem-file") + " on " + address);
+      output.print(
+          "all problems are listed in "
+              + summary.text("problem-file")
+              + " on each node that has run the import");
     }
     if (state.equals("failed")) {
       throw new UserError(UserError.OTHER, "the import has failed: " + summary.text("error"));

@@ -62,7 +62,7 @@ final class MigrationOptions {
       paramLabel = "KEYS",
       converter = Natural.class,
       description =
-          "Scan at most so many keys per second; 0 for no limit. Default: 0, but 10000 to verify.")
+          "Read at most so many keys per second; 0 for no limit. Default: 0, but 10000 to verify.")
   private @Nullable Integer keysPerSecond;
 
   @Option(

@@ -66,8 +66,16 @@ final class MigrationOutput {
   }
 
   static String progress(Status.Line line) {
+    return stageProgress(line) + (line.has("waiting") ? "; held up: " + line.text("waiting") : "");
+  }
+
+  private static String stageProgress(Status.Line line) {
     String stage = line.text("stage");
-    if (stage.equals("following")) {
+    if (stage.equals("following") && line.has("spooled-bytes")) {
+      return format(
+          "following: %,d commands applied, %s waiting",
+          line.number("keys"), size(line.number("spooled-bytes")));
+    } else if (stage.equals("following")) {
       return format("following: %,d changed keys copied", line.number("keys"))
           + (line.has("backlog") ? format(", %,d waiting", line.number("backlog")) : "");
     }
@@ -104,6 +112,7 @@ final class MigrationOutput {
     }
     print(format("%s: %,d", isDryRun ? "keys to copy" : "keys written", counts.number("written")));
     printIfAny(counts, "kept", "keys kept, because the target had them (see --on-conflict)");
+    printIfAny(counts, "replaced", "keys that replaced those of clients");
     printIfAny(counts, "expired", "keys left out, because they had expired");
     printIfAny(counts, "deleted", "keys deleted, because the source does not have them");
     printIfAny(counts, "newest-sibling", "keys with siblings, of which the newest was chosen");

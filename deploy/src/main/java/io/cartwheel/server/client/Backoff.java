@@ -19,6 +19,11 @@ public final class Backoff {
     if (waitedMillis >= PATIENCE_MILLIS) {
       throw failure;
     }
+    pause();
+  }
+
+  /** Waits, for a caller that never gives up. */
+  public void pause() throws InterruptedIOException {
     long millis = Math.min(LONGEST_MILLIS, FIRST_MILLIS + waitedMillis);
     waitedMillis += millis;
     sleep(millis);

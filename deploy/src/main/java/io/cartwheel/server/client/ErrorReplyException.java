@@ -9,7 +9,8 @@ public final class ErrorReplyException extends IOException {
 
   /** The same command may succeed a moment later. */
   private static final Set<String> TRANSIENT =
-      Set.of("NOQUORUM", "BUSY", "TRYAGAIN", "LOADING", "CLUSTERDOWN", "MASTERDOWN");
+      Set.of(
+          "NOQUORUM", "BUSY", "TRYAGAIN", "LOADING", "CLUSTERDOWN", "MASTERDOWN", "NOMASTERLINK");
 
   /** Commands on other keys would fail as well. */
   private static final Set<String> GENERAL =

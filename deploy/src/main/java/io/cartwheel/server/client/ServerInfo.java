@@ -2,15 +2,17 @@ package io.cartwheel.server.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -23,7 +25,6 @@ public final class ServerInfo {
   static final int DEFAULT_MAX_VALUE_BYTES = 16 << 20;
 
   static final int DEFAULT_DATABASES = 16;
-  private static final int SLOTS = 16_384;
   private static final Pattern KEYSPACE = Pattern.compile("(?m)^db(\\d{1,9}):keys=(\\d{1,18})");
 
   private final RedisConnection connection;
@@ -109,38 +110,41 @@ public final class ServerInfo {
   }
 
   /**
-   * The servers that together have all keys: the masters of a Redis Cluster, else this one.
+   * The masters of this server's Redis Cluster, in the order of their first slots.
    *
-   * @throws IOException also if a slot has no master
+   * @throws SlotsUncoveredException if a slot has no master
    */
-  public List<ServerUrl> shards() throws IOException {
-    if (!isRedisCluster()) {
-      return List.of(connection.url());
-    }
-    Set<ServerUrl> masters = new LinkedHashSet<>();
-    long covered = 0;
+  public List<SlotOwner> slotOwners() throws IOException {
+    Map<ServerUrl, SlotOwner> masters = new HashMap<>();
     for (Reply range : Replies.items(connection.call("CLUSTER", "SLOTS"))) {
       List<Reply> items = Replies.items(range, 3);
-      covered += Replies.number(items.get(1)) - Replies.number(items.get(0)) + 1;
-      List<Reply> master = Replies.items(items.get(2), 2);
-      String host = Replies.isNull(master.get(0)) ? "" : Replies.text(master.get(0));
-      masters.add(
-          connection
-              .url()
-              .at(
-                  host.isEmpty() ? connection.url().host() : host,
-                  (int) Replies.number(master.get(1))));
+      List<ServerUrl> servers = new ArrayList<>();
+      for (Reply server : items.subList(2, items.size())) {
+        servers.add(urlOf(Replies.items(server, 2)));
+      }
+      List<ServerUrl> replicas = servers.subList(1, servers.size());
+      masters
+          .computeIfAbsent(servers.get(0), url -> new SlotOwner(url, new BitSet(), replicas))
+          .slots()
+          .set(slot(items.get(0)), slot(items.get(1)) + 1);
     }
-    if (covered != SLOTS) {
-      throw new IOException(
-          "the Redis Cluster at "
-              + connection.url()
-              + " has masters for only "
-              + covered
-              + " of "
-              + SLOTS
-              + " slots");
+    int covered = masters.values().stream().mapToInt(master -> master.slots().cardinality()).sum();
+    if (covered != Position.SLOTS) {
+      throw new SlotsUncoveredException(connection.url(), covered);
     }
-    return List.copyOf(masters);
+    return masters.values().stream()
+        .sorted(Comparator.comparingInt(master -> master.slots().nextSetBit(0)))
+        .toList();
+  }
+
+  private static int slot(Reply number) throws IOException {
+    return Math.floorMod(Replies.number(number), Position.SLOTS);
+  }
+
+  /** A server without a host is on the same one as the server that names it. */
+  private ServerUrl urlOf(List<Reply> server) throws IOException {
+    String host = Replies.isNull(server.get(0)) ? "" : Replies.text(server.get(0));
+    ServerUrl own = connection.url();
+    return own.at(host.isEmpty() ? own.host() : host, (int) Replies.number(server.get(1)));
   }
 }

@@ -92,7 +92,7 @@ public final class NodeReporter implements Inspector.Reporter {
 
   private @Nullable Map<String, String> importStatus() {
     Status.Line summary = Status.parse(node.process().migrations().importStatus()).summary();
-    return summary.text("state").equals("none") ? null : summary.texts();
+    return summary.text("local").equals("yes") ? summary.texts() : null;
   }
 
   private long metric(String name) {

@@ -3,6 +3,7 @@ package io.cartwheel.server.migration;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Status;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Objects;
@@ -51,6 +52,9 @@ final class BackgroundTask {
   private void run(Work work) {
     log.info("{} has started", name);
     try {
+      if (isCancelled) {
+        throw new InterruptedIOException("cancelled");
+      }
       work.run();
       log.info("{} is done", name);
       state = State.DONE;
@@ -75,9 +79,22 @@ final class BackgroundTask {
     }
   }
 
-  void cancel() {
-    isCancelled = true;
-    thread.interrupt();
+  /** Also before the start. The work is interrupted only once, so that it can clean up. */
+  synchronized void cancel() {
+    if (!isCancelled) {
+      isCancelled = true;
+      thread.interrupt();
+    }
+  }
+
+  /** Returns whether the work has ended within the time. */
+  boolean awaitEnd(long millis) throws InterruptedIOException {
+    try {
+      thread.join(millis);
+    } catch (InterruptedException e) {
+      throw new InterruptedIOException("cancelled");
+    }
+    return !isRunning();
   }
 
   State state() {

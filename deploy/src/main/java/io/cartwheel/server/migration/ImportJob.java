@@ -1,130 +1,199 @@
 package io.cartwheel.server.migration;
 
-import io.cartwheel.resp.command.Migrations;
-import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.client.TargetLimits;
-import io.cartwheel.server.migration.live.LiveCopy;
-import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.resp.command.Migrations.ImportFlag;
+import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
-import io.cartwheel.server.migration.sink.DryRunSink;
-import io.cartwheel.server.migration.sink.OnConflict;
-import io.cartwheel.server.migration.sink.Selection;
-import io.cartwheel.server.migration.sink.ServerSink;
+import io.cartwheel.server.migration.sink.ImportTarget;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An import from a running Redis, on this node. It ends with the process. */
+/**
+ * This process's turn at running an import: it copies, records the outcome, releases the held
+ * expiries, and ends the job. Each step is recorded before the next begins, and can be repeated, so
+ * a successor starts at the first that is not recorded. Meanwhile it publishes the progress.
+ */
 final class ImportJob {
   private static final Logger log = LoggerFactory.getLogger(ImportJob.class);
 
   /** The others are only in the file. */
   private static final int SHOWN_PROBLEMS = 100;
 
-  private final ServerUrl source;
-  private final Selection selection;
-  private final Migrations.ImportRequest request;
+  private static final int SHOWN_KEY_BYTES = 256;
+  private static final long PUBLISH_MILLIS = 1_000;
+
+  /** For so long a cut-over waits for a source or a cluster that lets it make no progress. */
+  private static final long CUT_OVER_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final JobRecord first;
+  private final JobStore store;
   private final Path problemFile;
   private final List<Problem> firstProblems = new CopyOnWriteArrayList<>();
   private final Report report = new Report(this::onProblem, text -> log.warn("import: {}", text));
+  private final ImportTarget target;
+  private final SourceCopy copy;
+  private final BackgroundTask copying;
   private final BackgroundTask task;
-  private volatile @Nullable LiveCopy copy;
+  private volatile boolean isOpened;
   private volatile boolean isDraining;
-  private @Nullable LineLog problemLog;
+  private volatile @Nullable LineLog problemLog;
 
-  /**
-   * @param self this node's client port
-   */
-  ImportJob(
-      ServerUrl source,
-      Migrations.ImportRequest request,
-      Supplier<ServerUrl> self,
-      Path problemFile) {
-
-    this.source = source;
-    this.selection =
-        new Selection(
-            request.match(),
-            request.databases().isEmpty() ? Selection.of(source).databases() : request.databases());
-    this.request = request;
-    this.problemFile = problemFile;
-    this.task = new BackgroundTask("the import from " + source, () -> run(self));
+  ImportJob(JobRecord job, JobStore store, ImportHost host) {
+    this.first = job;
+    this.store = store;
+    this.problemFile = host.directory().resolve("problems-" + job.id() + ".jsonl");
+    this.target = new ImportTarget(host.self(), job.id(), report);
+    this.copy = new SourceCopy(job, host, target, () -> isDraining);
+    this.copying = new BackgroundTask("the import from " + job.source(), this::copy);
+    this.task = new BackgroundTask("this node's turn at import " + job.id(), this::run);
+    this.isOpened = job.has(Fact.OPENED);
+    if (isOpened) {
+      Status progress = job.progress();
+      report.restore(progress);
+      progress.lines("problem").forEach(line -> firstProblems.add(Problem.of(line)));
+    }
   }
 
-  ServerUrl source() {
-    return source;
-  }
-
-  Selection selection() {
-    return selection;
+  /** The record as it was at the start of the turn, and so with the source's password. */
+  JobRecord record() {
+    return first;
   }
 
   BackgroundTask task() {
     return task;
   }
 
-  private void run(Supplier<ServerUrl> self) throws IOException {
-    try (LineLog lines = new LineLog(problemFile)) {
-      problemLog = lines;
-      LiveCopy.requireDistinct(self.get(), source);
-      TargetLimits limits = TargetLimits.of(self.get());
-      LiveCopy started =
-          new LiveCopy(
-              new LiveCopy.Options(
-                  source,
-                  new Shard.Options(
-                      selection, limits.maxValueBytes(), false, request.keysPerSecond()),
-                  request.replaces() ? OnConflict.REPLACE : OnConflict.KEEP,
-                  request.follows() && !request.isDryRun(),
-                  request.deletesExtra() && !request.isDryRun() ? self.get() : null),
-              report,
-              () -> isDraining);
-      copy = started;
-      started.run(
-          () ->
-              request.isDryRun()
-                  ? new DryRunSink(limits.databases(), report)
-                  : ServerSink.open(self.get(), report));
+  /** Obeys the users' requests to stop. Does not block. */
+  void onRecord(JobRecord job) {
+    isDraining = job.has(Fact.DRAIN);
+    if (job.has(Fact.STOP)) {
+      copying.cancel();
     }
   }
 
-  private void onProblem(Problem problem) {
+  private void run() throws IOException {
+    if (!first.has(Fact.OUTCOME)) {
+      Status.Line outcome = superviseCopy();
+      store.write(
+          job -> List.of(job.put(Fact.OUTCOME, outcome), job.put(Fact.PROGRESS, progress())));
+    }
+    if (isOpened) {
+      report.beginStage("releasing", 0);
+      BackgroundTask releasing =
+          new BackgroundTask("the release of expiries", target::closeAndRelease);
+      supervise(releasing, () -> false);
+      if (releasing.state() != BackgroundTask.State.DONE) {
+        throw new IOException("the expiries are still held");
+      }
+    }
+    store.write(job -> job.ending(progress()));
+  }
+
+  private Status.Line superviseCopy() throws IOException {
+    Stall stall = new Stall();
+    boolean hasGivenUp = supervise(copying, stall::isTooLong);
+    Status.Line outcome = new Status.Line();
+    if (hasGivenUp) {
+      outcome.put("state", "failed");
+      outcome.put("error", "the source's last writes may be missing: " + stall.reason);
+    } else {
+      copying.describe(copying.state(), outcome, "state", "");
+    }
+    boolean isCutOver =
+        isDraining
+            && copying.state() == BackgroundTask.State.DONE
+            && report.progress().stage().equals("following");
+    return outcome.put("cut-over", isCutOver ? "yes" : "no");
+  }
+
+  /** Runs a step, and publishes the progress. Returns whether it was given up before its end. */
+  private boolean supervise(BackgroundTask step, BooleanSupplier givesUp) throws IOException {
+    boolean hasGivenUp = false;
+    step.start();
+    try {
+      while (!step.awaitEnd(PUBLISH_MILLIS)) {
+        Status progress = progress();
+        boolean unusedIsStored = store.tryWrite(job -> List.of(job.put(Fact.PROGRESS, progress)));
+        if (givesUp.getAsBoolean()) {
+          hasGivenUp = true;
+          step.cancel();
+        }
+      }
+    } finally {
+      step.cancel();
+    }
+    return hasGivenUp;
+  }
+
+  private void copy() throws IOException {
+    deleteEarlierProblems();
+    try (LineLog lines = new LineLog(problemFile, true)) {
+      problemLog = lines;
+      if (!isOpened) {
+        copy.check();
+      }
+      if (first.has(ImportFlag.DRYRUN)) {
+        copy.dryRun();
+        return;
+      }
+      isOpened = true;
+      store.write(job -> List.of(job.put(Fact.OPENED, "")));
+      copy.run();
+    }
+  }
+
+  private void deleteEarlierProblems() throws IOException {
+    Path directory = Files.createDirectories(Objects.requireNonNull(problemFile.getParent()));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "problems*.jsonl")) {
+      for (Path file : files) {
+        if (!file.equals(problemFile)) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private synchronized void onProblem(Problem problem) {
     if (firstProblems.size() < SHOWN_PROBLEMS) {
-      firstProblems.add(problem);
+      firstProblems.add(problem.withKeyUpTo(SHOWN_KEY_BYTES));
     }
     Objects.requireNonNull(problemLog).append(problem.toJson());
   }
 
-  /** Has the import end once all that the source has now is copied. */
-  void drain() {
-    isDraining = true;
-  }
-
-  Status status() {
-    // Read first, so that the counts of an import that has ended are final.
-    BackgroundTask.State state = task.state();
-    LiveCopy running = copy;
-    boolean isFollowing = running != null && running.isFollowing();
-    Status status = new Status();
-    task.describe(
-        state,
-        status.summary(),
-        "state",
-        isDraining ? "stopping" : isFollowing ? "following" : "copying");
-    selection
-        .describe(status.summary().put("source", source).put("mode", "scan"))
-        .put("dry-run", request.isDryRun() ? "yes" : "no")
-        .put("backlog", running == null ? 0 : running.backlog());
-    report.describe(status).summary().put("problem-file", problemFile);
+  Status progress() {
+    Status status = report.describe(new Status());
+    copy.describe(status.summary().put("problem-file", problemFile));
     firstProblems.forEach(problem -> problem.describe(status.addLine()));
     return status;
+  }
+
+  /** Watches for a cut-over that is held up. */
+  private final class Stall {
+    private long sinceNanos = System.nanoTime();
+    private long keys;
+    private String reason = "";
+
+    boolean isTooLong() {
+      long keysBefore = keys;
+      keys = report.progress().keys();
+      String obstacle = report.obstacle();
+      if (!isDraining || obstacle.isEmpty() || keys != keysBefore) {
+        sinceNanos = System.nanoTime();
+      } else {
+        reason = obstacle;
+      }
+      return System.nanoTime() - sinceNanos > CUT_OVER_PATIENCE_NANOS;
+    }
   }
 }

@@ -6,9 +6,10 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** A file of JSON lines that a job writes, started anew by each job. For one thread. */
+/** A file of JSON lines that a job writes. For one thread. */
 final class LineLog implements Closeable {
   /** The file shares its disk with the node's data. */
   private static final long MAX_CHARS = 256 << 20;
@@ -16,9 +17,15 @@ final class LineLog implements Closeable {
   private final Writer out;
   private long chars;
 
-  LineLog(Path path) throws IOException {
+  LineLog(Path path, boolean appends) throws IOException {
     Files.createDirectories(Objects.requireNonNull(path.getParent()));
-    this.out = Files.newBufferedWriter(path);
+    this.out =
+        Files.newBufferedWriter(
+            path,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            appends ? StandardOpenOption.APPEND : StandardOpenOption.TRUNCATE_EXISTING);
+    this.chars = Files.size(path);
   }
 
   /**

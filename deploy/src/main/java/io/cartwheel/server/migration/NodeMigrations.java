@@ -1,36 +1,47 @@
 package io.cartwheel.server.migration;
 
+import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.request.SystemDatabase.Contents;
 import io.cartwheel.resp.command.Migrations;
+import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The jobs of one node: at most one import, one verification and one snapshot at a time. */
+/**
+ * One node's view of the cluster's import, and its own jobs: at most one verification and one
+ * snapshot at a time.
+ */
 public final class NodeMigrations implements Migrations {
   private static final Logger log = LoggerFactory.getLogger(NodeMigrations.class);
   private static final String SNAPSHOT = "snapshot.rdb";
+  private static final Reply NO_MAJORITY =
+      new Reply.Error(
+          "NOQUORUM a majority of the nodes must answer; the change may still take effect");
 
-  private final Supplier<ServerUrl> self;
-  private final Path directory;
-  private final BooleanSupplier hasDiskSpace;
+  private final SystemDatabase system;
+  private final ImportHost host;
+  private final ImportScheduler scheduler;
   private final AtomicBoolean hasSnapshot = new AtomicBoolean();
 
   /** Writes and reads the snapshot. Its one thread exists only while it has work. */
@@ -38,18 +49,18 @@ public final class NodeMigrations implements Migrations {
       new ThreadPoolExecutor(
           0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), NodeMigrations::daemon);
 
-  private @Nullable ImportJob latestImport;
   private @Nullable VerifyJob latestVerification;
 
-  /**
-   * @param self this node's client port, with its current password
-   * @param directory for the jobs' files; it is created when one is written
-   */
-  public NodeMigrations(Supplier<ServerUrl> self, Path directory, BooleanSupplier hasDiskSpace) {
-    this.self = self;
-    this.directory = directory;
-    this.hasDiskSpace = hasDiskSpace;
-    deleteLeftovers();
+  public NodeMigrations(SystemDatabase system, RingView ring, ImportHost host) {
+    this.system = system;
+    this.host = host;
+    this.scheduler = new ImportScheduler(system, ring, host);
+    deleteLeftovers(host.directory());
+  }
+
+  /** From now on this node may run the import. Its client port must be open. */
+  public void start() {
+    system.listen(scheduler::check);
   }
 
   private static Thread daemon(Runnable work) {
@@ -59,7 +70,7 @@ public final class NodeMigrations implements Migrations {
   }
 
   /** A process that was killed during a snapshot has left its file, which can be large. */
-  private void deleteLeftovers() {
+  private static void deleteLeftovers(Path directory) {
     try (Stream<Path> files = Files.exists(directory) ? Files.list(directory) : Stream.empty()) {
       for (Path file : files.toList()) {
         if (file.getFileName().toString().startsWith(SNAPSHOT)) {
@@ -72,74 +83,103 @@ public final class NodeMigrations implements Migrations {
   }
 
   @Override
-  public synchronized void startImport(ImportRequest request) throws ReplyException {
-    require(!isImporting(), "an import is running on this node; see RING IMPORT STATUS");
-    require(!isVerifying(), "a verification is running on this node; see RING IMPORT STATUS");
-    ServerUrl source;
+  public void startImport(ImportRequest request, Consumer<Reply> done) {
+    ServerUrl url;
     try {
-      source = ServerUrl.parse(request.url());
+      url = ServerUrl.parse(request.url());
     } catch (IllegalArgumentException e) {
-      throw new ReplyException(Reply.err(String.valueOf(e.getMessage())));
+      done.accept(Reply.err(String.valueOf(e.getMessage())));
+      return;
     }
-    source = request.password() == null ? source : source.withPassword(request.password());
-    latestImport = new ImportJob(source, request, self, directory.resolve("problems.jsonl"));
-    latestVerification = null;
-    latestImport.task().start();
+    ServerUrl source = request.password() == null ? url : url.withPassword(request.password());
+    change(
+        contents ->
+            running(contents) == null
+                ? JobRecord.starting(contents, request, source, scheduler.runner())
+                : List.of(),
+        Reply.err("an import is running; see RING IMPORT STATUS"),
+        done);
+  }
+
+  @Override
+  public void stopImport(boolean drains, Reply ifNone, Consumer<Reply> done) {
+    boolean wasVerifying = !drains && cancelVerification();
+    change(
+        contents -> {
+          JobRecord job = running(contents);
+          return job == null ? List.of() : List.of(job.put(drains ? Fact.DRAIN : Fact.STOP, ""));
+        },
+        wasVerifying ? Reply.OK : ifNone,
+        done);
+  }
+
+  private static @Nullable JobRecord running(Contents contents) {
+    JobRecord job = JobRecord.latest(contents);
+    return job == null || job.has(Fact.END) ? null : job;
+  }
+
+  /** Answers OK once the edit is stored, or {@code refusal} if it changes nothing. */
+  private void change(Function<Contents, List<Change>> edit, Reply refusal, Consumer<Reply> done) {
+    AtomicBoolean hasChanges = new AtomicBoolean();
+    system.write(
+        contents -> {
+          List<Change> changes = edit.apply(contents);
+          hasChanges.set(!changes.isEmpty());
+          return changes;
+        },
+        result ->
+            done.accept(
+                result.failure() != null ? NO_MAJORITY : hasChanges.get() ? Reply.OK : refusal));
   }
 
   @Override
   public synchronized String importStatus() {
-    Status status = latestImport == null ? Status.parse("state=none") : latestImport.status();
-    if (latestVerification != null) {
-      latestVerification.describe(status.addLine());
+    JobRecord job = JobRecord.latest(system.contents());
+    if (job == null) {
+      return "state=none\n";
     }
-    return status.toString();
+    ImportJob turn = scheduler.turnAt(job);
+    Status progress = turn == null || job.has(Fact.END) ? job.progress() : turn.progress();
+    if (latestVerification != null && latestVerification.jobId().equals(job.id())) {
+      latestVerification.describe(progress.addLine());
+    }
+    return job.describe(progress.summary()).put("local", turn == null ? "no" : "yes")
+        + " "
+        + progress;
   }
 
-  @Override
-  public synchronized void stopImport(boolean drains) throws ReplyException {
-    require(isImporting() || isVerifying(), "no import is running on this node");
-    if (drains) {
-      Objects.requireNonNull(latestImport).drain();
-    } else {
-      cancelAll();
-    }
+  /** For when the node stops. Another node takes over its import. */
+  public void close() {
+    scheduler.close();
+    cancelVerification();
   }
 
-  /** Also for when the node stops. */
-  public synchronized void cancelAll() {
-    if (latestImport != null) {
-      latestImport.task().cancel();
-    }
+  /** Returns whether one was running. */
+  private synchronized boolean cancelVerification() {
+    boolean wasVerifying = isVerifying();
     if (latestVerification != null) {
       latestVerification.task().cancel();
     }
+    return wasVerifying;
   }
 
   @Override
   public synchronized void verifyImport() throws ReplyException {
-    require(latestImport != null, "this node has run no import since it started");
-    require(!isVerifying(), "a verification is running on this node; see RING IMPORT STATUS");
-    latestVerification =
-        new VerifyJob(
-            Objects.requireNonNull(latestImport),
-            self.get(),
-            directory.resolve("differences.jsonl"));
+    JobRecord job = JobRecord.latest(system.contents());
+    if (job == null) {
+      throw new ReplyException(Reply.err("the cluster has run no import"));
+    } else if (isVerifying()) {
+      throw new ReplyException(
+          Reply.err("a verification is running on this node; see RING IMPORT STATUS"));
+    }
+    // The last runner still knows the password of a job that has ended.
+    ImportJob turn = scheduler.turnAt(job);
+    latestVerification = new VerifyJob(turn == null ? job : turn.record(), host);
     latestVerification.task().start();
-  }
-
-  private boolean isImporting() {
-    return latestImport != null && latestImport.task().isRunning();
   }
 
   private boolean isVerifying() {
     return latestVerification != null && latestVerification.task().isRunning();
-  }
-
-  private static void require(boolean condition, String otherwise) throws ReplyException {
-    if (!condition) {
-      throw new ReplyException(Reply.err(otherwise));
-    }
   }
 
   @Override
@@ -154,10 +194,14 @@ public final class NodeMigrations implements Migrations {
   private void writeSnapshot(Consumer<Snapshot> done, Consumer<Reply> failed) {
     Snapshot snapshot;
     try {
-      Path path = Files.createDirectories(directory).resolve(SNAPSHOT);
+      Path path = Files.createDirectories(host.directory()).resolve(SNAPSHOT);
       snapshot =
           SnapshotFile.write(
-              self.get(), path, hasDiskSpace, snapshotThread, () -> hasSnapshot.set(false));
+              host.self().get(),
+              path,
+              host.hasDiskSpace(),
+              snapshotThread,
+              () -> hasSnapshot.set(false));
     } catch (IOException | RuntimeException e) { // The edge of the thread: a client is waiting.
       String why = e instanceof IOException failure ? FailureText.of(failure) : e.toString();
       log.warn("a snapshot for SYNC has failed: {}", why);

@@ -1,6 +1,5 @@
 package io.cartwheel.server.migration;
 
-import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.live.Verification;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
@@ -9,25 +8,34 @@ import java.nio.file.Path;
 
 /** A comparison of the cluster with the source of an import, on this node. */
 final class VerifyJob {
+  private final String jobId;
   private final Path file;
   private final Report report = new Report(problem -> {}, warning -> {});
   private final Verification verification;
   private final BackgroundTask task;
 
-  VerifyJob(ImportJob imported, ServerUrl self, Path file) {
-    this.file = file;
+  VerifyJob(JobRecord imported, ImportHost host) {
+    this.jobId = imported.id();
+    this.file = host.directory().resolve("differences.jsonl");
     this.verification =
         new Verification(
             new Verification.Options(
-                imported.source(), self, imported.selection(), Verification.USUAL_KEYS_PER_SECOND),
+                imported.source(),
+                host.self().get(),
+                imported.selection(),
+                Verification.USUAL_KEYS_PER_SECOND),
             report);
     this.task = new BackgroundTask("the comparison with " + imported.source(), this::run);
   }
 
   private void run() throws IOException {
-    try (LineLog lines = new LineLog(file)) {
+    try (LineLog lines = new LineLog(file, false)) {
       verification.run(lines::append);
     }
+  }
+
+  String jobId() {
+    return jobId;
   }
 
   BackgroundTask task() {

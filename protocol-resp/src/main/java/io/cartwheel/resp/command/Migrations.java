@@ -7,28 +7,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The imports and exports that this node runs in the background. No method blocks, and all are safe
- * for use by all threads. A {@link ReplyException} says why something cannot be done now.
+ * The cluster's import, and this node's exports. No method blocks, and all are safe for use by all
+ * threads. Callbacks run on any thread.
  */
 public interface Migrations {
+  /** The options of RING IMPORT START that have no value. */
+  enum ImportFlag {
+    /** The source is read by SCAN, and not as a replica. */
+    SCAN,
+    /** The source's keys replace those that clients have written. */
+    REPLACE,
+    /** A scan deletes the selected keys that the source lacks, whoever wrote them. */
+    DELETEEXTRA,
+    /** The import ends after the first copy. */
+    ONCE,
+    /** The source is scanned, and nothing is written. */
+    DRYRUN
+  }
+
   /**
    * What RING IMPORT START asks for.
    *
    * @param password in place of one in the URL
    * @param databases empty for all
-   * @param follows whether changes are copied after the scan, until the import is stopped
    * @param keysPerSecond 0 for no limit
+   * @param psyncCommand the source's name for PSYNC
+   * @param spoolBytes how much disk space the received and not yet applied data may take
    */
   record ImportRequest(
       String url,
       @Nullable String password,
       byte[] match,
       Set<Integer> databases,
-      boolean replaces,
-      boolean deletesExtra,
-      boolean follows,
-      boolean isDryRun,
-      long keysPerSecond) {
+      Set<ImportFlag> flags,
+      long keysPerSecond,
+      String psyncCommand,
+      long spoolBytes) {
     /** The URL may hold a password too. */
     @Override
     public String toString() {
@@ -46,15 +60,17 @@ public interface Migrations {
     void release();
   }
 
-  void startImport(ImportRequest request) throws ReplyException;
+  /** Answers once the job is recorded, or with an error. */
+  void startImport(ImportRequest request, Consumer<Reply> done);
 
-  /** Of this node's latest import and verification, as lines of {@code name=value} pairs. */
+  /** Of the latest import and this node's verification, as lines of {@code name=value} pairs. */
   String importStatus();
 
   /**
    * @param drains whether the import first copies all that its source has now
+   * @param ifNone the answer if there is nothing to stop
    */
-  void stopImport(boolean drains) throws ReplyException;
+  void stopImport(boolean drains, Reply ifNone, Consumer<Reply> done);
 
   /** Starts to compare the cluster with the source of the latest import. */
   void verifyImport() throws ReplyException;

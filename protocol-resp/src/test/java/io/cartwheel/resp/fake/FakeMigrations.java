@@ -1,6 +1,7 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.resp.command.Migrations;
+import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +15,9 @@ public final class FakeMigrations implements Migrations {
   public final List<Object> calls = Collections.synchronizedList(new ArrayList<>());
 
   @Override
-  public void startImport(ImportRequest request) {
+  public void startImport(ImportRequest request, Consumer<Reply> done) {
     calls.add(request);
+    done.accept(Reply.OK);
   }
 
   @Override
@@ -24,8 +26,9 @@ public final class FakeMigrations implements Migrations {
   }
 
   @Override
-  public void stopImport(boolean drains) {
+  public void stopImport(boolean drains, Reply ifNone, Consumer<Reply> done) {
     calls.add(drains ? "drain" : "stop");
+    done.accept(ifNone);
   }
 
   @Override

@@ -44,11 +44,19 @@ class MigrationCommandsTest {
   void ringImport_passesItsOptionsOn_andRefusesOthers() {
     Console console = new Console();
     for (String wrong :
-        List.of("START", "START u DB", "START u DB -1", "START u MODE psync", "STOP now", "GO")) {
+        List.of(
+            "START",
+            "START u DB",
+            "START u DB -1",
+            "START u MODE sync",
+            "START u SPOOL 0",
+            "START u DELETEEXTRA",
+            "STOP now",
+            "GO")) {
       assertTrue(console.line("RING IMPORT " + wrong).startsWith("-ERR"), wrong);
     }
 
-    console.line("RING IMPORT START u auth p db 3 db 1 replace once rate 7");
+    console.line("RING IMPORT START u auth p db 3 db 1 replace once rate 7 spool 2 command xsync");
     console.line("RING IMPORT STOP DRAIN");
 
     List<Object> calls = console.process.migrations.calls;
@@ -56,8 +64,32 @@ class MigrationCommandsTest {
     assertEquals(
         List.of(
             new Migrations.ImportRequest(
-                "u", "p", request.match(), Set.of(1, 3), true, false, false, false, 7),
+                "u",
+                "p",
+                request.match(),
+                Set.of(1, 3),
+                Set.of(Migrations.ImportFlag.REPLACE, Migrations.ImportFlag.ONCE),
+                7,
+                "xsync",
+                2 << 20),
             "drain"),
         calls);
+  }
+
+  @Test
+  void replicaOf_startsAndStopsAnImport_butNotInATransaction() throws IOException {
+    try (TestServer server = new TestServer();
+        RawClient client = server.client()) {
+      assertEquals("-ERR Invalid master port", client.ask("REPLICAOF", "h", "x").strip());
+      assertEquals("-ERR Invalid master host", client.ask("REPLICAOF", "u:p@h", "1").strip());
+      client.call("SLAVEOF", "::1", "6380").expect("+OK\r\n");
+      client.call("REPLICAOF", "no", "one").expect("+OK\r\n");
+      client.call("MULTI").expect("+OK\r\n");
+      assertTrue(client.ask("SLAVEOF", "h", "1").startsWith("-ERR"));
+
+      List<Object> calls = server.process.migrations.calls;
+      assertEquals("redis://[::1]:6380", ((Migrations.ImportRequest) calls.get(0)).url());
+      assertEquals(List.of("stop"), calls.subList(1, calls.size()));
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.LoggedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -47,7 +48,7 @@ final class ExpiryShift {
   }
 
   /** The command's words, with any absolute expiry shifted. */
-  static List<byte[]> forward(CommandLog.Logged command) {
+  static List<byte[]> forward(LoggedCommand command) {
     List<byte[]> words = new ArrayList<>(command.words());
     switch (command.name()) {
       case "PEXPIREAT", "HPEXPIREAT" -> shift(words, 2, SHIFT_MILLIS);

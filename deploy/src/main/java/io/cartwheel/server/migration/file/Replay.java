@@ -1,9 +1,9 @@
 package io.cartwheel.server.migration.file;
 
-import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -21,11 +21,9 @@ final class Replay {
   /** The node has no other client, so a transaction's commands can run one by one. */
   private static final Set<String> WITHOUT_EFFECT = Set.of("MULTI", "EXEC", "PUBLISH", "SPUBLISH");
 
-  private static final int MAX_SHOWN_NAME = 32;
-
   private final RedisConnection node;
   private final Consumer<Problem> problems;
-  private final Queue<CommandLog.Logged> unanswered = new ArrayDeque<>();
+  private final Queue<LoggedCommand> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
 
   /** Redis loads each file from database 0 on. */
@@ -41,7 +39,7 @@ final class Replay {
       while (log.offset() < file.soundBytes()) {
         Backoff.checkCancelled();
         long before = log.offset();
-        CommandLog.Logged command = log.next();
+        LoggedCommand command = log.next();
         if (command == null) {
           throw new IOException(file.path() + " has changed while it was imported");
         }
@@ -52,12 +50,12 @@ final class Replay {
     settle();
   }
 
-  private void send(CommandLog.Logged command, long bytes) throws IOException {
+  private void send(LoggedCommand command, long bytes) throws IOException {
     if (command.name().equals("SELECT") && command.words().size() == 2) {
       settle();
-      database = (int) RedisNumbers.parseLong(command.words().get(1)).orElse(-1);
+      database = (int) command.number(1);
     } else if (command.isTooLarge()) {
-      fail(command, Problem.Reason.TOO_LARGE, "an argument exceeds max-value-size");
+      fail(command, Problem.Reason.TOO_LARGE, "it exceeds a limit; see max-value-size");
     } else if (!WITHOUT_EFFECT.contains(command.name())) {
       try {
         node.select(database);
@@ -76,7 +74,7 @@ final class Replay {
 
   private void settle() throws IOException {
     while (!unanswered.isEmpty()) {
-      CommandLog.Logged command = unanswered.remove();
+      LoggedCommand command = unanswered.remove();
       if (node.receive() instanceof Reply.Error error) {
         ErrorReplyException failure = new ErrorReplyException(error.text());
         if (!failure.concernsOneKey() && !failure.isTransient()) {
@@ -89,17 +87,7 @@ final class Replay {
     unansweredBytes = 0;
   }
 
-  private void fail(CommandLog.Logged command, Problem.Reason reason, String why) {
-    String name = command.name();
-    int keyIndex =
-        switch (name) {
-          case "FUNCTION", "SCRIPT", "SWAPDB", "FLUSHALL", "FLUSHDB" -> Integer.MAX_VALUE;
-          case "EVAL", "EVALSHA" -> 3;
-          case "XGROUP", "BITOP", "MSETEX" -> 2;
-          default -> 1;
-        };
-    byte[] key = keyIndex < command.words().size() ? command.words().get(keyIndex) : null;
-    String shown = name.substring(0, Math.min(MAX_SHOWN_NAME, name.length()));
-    problems.accept(new Problem(reason, database, key, shown + ": " + why));
+  private void fail(LoggedCommand command, Problem.Reason reason, String why) {
+    problems.accept(new Problem(reason, database, command.firstKey(), command.name() + ": " + why));
   }
 }

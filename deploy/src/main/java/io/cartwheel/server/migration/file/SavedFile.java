@@ -5,6 +5,7 @@ import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.migration.report.Report;
 import java.io.EOFException;
 import java.io.FilterInputStream;
@@ -50,7 +51,7 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
       long offset = snapshotBytes;
       try {
         boolean isInTransaction = false;
-        for (CommandLog.Logged command = log.next(); command != null; command = log.next()) {
+        for (LoggedCommand command = log.next(); command != null; command = log.next()) {
           Backoff.checkCancelled();
           String name = command.name();
           isInTransaction = name.equals("MULTI") || (isInTransaction && !name.equals("EXEC"));

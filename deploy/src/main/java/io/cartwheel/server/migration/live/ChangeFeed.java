@@ -39,15 +39,6 @@ final class ChangeFeed implements Closeable {
   private static final Pattern CHANNEL =
       Pattern.compile("__key(event|space)@(\\d{1,9})__:(.*)", Pattern.DOTALL);
 
-  /** Changes have been missed, so everything has to be copied again. */
-  static final class ChangesLostException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    ChangesLostException(String why) {
-      super(why);
-    }
-  }
-
   private final RedisConnection connection;
   private final Selection selection;
 

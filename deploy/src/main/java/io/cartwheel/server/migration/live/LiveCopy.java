@@ -94,24 +94,30 @@ public final class LiveCopy {
     }
   }
 
-  /** Runs on the caller's thread; an interrupt cancels it. */
+  /**
+   * Runs on the caller's thread; an interrupt cancels it. If the sink {@link KeySink#marksKeys}, a
+   * new copy converges, so it is left to the caller to start one after missed changes.
+   */
   public void run(KeySink.Opener target) throws IOException {
+    boolean restarts = true;
     for (OnConflict onConflict = options.onConflict; ; onConflict = OnConflict.REPLACE) {
       try (Resources resources = new Resources()) {
         KeySink sink = resources.add(target.open());
-        copy(resources, new Transfer(sink, report), onConflict);
+        restarts = !sink.marksKeys();
+        copy(resources, sink, onConflict);
         sink.finish();
         return;
-      } catch (LinkException | ChangeFeed.ChangesLostException e) {
+      } catch (LinkException | ChangesLostException e) {
+        if (!restarts || followers.isEmpty()) {
+          throw e;
+        }
         prepareRestart(e);
       }
     }
   }
 
   private void prepareRestart(IOException cause) throws IOException {
-    if (followers.isEmpty()) {
-      throw cause;
-    } else if (options.onConflict == OnConflict.KEEP
+    if (options.onConflict == OnConflict.KEEP
         && (!hasScanned || report.count(Report.Outcome.KEPT) > 0)) {
       throw new IOException(
           "changes were missed ("
@@ -125,10 +131,10 @@ public final class LiveCopy {
     report.warn("changes were missed (" + cause.getMessage() + "), so all keys are copied again");
   }
 
-  private void copy(Resources resources, Transfer transfer, OnConflict onConflict)
-      throws IOException {
+  private void copy(Resources resources, KeySink sink, OnConflict onConflict) throws IOException {
+    Transfer transfer = new Transfer(sink, report);
     List<Shard> shards = resources.addShards(options.source, options.reading);
-    warnOfEviction(shards.get(0).info());
+    warnOfEviction(shards.get(0).info(), report);
     boolean isRestart = !followers.isEmpty();
     followers = subscribe(resources, shards, visitor(transfer, OnConflict.MIRROR));
     if (isRestart && options.deletesExtra == null) {
@@ -141,7 +147,9 @@ public final class LiveCopy {
     for (RdbRecord.Library library : shards.get(0).libraries(report)) {
       transfer.copy(library, onConflict);
     }
+    sink.beginFullCopy();
     scan(shards, transfer, onConflict);
+    sink.endFullCopy();
     hasScanned = true;
     if (options.deletesExtra != null) {
       deleteExtra(
@@ -152,7 +160,7 @@ public final class LiveCopy {
     }
   }
 
-  private void warnOfEviction(ServerInfo source) {
+  public static void warnOfEviction(ServerInfo source, Report report) {
     String policy = source.field("maxmemory_policy");
     if (!policy.isEmpty()
         && !policy.equals("noeviction")

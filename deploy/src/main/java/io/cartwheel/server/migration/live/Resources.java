@@ -1,6 +1,7 @@
 package io.cartwheel.server.migration.live;
 
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -24,8 +25,8 @@ final class Resources implements Closeable {
       return List.of(first);
     }
     List<Shard> shards = new ArrayList<>();
-    for (ServerUrl master : first.info().shards()) {
-      shards.add(add(Shard.open(master, options)));
+    for (SlotOwner master : first.info().slotOwners()) {
+      shards.add(add(Shard.open(master.url(), options)));
     }
     return shards;
   }

@@ -19,12 +19,12 @@ public final class Throttle {
   }
 
   /** At most a tenth of a second's worth, so that a low rate does not come in bursts. */
-  int batchKeys(int unlimited) {
+  public int batchKeys(int unlimited) {
     return keysPerSecond == 0 ? unlimited : (int) Math.min(unlimited, keysPerSecond / 10 + 1);
   }
 
   /** Waits until the previous keys are paid for. */
-  void admit(int keys) throws InterruptedIOException {
+  public void admit(int keys) throws InterruptedIOException {
     Backoff.checkCancelled();
     if (keysPerSecond > 0) {
       long nowNanos = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.report;
 
+import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +21,16 @@ public record Problem(Reason reason, int database, byte @Nullable [] key, String
     SIBLINGS,
     /** A server answered with an error, and the key or library is left out. */
     REFUSED,
-    /** A command of an append-only file failed, so the key lacks its effect. */
+    /**
+     * A command of an append-only file or a replication stream failed, so the key lacks its effect.
+     */
     COMMAND,
     /** The key, or the copy as a whole, lacks something that the source has. */
     INCOMPLETE;
+
+    static Reason of(String text) {
+      return valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
 
     public String text() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -32,6 +39,13 @@ public record Problem(Reason reason, int database, byte @Nullable [] key, String
 
   public static Problem general(Reason reason, String detail) {
     return new Problem(reason, 0, null, detail);
+  }
+
+  /** With only the start of a longer key. */
+  public Problem withKeyUpTo(int bytes) {
+    return key == null || key.length <= bytes
+        ? this
+        : new Problem(reason, database, Arrays.copyOf(key, bytes), detail + " (the key is longer)");
   }
 
   public void describe(Status.Line line) {
@@ -45,7 +59,7 @@ public record Problem(Reason reason, int database, byte @Nullable [] key, String
   /** The reverse of {@link #describe}. */
   public static Problem of(Status.Line line) {
     return new Problem(
-        Reason.valueOf(line.text("problem").toUpperCase(Locale.ROOT).replace('-', '_')),
+        Reason.of(line.text("problem")),
         (int) line.number("db"),
         line.has("key") ? line.bytes("key") : null,
         line.text("detail"));

@@ -3,6 +3,7 @@ package io.cartwheel.server.migration.report;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.resp.rdb.ValueKind;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The running account of one migration. One thread writes it, and any may read it. */
+/** The running account of one migration. Safe for use by all threads. */
 public final class Report {
   /** What became of a key. */
   public enum Outcome {
@@ -18,12 +19,19 @@ public final class Report {
     WRITTEN,
     /** The target had a key of that name, which stays. */
     KEPT,
+    /** A client had written a key of that name, which is replaced. Counted beside WRITTEN. */
+    REPLACED,
     /** It had expired, so it was left out. */
     EXPIRED,
     /** The source no longer has it, so it was deleted at the target. */
     DELETED,
     /** It had concurrent values, of which the newest was chosen. Counted beside its outcome. */
-    NEWEST_SIBLING
+    NEWEST_SIBLING;
+
+    /** Its name in a status. */
+    public String text() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   /** The keys of one type that were read, with the bytes of their names and data. */
@@ -43,13 +51,15 @@ public final class Report {
   private final Map<Problem.Reason, Long> problems = new EnumMap<>(Problem.Reason.class);
   private final Set<String> warnings = new LinkedHashSet<>();
 
+  private final Map<Object, String> obstacles = new LinkedHashMap<>();
+
   private String stage = "starting";
   private long stageNanos = System.nanoTime();
   private long stageKeys;
   private long done;
   private long total;
 
-  /** Both listeners are told at once, on the migration's thread. */
+  /** Both listeners are told at once, on the caller's thread. */
   public Report(Consumer<Problem> onProblem, Consumer<String> onWarning) {
     this.onProblem = onProblem;
     this.onWarning = onWarning;
@@ -81,8 +91,12 @@ public final class Report {
         new Sizes(before.keys + 1, before.bytes + bytes, Math.max(before.largestBytes, bytes)));
   }
 
-  public synchronized void add(Outcome outcome) {
-    outcomes.merge(outcome, 1L, Long::sum);
+  public void add(Outcome outcome) {
+    add(outcome, 1);
+  }
+
+  public synchronized void add(Outcome outcome, long keys) {
+    outcomes.merge(outcome, keys, Long::sum);
   }
 
   public synchronized long count(Outcome outcome) {
@@ -122,14 +136,42 @@ public final class Report {
     onWarning.accept(text);
   }
 
+  /** Shows why a part of the migration cannot go on, until that part {@link #resumes}. */
+  public synchronized void waits(Object part, String why) {
+    obstacles.put(part, why);
+  }
+
+  public synchronized void resumes(Object part) {
+    obstacles.remove(part);
+  }
+
+  /** Why some part of the migration waits; empty if none does. */
+  public synchronized String obstacle() {
+    return obstacles.values().stream().findFirst().orElse("");
+  }
+
+  /** Takes over the counts, problems and warnings that {@link #describe} has written elsewhere. */
+  public synchronized void restore(Status status) {
+    for (Outcome outcome : Outcome.values()) {
+      outcomes.put(outcome, status.summary().number(outcome.text()));
+    }
+    for (Status.Line line : status.lines("reason")) {
+      problems.put(Problem.Reason.of(line.text("reason")), line.number("count"));
+    }
+    status.lines("warning").forEach(line -> warnings.add(line.text("warning")));
+  }
+
   /** Adds all counts and warnings to a status. */
   public synchronized Status describe(Status status) {
     Status.Line summary = progress().describe(status.summary());
     summary.put("bytes", sizes.values().stream().mapToLong(Sizes::bytes).sum());
     for (Outcome outcome : Outcome.values()) {
-      summary.put(outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'), count(outcome));
+      summary.put(outcome.text(), count(outcome));
     }
     summary.put("problems", problemCount());
+    if (!obstacles.isEmpty()) {
+      summary.put("waiting", obstacle());
+    }
     sizes.forEach(
         (kind, of) ->
             status

@@ -20,6 +20,11 @@ public final class Status {
   public static final class Line {
     private final Map<String, byte[]> values = new LinkedHashMap<>();
 
+    /** The reverse of {@link #toString}. */
+    public static Line parse(String text) {
+      return Status.parse(text).summary();
+    }
+
     /** A value is a byte array, or anything whose {@code toString} gives its text. */
     public Line put(String name, Object value) {
       values.put(name, value instanceof byte[] raw ? raw : value.toString().getBytes(UTF_8));

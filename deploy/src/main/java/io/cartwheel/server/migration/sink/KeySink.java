@@ -14,6 +14,22 @@ public interface KeySink extends Closeable {
 
   void write(RdbRecord.Library library, OnConflict onConflict) throws IOException;
 
+  /**
+   * Whether the target records which keys came from this source. Then a second full copy tells them
+   * from the target's own keys, and removes those that the source has deleted.
+   */
+  default boolean marksKeys() {
+    return false;
+  }
+
+  /** Called before the first key of a copy of all keys. */
+  default void beginFullCopy() throws IOException {}
+
+  /** Called after its last key. */
+  default void endFullCopy() throws IOException {
+    flush();
+  }
+
   /** Returns once everything written so far is stored. */
   default void flush() throws IOException {}
 

@@ -1,11 +1,7 @@
 package io.cartwheel.server.migration.sink;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
-import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.Backoff;
@@ -14,12 +10,10 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -34,29 +28,25 @@ public final class ServerSink implements KeySink {
 
   private static final long WINDOW_BYTES = 8 << 20;
 
-  /** A key with more is large. Cartwheel restores up to 30,000 elements atomically. */
-  private static final int SMALL_ELEMENTS = 16_384;
-
-  private static final int SMALL_BYTES = 1 << 20;
-
-  /** What a part may take in a payload beside its data. */
-  private static final int PART_OVERHEAD_BYTES = 24;
-
   /** Redis 8.8 and Valkey 9.1 misread a stream's string of this length in Redis 7.0's encoding. */
   private static final int MISREAD_BYTES = 16_378;
 
-  private record SmallKey(RdbRecord.Key key, List<Part> parts, long bytes, OnConflict onConflict) {}
+  private record SmallKey(ValueHead head, OnConflict onConflict) {
+    List<Object> command() {
+      return head.command(onConflict != OnConflict.KEEP);
+    }
+  }
 
   private final RedisConnection connection;
   private final Report report;
-  private final long smallBytes;
+  private final int maxValueBytes;
   private final Queue<SmallKey> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
 
   private ServerSink(RedisConnection connection, int maxValueBytes, Report report) {
     this.connection = connection;
     this.report = report;
-    this.smallBytes = Math.min(SMALL_BYTES, maxValueBytes / 2);
+    this.maxValueBytes = maxValueBytes;
   }
 
   public static ServerSink open(ServerUrl url, Report report) throws IOException {
@@ -75,23 +65,13 @@ public final class ServerSink implements KeySink {
 
   @Override
   public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
-    List<Part> parts = new ArrayList<>();
-    long bytes = 0;
-    int elements = 0;
-    for (Part part = key.value().next(); part != null; part = key.value().next()) {
-      parts.add(part);
-      bytes += part.sizeBytes() + PART_OVERHEAD_BYTES;
-      elements += part instanceof Part.Entries node ? node.entries().size() : 1;
-      if (key.kind() != ValueKind.STRING
-          && (elements > SMALL_ELEMENTS || bytes > smallBytes || isMisread(part))) {
-        flush();
-        connection.select(key.database());
-        writeLarge(key, Parts.of(parts).followedBy(key.value()), onConflict);
-        return;
-      }
-    }
-    if (!parts.isEmpty() || onConflict == OnConflict.MIRROR) {
-      writeSmall(new SmallKey(key, parts, bytes + key.name().length, onConflict));
+    ValueHead head = ValueHead.read(key, maxValueBytes);
+    if (!head.isWhole() || head.parts().stream().anyMatch(ServerSink::isMisread)) {
+      flush();
+      connection.select(key.database());
+      writeLarge(head, onConflict);
+    } else if (!head.parts().isEmpty() || onConflict == OnConflict.MIRROR) {
+      writeSmall(new SmallKey(head, onConflict));
     }
   }
 
@@ -102,43 +82,22 @@ public final class ServerSink implements KeySink {
             .anyMatch(field -> field.length == MISREAD_BYTES);
   }
 
-  private void writeLarge(RdbRecord.Key key, Parts value, OnConflict onConflict)
-      throws IOException {
-    report.add(new LargeKeyWriter(connection, key, report).write(value, onConflict));
+  private void writeLarge(ValueHead head, OnConflict onConflict) throws IOException {
+    report.add(new LargeKeyWriter(connection, head, report).write(onConflict));
   }
 
   private void writeSmall(SmallKey small) throws IOException {
-    if (small.key.database() != connection.database()) {
+    if (small.head.key().database() != connection.database()) {
       flush();
-      connection.select(small.key.database());
+      connection.select(small.head.key().database());
     }
-    connection.send(commandOf(small));
+    connection.send(small.command());
     unanswered.add(small);
-    unansweredBytes += small.bytes;
+    unansweredBytes += small.head.bytes();
     if (unanswered.size() >= WINDOW_KEYS || unansweredBytes >= WINDOW_BYTES) {
       // The other half keeps the server busy while the next keys are read.
       settle(unanswered.size() / 2);
     }
-  }
-
-  private static List<Object> commandOf(SmallKey small) {
-    RdbRecord.Key key = small.key;
-    boolean keeps = small.onConflict == OnConflict.KEEP;
-    List<Object> words = new ArrayList<>();
-    if (small.parts.isEmpty()) {
-      Collections.addAll(words, "DEL", key.name());
-    } else if (key.kind() == ValueKind.STRING) {
-      Collections.addAll(words, "SET", key.name(), ((Part.Text) small.parts.get(0)).bytes());
-      words.addAll(keeps ? List.of("NX") : List.of());
-      if (key.expiryMillis() != Part.NO_EXPIRY) {
-        Collections.addAll(words, "PXAT", key.expiryMillis());
-      }
-    } else {
-      byte[] payload = DumpPayload.encode(key.kind(), small.parts);
-      Collections.addAll(words, "RESTORE", key.name(), key.expiryMillis(), payload, "ABSTTL");
-      words.addAll(keeps ? List.of() : List.of("REPLACE"));
-    }
-    return words;
   }
 
   @Override
@@ -151,7 +110,7 @@ public final class ServerSink implements KeySink {
     List<Map.Entry<SmallKey, ErrorReplyException>> failed = new ArrayList<>();
     while (unanswered.size() > (failed.isEmpty() ? left : 0)) {
       SmallKey small = unanswered.remove();
-      unansweredBytes -= small.bytes;
+      unansweredBytes -= small.head.bytes();
       try {
         count(small, connection.receive());
       } catch (ErrorReplyException e) {
@@ -159,7 +118,7 @@ public final class ServerSink implements KeySink {
       }
     }
     for (Map.Entry<SmallKey, ErrorReplyException> failure : failed) {
-      RdbRecord.Key key = failure.getKey().key;
+      RdbRecord.Key key = failure.getKey().head.key();
       try {
         recover(failure.getKey(), failure.getValue());
       } catch (IOException e) {
@@ -173,7 +132,7 @@ public final class ServerSink implements KeySink {
         || (reply instanceof Reply.Error error && error.text().startsWith("BUSYKEY"))) {
       report.add(Report.Outcome.KEPT);
     } else if (!Replies.checked(reply).equals(Reply.ZERO)) {
-      report.add(small.parts.isEmpty() ? Report.Outcome.DELETED : Report.Outcome.WRITTEN);
+      report.add(small.head.parts().isEmpty() ? Report.Outcome.DELETED : Report.Outcome.WRITTEN);
     }
   }
 
@@ -181,7 +140,7 @@ public final class ServerSink implements KeySink {
     ErrorReplyException error = first;
     for (Backoff backoff = new Backoff(); error.isTransient(); ) {
       try {
-        connection.send(commandOf(small));
+        connection.send(small.command());
         count(small, connection.receive());
         return;
       } catch (ErrorReplyException again) {
@@ -189,11 +148,13 @@ public final class ServerSink implements KeySink {
         backoff.awaitRetry(again);
       }
     }
-    if (!error.concernsOneKey() || small.parts.isEmpty() || small.key.kind() == ValueKind.STRING) {
+    if (!error.concernsOneKey()
+        || small.head.parts().isEmpty()
+        || small.head.key().kind() == ValueKind.STRING) {
       throw error;
     }
     // Some services have no RESTORE, and Valkey does not read Redis's expiring fields.
-    writeLarge(small.key, Parts.of(small.parts), small.onConflict);
+    writeLarge(small.head, small.onConflict);
   }
 
   @Override
@@ -204,9 +165,7 @@ public final class ServerSink implements KeySink {
             ? connection.ask("FUNCTION", "LOAD", library.code())
             : connection.ask("FUNCTION", "LOAD", "REPLACE", library.code());
     if (reply instanceof Reply.Error error && !error.text().endsWith("already exists")) {
-      String header = new String(library.code(), UTF_8).lines().findFirst().orElse("");
-      String why = new ErrorReplyException(error.text()).withoutArguments();
-      report.add(Problem.general(Problem.Reason.REFUSED, "the library " + header + ": " + why));
+      report.add(Transfer.problemOf(library, error.text()));
     }
   }
 

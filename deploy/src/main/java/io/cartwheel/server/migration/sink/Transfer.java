@@ -1,5 +1,7 @@
 package io.cartwheel.server.migration.sink;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
@@ -74,6 +76,13 @@ public final class Transfer {
       throw failure;
     }
     return new Problem(reason, key.database(), key.name(), detail);
+  }
+
+  /** The problem of a library that a server has refused to load. */
+  static Problem problemOf(RdbRecord.Library library, String error) {
+    String header = new String(library.code(), UTF_8).lines().findFirst().orElse("");
+    String why = new ErrorReplyException(error).withoutArguments();
+    return Problem.general(Problem.Reason.REFUSED, "the library " + header + ": " + why);
   }
 
   /** Adds up the sizes of a value's parts, and reports those that no sink can store. */

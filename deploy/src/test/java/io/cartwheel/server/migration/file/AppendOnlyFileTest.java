@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class AppendOnlyFileTest {
   void onlyAbsoluteExpiries_areShifted(String logged, String sent) {
     List<byte[]> words = Stream.of(logged.split(" ")).map(word -> word.getBytes(UTF_8)).toList();
 
-    List<byte[]> shifted = ExpiryShift.forward(new CommandLog.Logged(words, false));
+    List<byte[]> shifted = ExpiryShift.forward(new LoggedCommand(words, false));
 
     assertEquals(
         sent,

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.importer.ImportBatch;
 import io.cartwheel.resp.command.importer.ImporterCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.list.ListCommands;
+import io.cartwheel.resp.command.migration.ImportCommand;
 import io.cartwheel.resp.command.migration.SnapshotCommands;
 import io.cartwheel.resp.command.pubsub.PubSubCommands;
 import io.cartwheel.resp.command.ring.RingCommands;
@@ -82,6 +83,7 @@ public final class Commands {
     all.addAll(DumpCommands.specs());
     all.addAll(SnapshotCommands.specs());
     all.add(ImporterCommands.spec());
+    all.addAll(ImportCommand.shortForms());
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
     all.addAll(RingCommands.specs());

@@ -143,6 +143,8 @@ final class InfoSections {
   private static Map<String, Object> replication() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("role", "master");
+    // For tools that find an importing node among a Redis's replicas: never promote it.
+    fields.put("slave_priority", 0);
     fields.put("connected_slaves", 0);
     fields.put("master_failover_state", "no-failover");
     fields.put("master_replid", NO_REPLICATION_ID);

@@ -9,7 +9,7 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.Locale;
 
-/** ROLE, REPLICAOF, SLAVEOF, FAILOVER. In Redis's terms every node is a master, and stays one. */
+/** ROLE and FAILOVER. In Redis's terms every node is a master, and stays one. */
 final class RoleCommands {
   /** With its offset of replication and its replicas, as INFO has them. */
   private static final Reply MASTER =
@@ -23,15 +23,7 @@ final class RoleCommands {
             .flags("noscript", "loading", "stale", "fast")
             .acl("admin", "dangerous")
             .build("Says that this node is a master, as all are.", local(call -> MASTER)),
-        refused(following("replicaof", "5.0.0")),
-        refused(following("slaveof", "1.0.0")),
         refused(command("failover", -1, "server", "6.2.0").flags("admin", "noscript", "stale")));
-  }
-
-  private static CommandSpec.Builder following(String name, String since) {
-    return command(name, 3, "server", since)
-        .flags("admin", "noscript", "stale", "no_async_loading")
-        .arguments("host port");
   }
 
   private static CommandSpec refused(CommandSpec.Builder builder) {

@@ -3,15 +3,13 @@ package io.cartwheel.resp.command.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.resp.fake.Console;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 class RoleCommandsTest {
-  @ParameterizedTest
-  @CsvSource({"replicaof no one, REPLICAOF", "SLAVEOF host 6379, SLAVEOF", "FAILOVER, FAILOVER"})
-  void anotherRole_isRefusedWithTheReason(String command, String name) {
+  @Test
+  void failover_isRefusedWithTheReason() {
     assertEquals(
-        "-ERR " + name + " is not supported: every node is a peer, see RING NODES\r\n",
-        new Console().line(command));
+        "-ERR FAILOVER is not supported: every node is a peer, see RING NODES\r\n",
+        new Console().line("FAILOVER"));
   }
 }

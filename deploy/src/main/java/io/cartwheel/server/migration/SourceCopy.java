@@ -1,0 +1,161 @@
+package io.cartwheel.server.migration;
+
+import io.cartwheel.resp.command.Migrations.ImportFlag;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.client.SlotsUncoveredException;
+import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.JobRecord.Fact;
+import io.cartwheel.server.migration.live.ChangesLostException;
+import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.Shard;
+import io.cartwheel.server.migration.replica.ReplicaImport;
+import io.cartwheel.server.migration.replica.ReplicaOptions;
+import io.cartwheel.server.migration.replica.Source;
+import io.cartwheel.server.migration.replica.SpoolSpace;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.BatchSink;
+import io.cartwheel.server.migration.sink.BatchWriter.OvertakenException;
+import io.cartwheel.server.migration.sink.DryRunSink;
+import io.cartwheel.server.migration.sink.ImportTarget;
+import io.cartwheel.server.migration.sink.OnConflict;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of an import that copies, by scan or as a replica. A source that is wrong from the start
+ * ends it at once. After that, it waits for a source that does not answer, and resumes.
+ */
+final class SourceCopy {
+  private final JobRecord job;
+  private final ImportHost host;
+  private final ImportTarget target;
+  private final Report report;
+  private final BooleanSupplier isFinishing;
+  private volatile @Nullable LiveCopy scan;
+  private volatile @Nullable ReplicaImport replica;
+
+  /**
+   * @param isFinishing once it holds, the copy ends when it has all that the source has then
+   */
+  SourceCopy(JobRecord job, ImportHost host, ImportTarget target, BooleanSupplier isFinishing) {
+    this.job = job;
+    this.host = host;
+    this.target = target;
+    this.report = target.report();
+    this.isFinishing = isFinishing;
+  }
+
+  /** Fails if the source cannot be imported. */
+  void check() throws IOException {
+    LiveCopy.requireDistinct(host.self().get(), job.source());
+    try (RedisConnection connection = RedisConnection.open(job.source())) {
+      ServerInfo info = new ServerInfo(connection);
+      if (info.isRedisCluster()) {
+        List<SlotOwner> unusedOfAllSlots = info.slotOwners();
+      }
+    }
+  }
+
+  void dryRun() throws IOException {
+    TargetLimits limits = TargetLimits.of(host.self().get());
+    new LiveCopy(scanOptions(job.source(), limits), report, isFinishing)
+        .run(() -> new DryRunSink(limits.databases(), report));
+  }
+
+  /** Runs on the caller's thread; an interrupt cancels it. */
+  void run() throws IOException {
+    target.open();
+    for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+      try (Source source = new Source(job.source(), target)) {
+        TargetLimits limits = TargetLimits.of(host.self().get());
+        ServerUrl master = source.masters().get(0).url();
+        report.resumes(this);
+        if (job.has(ImportFlag.SCAN)) {
+          scan(master, limits);
+        } else {
+          replicate(source, limits);
+        }
+        return;
+      } catch (LinkException
+          | SlotsUncoveredException
+          | ChangesLostException
+          | OvertakenException e) {
+        onInterruption(e);
+      } catch (ErrorReplyException e) {
+        if (!e.isTransient()) {
+          throw e;
+        }
+        onInterruption(e);
+      }
+    }
+  }
+
+  private void onInterruption(IOException cause) {
+    report.waits(this, FailureText.of(cause));
+    if (scan != null) {
+      report.warn("changes were missed (" + cause.getMessage() + "), so all keys are copied again");
+      scan = null;
+    }
+    report.beginStage("restarting", 0);
+  }
+
+  private void scan(ServerUrl master, TargetLimits limits) throws IOException {
+    LiveCopy started = new LiveCopy(scanOptions(master, limits), report, isFinishing);
+    scan = started;
+    started.run(() -> new BatchSink(target.stream("scan"), limits, report));
+  }
+
+  private LiveCopy.Options scanOptions(ServerUrl source, TargetLimits limits) {
+    boolean writes = !job.has(ImportFlag.DRYRUN);
+    long keysPerSecond = job.line(Fact.REQUEST).number("rate");
+    return new LiveCopy.Options(
+        source,
+        new Shard.Options(job.selection(), limits.maxValueBytes(), false, keysPerSecond),
+        onConflict(),
+        writes && !job.has(ImportFlag.ONCE),
+        writes && job.has(ImportFlag.DELETEEXTRA) ? host.self().get() : null);
+  }
+
+  private void replicate(Source source, TargetLimits limits) throws IOException {
+    Status.Line request = job.line(Fact.REQUEST);
+    ReplicaOptions options =
+        new ReplicaOptions(
+            job.selection(),
+            onConflict(),
+            request.number("rate"),
+            job.line(Fact.SECRETS).text("psync"),
+            new SpoolSpace(host.directory(), request.number("spool-bytes"), host.hasDiskSpace()),
+            limits);
+    boolean isOnce = job.has(ImportFlag.ONCE);
+    ReplicaImport started =
+        new ReplicaImport(
+            target, options, host.commands(), () -> isOnce || isFinishing.getAsBoolean());
+    replica = started;
+    started.run(source);
+  }
+
+  private OnConflict onConflict() {
+    return job.has(ImportFlag.REPLACE) ? OnConflict.REPLACE : OnConflict.KEEP;
+  }
+
+  /** Adds what waits to be applied: changed keys of a scan, or bytes in the spools. */
+  void describe(Status.Line line) {
+    LiveCopy scanning = scan;
+    ReplicaImport replicating = replica;
+    if (scanning != null) {
+      line.put("backlog", scanning.backlog());
+    } else if (replicating != null) {
+      line.put("spooled-bytes", replicating.spooledBytes());
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package io.cartwheel.server.migration.live;
+
+import java.io.IOException;
+
+/** Changes have been missed, so everything has to be copied again. */
+public final class ChangesLostException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  ChangesLostException(String why) {
+    super(why);
+  }
+}

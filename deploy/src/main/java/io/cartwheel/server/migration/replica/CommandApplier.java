@@ -1,0 +1,203 @@
+package io.cartwheel.server.migration.replica;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LoggedCommand;
+import io.cartwheel.server.client.RespInput;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.BatchWriter;
+import io.cartwheel.server.migration.sink.BatchWriter.Step;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Applies the commands of one feed, in batches of whatever has arrived. A batch ends between the
+ * source's transactions, unless one is too large.
+ *
+ * <p>What cannot be in a batch, such as a flush, is done between two: after all before it is
+ * committed, and before the position moves past it. A successor may do that again, which is
+ * harmless.
+ */
+final class CommandApplier {
+  private static final int BATCH_COMMANDS = 1_000;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /** A transaction of the source is split where it exceeds so many batches. */
+  private static final int TRANSACTION_BATCHES = 8;
+
+  private static final long IDLE_MILLIS = 200;
+
+  /** Makes the position to store for a place in the stream. */
+  @FunctionalInterface
+  interface Positions {
+    Status.Line at(long offset, int database);
+  }
+
+  private final RespInput in;
+  private final Receiver.Feed feed;
+  private final BatchWriter writer;
+  private final Translator translator;
+  private final Positions positions;
+  private final Report report;
+  private final RelativeExpiries expiries;
+
+  private List<Step> steps = new ArrayList<>();
+  private final List<List<?>> messages = new ArrayList<>();
+  private int database;
+  private boolean isInTransaction;
+
+  /** The end of the last command that was read, and of the last that is committed. */
+  private long readOffset;
+
+  private long appliedOffset;
+
+  CommandApplier(
+      Receiver.Feed feed, int database, BatchWriter writer, Positions positions, Master master) {
+    this.in = new RespInput(feed.spool.commands());
+    this.feed = feed;
+    this.database = database;
+    this.writer = writer;
+    this.positions = positions;
+    this.translator = master.translator();
+    this.report = master.report();
+    this.expiries = new RelativeExpiries(master.url(), report);
+    this.readOffset = feed.firstOffset;
+    this.appliedOffset = feed.firstOffset;
+  }
+
+  /** What the applier needs to know of its master. */
+  record Master(Supplier<ServerUrl> url, Translator translator, Report report) {}
+
+  long appliedOffset() {
+    return appliedOffset;
+  }
+
+  /** Up to where the cluster has the source's data, with exact expiries. */
+  long settledOffset() {
+    return expiries.exactOffset(appliedOffset);
+  }
+
+  /** Whether nothing more has arrived. */
+  boolean isIdle() throws IOException {
+    return !in.isReady();
+  }
+
+  /** Applies one batch, or waits a moment for it. Returns false if a new snapshot is needed. */
+  boolean applyNext() throws IOException {
+    if (isIdle()) {
+      feed.spool.awaitBytes(IDLE_MILLIS);
+    }
+    for (int count = 0; hasRoom(count) && (isInTransaction || !isIdle()); count++) {
+      LoggedCommand command = LoggedCommand.read(in, translator.maxValueBytes());
+      if (!take(command, feed.firstOffset + in.offset())) {
+        return false;
+      }
+      correctExpiries();
+    }
+    correctExpiries();
+    commit();
+    return true;
+  }
+
+  /** May wait for the source, so it is only for when the link is up. */
+  void askForExpiries() throws IOException {
+    expiries.askIfDue(new StreamOffset(feed.replicationId, appliedOffset));
+  }
+
+  private boolean hasRoom(int commands) {
+    int batches = isInTransaction ? TRANSACTION_BATCHES : 1;
+    return commands < batches * BATCH_COMMANDS
+        && readOffset - appliedOffset < (long) batches * BATCH_BYTES;
+  }
+
+  private boolean take(LoggedCommand command, long endOffset) throws IOException {
+    isInTransaction = command.has(0, "MULTI") || (isInTransaction && !command.has(0, "EXEC"));
+    database = command.has(0, "SELECT") ? (int) command.number(1) : database;
+    Effect effect = translator.translate(database, command);
+    if (effect instanceof Effect.Write write) {
+      add(write.command(), endOffset);
+    } else if (effect instanceof Effect.Publish publish) {
+      messages.add(publish.command().words());
+    } else if (effect instanceof Effect.Code code) {
+      run(code.command());
+    } else if (effect instanceof Effect.Flush flush) {
+      commit();
+      writer.deleteKeys(flush.database());
+    } else if (effect instanceof Effect.Lost lost) {
+      report.add(lost.problem());
+    } else if (effect instanceof Effect.Resync) {
+      report.warn("the source has swapped databases, so all keys are copied again");
+      return false;
+    }
+    readOffset = endOffset;
+    return true;
+  }
+
+  private void add(LoggedCommand command, long endOffset) throws IOException {
+    if (command.has(0, "EVAL")) {
+      // A later EVALSHA may be applied by another node, and EVAL alone stores the script lazily.
+      writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", command.words().get(1))));
+    }
+    int selected = database;
+    expiries.onWrite(selected, command);
+    steps.add(
+        new Step(
+            selected,
+            command.words(),
+            positionAt(endOffset),
+            result -> check(selected, command, result)));
+    report.advance(1, 0);
+  }
+
+  private void run(LoggedCommand code) throws IOException {
+    commit();
+    if (code.isTooLarge()) {
+      check(database, code, "it exceeds max-value-size");
+    } else if (writer.callRepeatable(List.of(code.words())) instanceof Reply.Error error
+        && !(code.has(1, "DELETE") && error.text().contains("not found"))) {
+      check(database, code, error.text());
+    }
+  }
+
+  private void check(int selected, LoggedCommand command, String result) {
+    if (!result.equals(BatchWriter.APPLIED)) {
+      String detail = command.name() + ": " + new ErrorReplyException(result).withoutArguments();
+      report.add(new Problem(Problem.Reason.COMMAND, selected, command.firstKey(), detail));
+    }
+  }
+
+  private void correctExpiries() throws IOException {
+    for (RelativeExpiries.Expiry expiry : expiries.takeDue(readOffset)) {
+      List<?> words = List.of("PEXPIREAT", expiry.key(), expiry.atMillis());
+      steps.add(new Step(expiry.database(), words, positionAt(readOffset), result -> {}));
+      if (steps.size() >= TRANSACTION_BATCHES * BATCH_COMMANDS) {
+        commit();
+      }
+    }
+  }
+
+  private Supplier<Status.Line> positionAt(long offset) {
+    int selected = database;
+    return () -> positions.at(offset, selected);
+  }
+
+  private void commit() throws IOException {
+    if (readOffset == appliedOffset && steps.isEmpty()) {
+      return;
+    }
+    List<Step> batch = steps;
+    steps = new ArrayList<>();
+    batch.add(Step.moveTo(positionAt(readOffset)));
+    writer.apply(batch);
+    appliedOffset = readOffset;
+    if (!messages.isEmpty()) {
+      writer.callRepeatable(List.copyOf(messages));
+      messages.clear();
+    }
+  }
+}

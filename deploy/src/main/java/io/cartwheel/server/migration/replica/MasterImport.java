@@ -1,0 +1,195 @@
+package io.cartwheel.server.migration.replica;
+
+import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.rdb.RdbException;
+import io.cartwheel.resp.rdb.RdbReader;
+import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.Throttle;
+import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.BatchSink;
+import io.cartwheel.server.migration.sink.BatchWriter;
+import io.cartwheel.server.migration.sink.ImportTarget;
+import io.cartwheel.server.migration.sink.Transfer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports the keys of one master: its snapshot if the stored position cannot be continued, and then
+ * its commands. A position has an offset only once the snapshot is applied, and the keys that it
+ * did not bring are removed.
+ */
+final class MasterImport {
+  /** A source that drops every link before the import has caught up is not burdened for ever. */
+  private static final int MAX_SNAPSHOTS_IN_A_ROW = 10;
+
+  private static final int THROTTLE_KEYS = 100;
+
+  private final ImportTarget target;
+  private final String stream;
+  private final Translator translator;
+  private final ReplicaOptions options;
+  private final Report report;
+
+  private volatile ServerUrl master;
+  private volatile @Nullable Receiver receiver;
+
+  /** Null until the snapshot is applied. */
+  private volatile @Nullable StreamOffset settled;
+
+  private int snapshotsInARow;
+
+  MasterImport(
+      ImportTarget target,
+      String stream,
+      ServerUrl master,
+      Translator translator,
+      ReplicaOptions options) {
+    this.target = target;
+    this.stream = stream;
+    this.master = master;
+    this.translator = translator;
+    this.options = options;
+    this.report = target.report();
+  }
+
+  /** How far the cluster has the master's data; null during a snapshot. From any thread. */
+  @Nullable StreamOffset settled() {
+    return settled;
+  }
+
+  long spooledBytes() {
+    Receiver current = receiver;
+    return current == null ? 0 : current.spooledBytes();
+  }
+
+  /** Tells where the master is now. From any thread. */
+  void onMaster(ServerUrl url) throws IOException {
+    master = url;
+    Receiver current = receiver;
+    if (current != null) {
+      current.followMaster();
+    }
+  }
+
+  /** Runs until it fails or is interrupted. */
+  void run() throws IOException {
+    for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+      BatchWriter writer = target.stream(stream);
+      try (writer;
+          Receiver link =
+              new Receiver(() -> master, options.psyncCommand(), options.spool(), report)) {
+        receiver = link;
+        resume(writer, link);
+      } catch (BatchWriter.OvertakenException e) {
+        // A predecessor's last batch has come late. If the job is closed, the next read throws.
+      } finally {
+        settled = null;
+      }
+    }
+  }
+
+  private void resume(BatchWriter writer, Receiver link) throws IOException {
+    Status.Line stored = writer.firstPosition();
+    link.start(
+        stored.has("offset") ? new StreamOffset(stored.text("id"), stored.number("offset")) : null);
+    BatchSink sink = new BatchSink(writer, options.limits(), report);
+    while (true) {
+      Receiver.Feed feed = link.nextFeed();
+      CommandApplier.Positions positions =
+          (offset, database) ->
+              sink.position()
+                  .put("id", feed.replicationId)
+                  .put("offset", offset)
+                  .put("db", database);
+      try {
+        int database = feed.hasSnapshot ? load(feed, writer, sink) : (int) stored.number("db");
+        if (feed.hasSnapshot) {
+          moveTo(writer, () -> positions.at(feed.firstOffset, database));
+        }
+        CommandApplier.Master of = new CommandApplier.Master(() -> master, translator, report);
+        follow(new CommandApplier(feed, database, writer, positions, of), link, feed);
+        moveTo(writer, sink::position);
+        return;
+      } catch (Receiver.SupersededException e) {
+        settled = null;
+      }
+    }
+  }
+
+  private static void moveTo(BatchWriter writer, Supplier<Status.Line> position)
+      throws IOException {
+    writer.apply(List.of(BatchWriter.Step.moveTo(position)));
+  }
+
+  /** Applies the snapshot, and returns the database that the stream after it begins in. */
+  private int load(Receiver.Feed feed, BatchWriter writer, BatchSink sink) throws IOException {
+    if (++snapshotsInARow > MAX_SNAPSHOTS_IN_A_ROW) {
+      throw new IOException(
+          "%s has sent %d snapshots, and the import never caught up; raise --spool-size, and repl-backlog-size there"
+              .formatted(master, MAX_SNAPSHOTS_IN_A_ROW));
+    }
+    sink.beginFullCopy();
+    Transfer transfer = new Transfer(sink, report);
+    Throttle throttle = new Throttle(options.keysPerSecond());
+    int database = 0;
+    long keys = 0;
+    int keysAtOnce = throttle.batchKeys(THROTTLE_KEYS);
+    try {
+      RdbReader reader = new RdbReader(feed.spool.snapshot(), translator.maxValueBytes());
+      for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
+        if (record instanceof RdbRecord.Key key) {
+          if (keys++ % keysAtOnce == 0) {
+            throttle.admit(keysAtOnce);
+          }
+          copy(key, transfer);
+        } else if (record instanceof RdbRecord.Library library) {
+          transfer.copy(library, options.onConflict());
+        } else if (record instanceof RdbRecord.Skipped skipped) {
+          report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
+        } else if (record instanceof RdbRecord.Auxiliary field && field.name().equals("lua")) {
+          writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", field.value())));
+        } else if (record instanceof RdbRecord.Auxiliary field
+            && field.name().equals("repl-stream-db")) {
+          database = (int) RedisNumbers.parseLong(field.value()).orElse(0);
+        }
+      }
+    } catch (RdbException e) {
+      throw new IOException(
+          "the snapshot of " + master + " cannot be read: " + e.getMessage() + "; try --mode scan",
+          e);
+    }
+    // The receiver may not yet have seen the end of the snapshot.
+    feed.spool.snapshot().transferTo(OutputStream.nullOutputStream());
+    sink.endFullCopy();
+    return database;
+  }
+
+  /** Also a key whose time has passed: its renewal may be in the stream. */
+  private void copy(RdbRecord.Key key, Transfer transfer) throws IOException {
+    boolean isImported = translator.imports(key.database(), key.name());
+    if (isImported) {
+      transfer.copy(key, options.onConflict());
+    }
+    report.advance(isImported ? 1 : 0, 1);
+  }
+
+  /** Returns if a new snapshot is needed. */
+  private void follow(CommandApplier applier, Receiver link, Receiver.Feed feed)
+      throws IOException {
+    do {
+      link.onApplied(feed, applier.appliedOffset());
+      settled = new StreamOffset(feed.replicationId, applier.settledOffset());
+      snapshotsInARow = applier.isIdle() ? 0 : snapshotsInARow;
+      if (link.isStreaming()) {
+        applier.askForExpiries();
+      }
+    } while (applier.applyNext());
+  }
+}

@@ -1,0 +1,27 @@
+package io.cartwheel.server.migration.replica;
+
+import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.Selection;
+
+/**
+ * How to import as a replica.
+ *
+ * @param keysPerSecond of the snapshot; 0 for no limit
+ * @param psyncCommand the source's name for PSYNC
+ */
+public record ReplicaOptions(
+    Selection selection,
+    OnConflict onConflict,
+    long keysPerSecond,
+    String psyncCommand,
+    SpoolSpace spool,
+    TargetLimits limits) {
+  /** For each of so many masters, which share the spool's space and the rate. */
+  ReplicaOptions dividedAmong(int masters) {
+    SpoolSpace share =
+        new SpoolSpace(spool.directory(), spool.maxBytes() / masters, spool.hasDiskSpace());
+    long rate = keysPerSecond == 0 ? 0 : Math.max(1, keysPerSecond / masters);
+    return new ReplicaOptions(selection, onConflict, rate, psyncCommand, share, limits);
+  }
+}

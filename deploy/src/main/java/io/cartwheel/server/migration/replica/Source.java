@@ -1,0 +1,78 @@
+package io.cartwheel.server.migration.replica;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.BatchWriter;
+import io.cartwheel.server.migration.sink.ImportTarget;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What a job knows of its source: the servers, and the division of slots that its streams were
+ * begun with. That is stored like a position, so a node that takes over finds a source that has
+ * failed over. For one thread.
+ */
+public final class Source implements Closeable {
+  private final BatchWriter writer;
+  private final SourceLocator locator;
+  private String stored;
+  private String layout;
+  private long streams;
+
+  public Source(ServerUrl named, ImportTarget target) throws IOException {
+    this.writer = target.stream("source");
+    Status.Line remembered = writer.firstPosition();
+    this.locator = new SourceLocator(named, remembered);
+    this.layout = remembered.text("layout");
+    this.streams = remembered.number("streams");
+    this.stored = position().toString();
+  }
+
+  /** As {@link SourceLocator#locate}. */
+  public List<SlotOwner> masters() throws IOException {
+    List<SlotOwner> masters = locator.locate();
+    store();
+    return masters;
+  }
+
+  /** Whether the streams were begun with these masters' slots. */
+  boolean hasLayoutOf(List<SlotOwner> masters) {
+    return layout.equals(layoutOf(masters));
+  }
+
+  /** How many streams were begun. */
+  long streams() {
+    return streams;
+  }
+
+  void storeLayoutOf(List<SlotOwner> masters) throws IOException {
+    layout = layoutOf(masters);
+    streams = masters.size();
+    store();
+  }
+
+  static String layoutOf(List<SlotOwner> masters) {
+    String slots = masters.stream().map(SlotOwner::slots).toList().toString();
+    return Long.toHexString(Hashing.xxh3_64().hashCharsToLong(slots));
+  }
+
+  private Status.Line position() {
+    return locator.describe(new Status.Line().put("layout", layout).put("streams", streams));
+  }
+
+  private void store() throws IOException {
+    String now = position().toString();
+    if (!now.equals(stored)) {
+      writer.apply(List.of(BatchWriter.Step.moveTo(this::position)));
+      stored = now;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    writer.close();
+  }
+}

@@ -1,0 +1,61 @@
+package io.cartwheel.server.migration.sink;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Report;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The cluster as the target of one import job. While the job is open, the cluster takes its batches
+ * and holds the expiries that they write.
+ *
+ * @param node any node's client port, with its current password
+ * @param jobId as {@link #JOB_ID}; a later job has a greater one
+ */
+public record ImportTarget(Supplier<ServerUrl> node, String jobId, Report report) {
+  private static final Pattern JOB_ID = Pattern.compile("\\d{13}-\\d+");
+
+  /** Can be repeated. An earlier job that is still open has lost a race to start, and is closed. */
+  public void open() throws IOException {
+    try (PatientClient client = new PatientClient(node, report)) {
+      if (client.ask("IMPORTER", "OPEN", jobId) instanceof Reply.Error error) {
+        Matcher other = JOB_ID.matcher(error.text());
+        if (!other.find() || other.group().compareTo(jobId) >= 0) {
+          throw new ErrorReplyException(error.text());
+        }
+        Replies.checked(client.ask("IMPORTER", "CLOSE", other.group()));
+        Replies.checked(client.ask("IMPORTER", "OPEN", jobId));
+      }
+    }
+  }
+
+  /** Connects, and reads the position of a stream of batches. */
+  public BatchWriter stream(String name) throws IOException {
+    PatientClient client = new PatientClient(node, report);
+    try {
+      return new BatchWriter(client, jobId, name);
+    } catch (IOException e) {
+      client.close();
+      throw e;
+    }
+  }
+
+  /** Refuses further batches, and lets the imported keys expire. Can be repeated. */
+  public void closeAndRelease() throws IOException {
+    try (PatientClient client = new PatientClient(node, report)) {
+      Replies.checked(client.ask("IMPORTER", "CLOSE", jobId));
+      String cursor = "0";
+      do {
+        List<Reply> page = Replies.items(client.ask("IMPORTER", "RELEASE", cursor), 2);
+        cursor = Replies.text(page.get(0));
+        report.advance(Replies.number(page.get(1)), 0);
+      } while (!cursor.equals("0"));
+    }
+  }
+}
