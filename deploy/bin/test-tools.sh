@@ -43,7 +43,10 @@ install_tools_for() { # the quick tier or a group
       { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
       { has prometheus && has promtool; } || apt_install "Prometheus is" prometheus
       ;;
-    migration) install_migration_servers ;;
+    migration)
+      install_migration_servers
+      npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
+      ;;
     apps) install_applications ;;
     storage) install_databases ;;
     packaging) install_packaging_tools ;;

@@ -23,10 +23,10 @@ final class Application implements AutoCloseable {
 
   /**
    * @param script relative to {@code src/test/apps}; its directory names its language
-   * @param server whose address the script finds in its environment
+   * @param port of the server, which the script finds in its environment
    * @param directory empty; the script's working directory
    */
-  Application(String script, TestNode server, Map<String, String> variables, Path directory)
+  Application(String script, int port, Map<String, String> variables, Path directory)
       throws IOException {
     log = directory.resolve("output.log");
     // A process group of its own lets close() find workers that have outlived the script.
@@ -41,8 +41,8 @@ final class Application implements AutoCloseable {
         .putAll(
             Map.of(
                 "REDIS_HOST", "127.0.0.1",
-                "REDIS_PORT", Integer.toString(server.port()),
-                "REDIS_URL", "redis://127.0.0.1:" + server.port(),
+                "REDIS_PORT", Integer.toString(port),
+                "REDIS_URL", "redis://127.0.0.1:" + port,
                 "PYTHONDONTWRITEBYTECODE", "1",
                 "PYTHONUNBUFFERED", "1"));
     process = builder.start();

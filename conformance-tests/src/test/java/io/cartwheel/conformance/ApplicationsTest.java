@@ -64,7 +64,7 @@ class ApplicationsTest {
       assertEquals("+OK", client.ask("SCRIPT", "FLUSH"));
     }
     Path own = Files.createDirectories(directory.resolve(script));
-    try (Application application = new Application(script, node, Map.of(), own)) {
+    try (Application application = new Application(script, node.port(), Map.of(), own)) {
       application.awaitSuccess();
       assertTrue(application.output().contains("SCENARIO OK"), application.output());
     }

@@ -45,7 +45,7 @@ class ExportTest extends MigrationFixture {
   void redisCli_getsASnapshot_unlessAKeyWouldBeMissing() throws Exception {
     try (RealRedis source = redis(DEBIAN, directory.resolve("source"))) {
       MigrationKit.fill(source, false);
-      cartwheel("import " + url(source)).expect(0);
+      cartwheel("import --once " + url(source)).expect(0);
       ProcessBuilder fetch =
           new ProcessBuilder("redis-cli", "-p", "" + cluster.node(1).port(), "--rdb", "dump.rdb")
               .directory(directory.toFile())

@@ -43,7 +43,8 @@ class JobQueueFailoverTest {
     try (TestCluster cluster = TestCluster.startWithSentinels(NODES)) {
       String ports = cluster.nodes().stream().map(n -> "" + n.sentinelPort()).collect(joining(","));
       try (Application application =
-          new Application(script, cluster.node(0), Map.of("SENTINEL_PORTS", ports), directory)) {
+          new Application(
+              script, cluster.node(0).port(), Map.of("SENTINEL_PORTS", ports), directory)) {
         int share = JOBS / NODES;
         for (int i = 0; i < NODES; i++) {
           application.send(Integer.toString(JOBS * (i + 1) / NODES));

@@ -58,6 +58,10 @@ final class LinkProxy implements AutoCloseable {
     listen();
   }
 
+  int port() {
+    return at.getPort();
+  }
+
   /** Bytes from who dials here to the target. */
   synchronized void outward(Flow flow) {
     outward = flow;

@@ -16,33 +16,21 @@ import io.cartwheel.server.client.TargetLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Imports from running servers, and their verification. */
+/** Imports from running servers by scan, and their verification. */
 @Tag("long")
 @Tag("migration")
 class LiveImportTest extends MigrationFixture {
-  /** A test that has failed may have left its import running. */
-  @AfterEach
-  void stopImport() throws IOException {
-    try (RawClient node = new RawClient(cluster.node(0).port())) {
-      Await.quietly(
-          "the import ends", WAIT_MILLIS, () -> node.ask("RING", "IMPORT", "STOP").startsWith("-"));
-    }
-  }
-
   private static void awaitStatus(String pattern) {
     Await.until(
         pattern, WAIT_MILLIS, () -> here("RING IMPORT STATUS").matches("(?s).*" + pattern + ".*"));
@@ -61,7 +49,7 @@ class LiveImportTest extends MigrationFixture {
       MigrationKit.fill(source, fieldsExpire);
       Run watcher;
       try (BusyWriter writer = new BusyWriter(source.port())) {
-        watcher = cartwheel("import " + url(source));
+        watcher = cartwheel("import --mode scan " + url(source));
         awaitStatus("state=following");
         writer.awaitMoreRounds();
       }
@@ -71,7 +59,7 @@ class LiveImportTest extends MigrationFixture {
           "XACK stream:0 workers 1-1",
           "XREADGROUP GROUP workers ann COUNT 1 STREAMS stream:0 >");
 
-      // Any node finds the one that imports.
+      // Any node controls the import.
       MigrationKit.cartwheel(cluster.node(2), directory, "import stop --wait").expect(0);
 
       assertEquals(ask(source.port(), "GET count"), here("GET count"));
@@ -90,10 +78,12 @@ class LiveImportTest extends MigrationFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void cutLink_leadsToAnotherScan_whichDeletesOnlyIfAsked(boolean deletes) throws Exception {
+  void cutLink_leadsToAnotherScan_whichDeletesKeysOfClientsOnlyIfAsked(boolean deletes)
+      throws Exception {
     try (RealRedis source = redis(DEBIAN, directory, "--notify-keyspace-events", "EA")) {
-      ask(source.port(), "MSET changed 1 deleted 1");
-      here("RING IMPORT START " + url(source) + (deletes ? " DELETEEXTRA" : ""));
+      ask(source.port(), "MSET changed 1 deleted 1 both theirs");
+      here("MSET own mine both mine");
+      here("RING IMPORT START " + url(source) + " MODE SCAN" + (deletes ? " DELETEEXTRA" : ""));
       awaitStatus("state=following");
 
       ask(
@@ -104,24 +94,10 @@ class LiveImportTest extends MigrationFixture {
           "DEL deleted",
           "EXEC");
       awaitStatus("state=following.*warning=changes%20were%20missed");
-      String out = cartwheel("import stop --wait").expect(deletes ? 0 : 1).out();
+      new ImportControl(cluster.node(0)).cutOver(0);
 
-      assertEquals(deletes ? "*2 $1 2 $-1" : "*2 $1 2 $1 1", here("MGET changed deleted"));
-      assertEquals(!deletes, out.contains("are still at the target"), out);
-    }
-  }
-
-  @Test
-  void cutLink_failsTheImport_ratherThanReplaceAKeptKey() throws Exception {
-    try (RealRedis source = redis(DEBIAN, directory, "--notify-keyspace-events", "EA")) {
-      ask(source.port(), "SET mine theirs");
-      here("SET mine mine", "RING IMPORT START " + url(source));
-      awaitStatus("state=following");
-
-      ask(source.port(), "CLIENT KILL TYPE pubsub");
-
-      awaitStatus("state=failed error=changes%20were%20missed");
-      assertEquals("$4 mine", here("GET mine"));
+      assertEquals("*3 $1 2 $-1 $4 mine", here("MGET changed deleted both"));
+      assertEquals(deletes ? "$-1" : "$4 mine", here("GET own"));
     }
   }
 
@@ -137,7 +113,7 @@ class LiveImportTest extends MigrationFixture {
       Files.writeString(directory.resolve("password"), "p@ss/w0rd\n");
       String withPassword = url(source).replace("//", "//default:p%40ss/w0rd@");
 
-      assertTrue(cartwheel("import " + url(source)).expect(1).err().contains("NOAUTH"));
+      assertTrue(cartwheel("import --mode scan " + url(source)).expect(1).err().contains("NOAUTH"));
       cartwheel("import --dry-run " + url(source), "CARTWHEEL_REDIS_PASSWORD", "p@ss/w0rd")
           .expect(0);
       assertEquals(":0", here("DBSIZE"));
@@ -177,43 +153,21 @@ class LiveImportTest extends MigrationFixture {
 
   @Test
   void redisCluster_isImportedFromAllMasters_unlessASlotHasNone() throws Exception {
-    String[] options = {
-      "--cluster-enabled",
-      "yes",
-      "--notify-keyspace-events",
-      "EA",
-      "--cluster-require-full-coverage",
-      "no"
-    };
-    List<RealRedis> masters = new ArrayList<>();
-    try {
-      List<Integer> busPorts = TestCluster.freePorts(3);
-      for (int i = 0; i < 3; i++) {
-        String[] all =
-            Stream.concat(Stream.of(options), Stream.of("--cluster-port", "" + busPorts.get(i)))
-                .toArray(String[]::new);
-        masters.add(redis(DEBIAN, directory.resolve("master" + i), all));
-        ask(
-            masters.get(i).port(),
-            "CLUSTER ADDSLOTSRANGE " + (1 + i * 5461) + " " + (i + 1) * 5461,
-            "CLUSTER MEET 127.0.0.1 " + masters.get(0).port() + " " + busPorts.get(0));
-      }
-      RealRedis first = masters.get(0);
-      awaitSlots(masters, 16_383);
+    try (RedisCluster source =
+        new RedisCluster(3, directory, "--notify-keyspace-events", "EA").assignSlots(false)) {
+      RealRedis first = source.server(0);
       assertTrue(
           cartwheel("import " + url(first)).expect(1).err().contains("only 16383 of 16384 slots"));
       ask(first.port(), "CLUSTER ADDSLOTS 0");
-      awaitSlots(masters, 16_384);
-      // These tags are in slots 3300, 7365 and 15495.
-      List<String> tags = List.of("{b}", "{c}", "{a}");
+      source.awaitSlots(16_384);
       for (int i = 0; i < 3; i++) {
-        ask(masters.get(i).port(), "SET " + tags.get(i) + "before 1");
+        ask(source.server(i).port(), "SET " + RedisCluster.TAGS.get(i) + "before 1");
       }
 
-      here("RING IMPORT START " + url(first));
+      here("RING IMPORT START " + url(first) + " MODE SCAN");
       awaitStatus("state=following");
       for (int i = 0; i < 3; i++) {
-        ask(masters.get(i).port(), "RPUSH " + tags.get(i) + "after 1");
+        ask(source.server(i).port(), "RPUSH " + RedisCluster.TAGS.get(i) + "after 1");
       }
       cartwheel("import stop --wait").expect(0);
 
@@ -221,19 +175,6 @@ class LiveImportTest extends MigrationFixture {
       here("SET {c}extra 1");
       assertTrue(
           cartwheel("import verify").expect(1).out().matches("\\{\"difference\":\"extra\".*\n"));
-    } finally {
-      masters.forEach(RealRedis::close);
-    }
-  }
-
-  private static void awaitSlots(List<RealRedis> masters, int slots) {
-    for (RealRedis master : masters) {
-      Await.until(
-          slots + " slots",
-          WAIT_MILLIS,
-          () ->
-              ask(master.port(), "CLUSTER INFO")
-                  .contains("state:ok cluster_slots_assigned:" + slots));
     }
   }
 
@@ -242,7 +183,7 @@ class LiveImportTest extends MigrationFixture {
     try (RealRedis source = redis("redis-7.4.7", directory)) {
       MigrationKit.fill(source, true);
       ask(source.port(), "SET busy 0", "SET twins 1");
-      cartwheel("import " + url(source)).expect(0);
+      cartwheel("import --mode scan " + url(source)).expect(0);
       ask(source.port(), "PFCOUNT counted");
       Map<String, String> planted = new TreeMap<>();
       for (String plant :

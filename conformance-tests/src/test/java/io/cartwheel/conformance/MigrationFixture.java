@@ -4,21 +4,31 @@ import static io.cartwheel.conformance.MigrationKit.ask;
 
 import io.cartwheel.conformance.MigrationKit.Run;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes for each class of import and export tests, which are empty when a test begins. */
 abstract class MigrationFixture {
+  /** Marks a class that needs only one. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface OneNode {}
+
   static TestCluster cluster;
 
   @TempDir Path directory;
 
   @BeforeAll
-  static void startCluster() {
-    cluster = SharedCluster.start();
+  static void startCluster(TestInfo test) {
+    cluster =
+        SharedCluster.start(
+            test.getTestClass().orElseThrow().isAnnotationPresent(OneNode.class) ? 1 : 3);
   }
 
   @AfterAll
@@ -29,6 +39,12 @@ abstract class MigrationFixture {
   @BeforeEach
   void emptyCluster() throws IOException {
     here("FLUSHALL");
+  }
+
+  /** A test that has failed may have left its import running. */
+  @AfterEach
+  void stopImport() throws IOException {
+    new ImportControl(cluster.node(0)).stopIfRunning();
   }
 
   Run cartwheel(String command, String... variables) throws IOException {

@@ -99,8 +99,74 @@ final class MigrationKit {
     }
   }
 
+  /** A number of the server's INFO. */
+  static long statistic(RealRedis redis, String name) throws IOException {
+    return Long.parseLong(
+        ask(redis.port(), "INFO").replaceFirst("(?s).* " + name + ":(\\d+).*", "$1"));
+  }
+
+  /** Small keys of all types in three databases, and one hash of many fields. */
+  static void fillMany(RealRedis redis, int keys, int fields) throws IOException {
+    int step = 50_000;
+    for (int from = 0; from < Math.max(keys, fields); from += step) {
+      eval(
+          redis,
+          """
+          local call, from, to = redis.call, %d, %d
+          for i = from, math.min(to, %d) - 1 do call('HSET', 'hash:huge', 'f' .. i, i) end
+          for i = from, math.min(to, %d) - 1 do
+            call('SELECT', ({0, 3, 15})[i %% 3 + 1])
+            local key, kind = 'many:' .. i, i %% 10
+            if kind == 0 then call('HSET', key, 'a', i, 'b', 'x')
+            elseif kind == 1 then call('RPUSH', key, i, 'x')
+            elseif kind == 2 then call('SADD', key, i, 'x')
+            elseif kind == 3 then call('ZADD', key, i, 'a', 0.5, 'b')
+            elseif kind == 4 then call('XADD', key, '1-1', 'n', i)
+            elseif kind == 5 then call('SET', key, i, 'PXAT', '%s')
+            else call('SET', key, 'value of ' .. i) end
+          end
+          """
+              .formatted(from, from + step, fields, keys, EXPIRY));
+    }
+  }
+
+  /** After {@link #fill}: writes that a source replicates in other words than it was sent. */
+  static void changeEveryType(RealRedis redis, boolean fieldsExpire) throws IOException {
+    ask(
+        redis.port(),
+        "MSET one 1 two 2",
+        "INCRBYFLOAT one 0.1",
+        "GETEX two EX 86400",
+        "SETEX three 86400 3",
+        "RENAME three four",
+        "GETSET string:1 x",
+        "GETDEL string:2",
+        "SETBIT bits 100 1",
+        "BITOP OR bits bits one",
+        "PFADD counted c",
+        "COPY hash:0 hash:copy DB 3",
+        "MOVE string:3 7",
+        "HINCRBYFLOAT hash:0 f1 0.5",
+        "SPOP set:large 3",
+        "SUNIONSTORE set:both set:0 set:large",
+        "BLPOP list:0 1",
+        "BLMOVE list:large list:0 RIGHT LEFT 1",
+        "SORT list:0 STORE list:sorted",
+        "BZPOPMIN zset:0 1",
+        "ZRANGESTORE zset:part zset:large 0 9",
+        "GEOADD places 13.361389 38.115556 a",
+        "XADD stream:0 MAXLEN ~ 1000 * f v",
+        "XREADGROUP GROUP workers cat COUNT 2 STREAMS stream:0 >",
+        "XREADGROUP GROUP idle dan NOACK STREAMS stream:0 >",
+        "XAUTOCLAIM stream:0 workers bob 0 0 COUNT 3",
+        "XACK stream:0 workers 1-1",
+        "XGROUP CREATE stream:0 late $",
+        "PUBLISH news 1",
+        fieldsExpire ? "HEXPIRE hash:0 86400 FIELDS 1 f2" : "PING");
+  }
+
   static void eval(RealRedis redis, String script) throws IOException {
-    try (RawClient client = new RawClient(redis.port())) {
+    try (RawClient client = new RawClient(redis.port(), 60_000)) {
       assertEquals("$-1", client.ask("EVAL", script, "0"));
     }
   }

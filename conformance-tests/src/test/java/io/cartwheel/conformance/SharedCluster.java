@@ -28,9 +28,13 @@ final class SharedCluster implements ParameterResolver {
 
   /** Another one like it, for a test that must not meet the keys of others. */
   static TestCluster start() {
+    return start(3);
+  }
+
+  static TestCluster start(int size) {
     TestCluster cluster =
         TestCluster.start(
-            3,
+            size,
             // A busy machine makes them slow, not wrong.
             "cartwheel.request-timeout=20s",
             "cartwheel.reap.floor=120s",
@@ -45,7 +49,7 @@ final class SharedCluster implements ParameterResolver {
             "cartwheel.keyspaces.\"hour:\".default-ttl=1h",
             "cartwheel.keyspaces.\"all:\".w=3");
     try {
-      FaultyCluster.awaitReachable(cluster, 3);
+      FaultyCluster.awaitReachable(cluster, size);
     } catch (AssertionError e) {
       cluster.close();
       throw e;
