@@ -3,13 +3,11 @@ package io.cartwheel.server;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.console.Console;
 import io.cartwheel.server.console.NodeReporter;
 import io.cartwheel.server.http.AccessPolicy;
-import io.cartwheel.server.http.Authenticator;
-import io.cartwheel.server.http.Credentials;
 import io.cartwheel.server.http.HttpServer;
 import io.cartwheel.server.http.Router;
 import io.cartwheel.server.monitoring.Health;
@@ -48,11 +46,8 @@ final class HttpPort implements AutoCloseable {
    * consoles.
    */
   static HttpPort open(
-      Settings settings,
-      NettyNode node,
-      Services services,
-      CommandTable commands,
-      FileBudget files) {
+      Settings settings, NettyNode node, RespServer resp, CommandTable commands, FileBudget files) {
+    Services services = resp.services();
     node.inspector().serve(new NodeReporter(services, commands, node.inspector()));
     Health health = new Health(loopsOf(node), node.ring()::unavailableReason, System::nanoTime);
     if (settings.httpPort() == 0) {
@@ -63,17 +58,17 @@ final class HttpPort implements AutoCloseable {
       return new HttpPort(health, null);
     }
     Router router =
-        new Router(new AccessPolicy(new Password(services.config()), hostNames(settings)));
+        new Router(new AccessPolicy(new HttpUsers(services.acl(), commands), hostNames(settings)));
     health.addTo(router);
     new MetricsEndpoint(services).addTo(router);
-    new Console(services, node.inspector(), ownRespAddress(settings)).addTo(router);
+    new Console(resp, node.inspector()).addTo(router);
     HttpServer server = new HttpServer(router, files.httpConnections(), CLIENT_TIMEOUT);
     for (String host : settings.hosts("http")) {
       listen(server, new Address(host, settings.httpPort()));
     }
     boolean isExposed =
         settings.hosts("http").stream().anyMatch(h -> !new BindAddress(h).isLoopback());
-    if (isExposed && !services.config().passwordRequired()) {
+    if (isExposed && services.acl().users().isOpen()) {
       log.warn("without requirepass, the HTTP port answers other machines only at /health/*");
     }
     return new HttpPort(health, server);
@@ -109,19 +104,6 @@ final class HttpPort implements AutoCloseable {
     return names;
   }
 
-  /** Over loopback if the port listens there, because protected mode admits nothing else. */
-  private static InetSocketAddress ownRespAddress(Settings settings) {
-    int port = settings.number("resp.port");
-    List<String> hosts = settings.hosts("resp");
-    for (String host : hosts) {
-      BindAddress address = new BindAddress(host);
-      if (address.isLoopback() || address.isWildcard()) {
-        return new InetSocketAddress(address.isWildcard() ? "127.0.0.1" : host, port);
-      }
-    }
-    return new InetSocketAddress(hosts.get(0), port);
-  }
-
   /** The ports for clients are open, so the node may be ready. */
   void onStarted() {
     health.onStarted();
@@ -136,20 +118,6 @@ final class HttpPort implements AutoCloseable {
   public void close() {
     if (server != null) {
       server.close();
-    }
-  }
-
-  /** {@code requirepass}, which belongs to the user {@code default}. */
-  private record Password(ServerConfig config) implements Authenticator {
-    @Override
-    public boolean isEnabled() {
-      return config.passwordRequired();
-    }
-
-    @Override
-    public boolean accepts(Credentials credentials) {
-      return credentials.user().equals(Credentials.DEFAULT_USER)
-          && config.passwordMatches(credentials.password());
     }
   }
 }

@@ -3,6 +3,8 @@ package io.cartwheel.server;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.resp.acl.AclSettings;
+import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
@@ -10,7 +12,6 @@ import io.cartwheel.resp.push.EventFilter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -132,7 +133,8 @@ final class NodeConfig implements ServerConfig {
   private volatile long queryBufferLimitBytes;
   private volatile long protoMaxBulkLenBytes;
 
-  private volatile byte[] password;
+  private volatile AclSettings acl;
+  private byte[] password;
   private boolean passwordChanged;
   private volatile int maxClients;
   private volatile boolean protectedMode;
@@ -159,6 +161,7 @@ final class NodeConfig implements ServerConfig {
     encodingLimits = EncodingLimits.of(this::number);
     maxValueSizeBytes = settings.number("max-value-size");
     password = settings.text("requirepass").getBytes(StandardCharsets.UTF_8);
+    acl = aclSettings();
     maxClients = Math.min(settings.number("maxclients"), clientLimit);
     protectedMode = settings.yes("protected-mode");
     idleTimeoutMillis = settings.number("timeout") * 1000L;
@@ -238,6 +241,7 @@ final class NodeConfig implements ServerConfig {
       plain.put(name, value);
     }
     plain.forEach(this::apply);
+    acl = aclSettings();
     encodingLimits = EncodingLimits.of(this::number);
     return null;
   }
@@ -280,21 +284,18 @@ final class NodeConfig implements ServerConfig {
     return Stream.concat(Stream.of(names), EncodingLimits.NAMES.stream()).toList();
   }
 
-  /** For the node's connections to itself; null if there is none. */
-  @Nullable String password() {
-    byte[] current = password;
-    return current.length == 0 ? null : new String(current, StandardCharsets.UTF_8);
+  @Override
+  public AclSettings acl() {
+    return acl;
   }
 
-  @Override
-  public boolean passwordRequired() {
-    return password.length > 0;
-  }
-
-  @Override
-  public boolean passwordMatches(byte[] candidate) {
-    byte[] expected = password;
-    return expected.length > 0 && MessageDigest.isEqual(expected, candidate);
+  private AclSettings aclSettings() {
+    return new AclSettings(
+        password.length == 0 ? Passwords.ANY : Passwords.of(password),
+        Passwords.NONE,
+        false,
+        AclSettings.DEFAULT.logLength(),
+        null);
   }
 
   @Override

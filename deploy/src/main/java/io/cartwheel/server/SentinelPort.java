@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.resp.acl.Users;
 import io.cartwheel.resp.sentinel.SentinelServer;
 import io.cartwheel.resp.sentinel.SentinelSettings;
 import io.cartwheel.resp.server.Backend;
@@ -48,7 +49,8 @@ final class SentinelPort {
    * @return null if the port is turned off
    */
   static @Nullable SentinelServer open(
-      Settings settings, Backend node, NettyLoops loops, FileBudget files) throws IOException {
+      Settings settings, Backend node, Users users, NettyLoops loops, FileBudget files)
+      throws IOException {
     int port = settings.number("sentinel.port");
     if (port == 0) {
       return null;
@@ -74,7 +76,9 @@ final class SentinelPort {
             new SentinelSettings(
                 settings.text("sentinel.master-name"),
                 announce,
-                !hasDataPassword || !password.isEmpty()),
+                () ->
+                    !password.isEmpty()
+                        || (users.isOpen() && users.defaultAccount().permissions().isAll())),
             loops,
             ServerLimits.of(settings.number("request-timeout")));
     for (String host : settings.hosts("resp")) {

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
@@ -21,6 +22,7 @@ import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.support.Version;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,9 +136,10 @@ final class Server implements AutoCloseable {
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
       NodeConfig config = config(settings, file, files);
+      CompletableFuture<RespServer> ownServer = new CompletableFuture<>();
       NodeMigrations migrations =
           new NodeMigrations(
-              node.system(), node.ring(), importHost(settings, config, commands, data));
+              node.system(), node.ring(), importHost(settings, ownServer, commands, data));
       ServerProcess process =
           new ServerProcess(
               data,
@@ -160,7 +164,8 @@ final class Server implements AutoCloseable {
               commands.table(),
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));
-      HttpPort http = HttpPort.open(settings, node, resp.services(), commands.table(), files);
+      ownServer.complete(resp);
+      HttpPort http = HttpPort.open(settings, node, resp, commands.table(), files);
       listen(settings, resp);
       log.info(
           "clients: {}, clients of Redis Cluster: {}, peers: {}",
@@ -168,7 +173,9 @@ final class Server implements AutoCloseable {
           settings.clusterAnnounce(),
           settings.peerAnnounce());
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
-      SentinelServer sentinel = SentinelPort.open(settings, resp.backend(), node.loops(), files);
+      SentinelServer sentinel =
+          SentinelPort.open(
+              settings, resp.backend(), resp.services().acl().users(), node.loops(), files);
       http.onStarted();
       migrations.start();
       node.whenReady(() -> log.info("serving"));
@@ -192,14 +199,19 @@ final class Server implements AutoCloseable {
     return new NodeConfig(settings, file.isEmpty() ? null : Path.of(file), files.maxClients());
   }
 
-  /** Migrations are clients of this node, over loopback if it listens on all addresses. */
+  /** Migrations are clients of this node, and run as the node: a user needs all keys for one. */
   private static ImportHost importHost(
-      Settings settings, NodeConfig config, Commands.Catalogue commands, Path data) {
-    String bound = settings.hosts("resp").get(0);
-    String host = bound.equals("0.0.0.0") || bound.equals("::") ? "127.0.0.1" : bound;
-    int port = settings.number("resp.port");
+      Settings settings,
+      CompletableFuture<RespServer> server,
+      Commands.Catalogue commands,
+      Path data) {
+    InetSocketAddress client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    ServerUrl self =
+        ServerUrl.ofThisNode(
+            settings.number("resp.port"),
+            timeoutMillis -> server.join().connect(Account.NODE, "", client, timeoutMillis));
     return new ImportHost(
-        () -> new ServerUrl(host, port, config.password()),
+        () -> self,
         commands.table(),
         data.resolve("migration"),
         new DataDisk(data, settings.minFreeDisk())::hasRoomForFiles);

@@ -75,11 +75,11 @@ class ConsoleApiTest {
   }
 
   /** Follows the cursor to its end. */
-  private static List<String> listed(String path) throws IOException {
+  private static List<String> listed(String path, String... headers) throws IOException {
     TreeSet<String> keys = new TreeSet<>();
     String cursor = "0";
     do {
-      JsonObject page = get(path + "&cursor=" + cursor).json();
+      JsonObject page = HttpCall.get(node.httpPort(), path + "&cursor=" + cursor, headers).json();
       for (JsonElement each : page.getAsJsonArray("keys")) {
         JsonObject key = each.getAsJsonObject();
         keys.add(key.get("database") + " " + text(key.get("key")) + " " + key.get("type"));
@@ -209,6 +209,38 @@ class ConsoleApiTest {
   private static JsonElement importStatus() throws IOException {
     JsonElement only = get("/api/cluster").json().getAsJsonArray("nodes").get(0);
     return only.getAsJsonObject().getAsJsonObject("status").get("importStatus");
+  }
+
+  @Test
+  void everyPage_hasTheRightsOfTheUserWhoSignedIn() throws IOException {
+    assertEquals("+OK", client.line("ACL SETUSER reader on >pw +@read %R~team:*"));
+    String token = writeSiblings("team:a", "1", "2");
+    writeSiblings("teamless", "1", "2");
+    String reader = "Authorization: Basic " + base64("reader:pw");
+    int port = node.httpPort();
+
+    assertEquals(List.of("0 team:a \"string\""), listed("/api/keys?text=team", reader));
+    assertEquals(List.of("0 team:a null"), listed("/api/conflicts?", reader));
+    for (String path : List.of("key?key=team:a", "replicas?key=team:a")) {
+      assertEquals(200, HttpCall.get(port, "/api/" + path, reader).status(), path);
+    }
+    for (String path :
+        List.of(
+            "key?key=teamless",
+            "replicas?key=teamless",
+            "key?db=1&key=team:a",
+            "cluster",
+            "ring",
+            "slowlog")) {
+      assertEquals(403, HttpCall.get(port, "/api/" + path, reader).status(), path);
+    }
+    String keep =
+        "{\"key\": \"%s\", \"token\": \"%s\", \"keep\": 0}".formatted(base64("team:a"), token);
+    assertEquals(403, HttpCall.post(port, "/api/merge", keep, reader).status());
+    assertEquals(
+        401, HttpCall.get(port, "/", "Authorization: Basic " + base64("reader:x")).status());
+    assertTrue(get("/metrics").body().matches("(?s).*acl_denied\\S*auth\\S* 1.*"));
+    assertEquals(":2", client.line("DEL team:a teamless"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Arrays;
 
 /** One HTTP request to a node on this machine, and its response. */
 record HttpCall(int status, String head, String body) {
@@ -14,8 +15,10 @@ record HttpCall(int status, String head, String body) {
     return send(port, "GET " + path, "", headers);
   }
 
-  static HttpCall post(int port, String path, String json) throws IOException {
-    return send(port, "POST " + path, json, "Content-Type: application/json");
+  static HttpCall post(int port, String path, String json, String... headers) throws IOException {
+    String[] all = Arrays.copyOf(headers, headers.length + 1);
+    all[headers.length] = "Content-Type: application/json";
+    return send(port, "POST " + path, json, all);
   }
 
   private static HttpCall send(int port, String target, String body, String... headers)

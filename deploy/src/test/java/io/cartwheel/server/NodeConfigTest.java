@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -117,7 +118,7 @@ class NodeConfigTest {
     NodeConfig second = new NodeConfig(read(file), file, Integer.MAX_VALUE);
     assertEquals(8, second.maxClients());
     assertEquals(9_000, second.idleTimeoutMillis());
-    assertTrue(second.passwordMatches(bytes("p\u00e9 \"")));
+    assertEquals(Passwords.of(bytes("p\u00e9 \"")), second.acl().requirepass());
     assertEquals(1, second.outputLimits().pubsub().hardBytes());
     assertNull(second.set(Map.of("maxclients", "5")));
     assertNull(second.rewrite());
@@ -174,13 +175,10 @@ class NodeConfigTest {
   }
 
   @Test
-  void password_isComparedWholeAndCanBeTakenAway() {
-    assertTrue(config.passwordRequired());
-    assertTrue(config.passwordMatches(bytes("hunter2")));
-    assertFalse(config.passwordMatches(bytes("hunter")));
+  void password_isTheDefaultUsers_andCanBeTakenAway() {
+    assertEquals(Passwords.of(bytes("hunter2")), config.acl().requirepass());
     assertNull(config.set(Map.of("requirepass", "")));
-    assertFalse(config.passwordRequired());
-    assertFalse(config.passwordMatches(bytes("")));
+    assertEquals(Passwords.ANY, config.acl().requirepass());
   }
 
   private static byte[] bytes(String text) {

@@ -43,6 +43,11 @@ public final class ReplicaSyncState implements InSyncState {
     this.onFilled = onFilled;
   }
 
+  /** Whether the data directory had never been filled when this process started. */
+  public boolean startedEmpty() {
+    return isEmptied;
+  }
+
   ShardSyncState ofShard(int index) {
     return shards.get(index);
   }

@@ -126,7 +126,8 @@ record ShardAssembly(
         new SystemReplica.Settings(
             settings.timeouts().request(),
             settings.timeouts().replica(),
-            settings.limits().maxValueSizeBytes()));
+            settings.limits().maxValueSizeBytes()),
+        freshness.startedEmpty());
   }
 
   List<HandoffShard> handoffs(HintBudget budget) {

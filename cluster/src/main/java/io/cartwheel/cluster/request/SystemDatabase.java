@@ -41,8 +41,14 @@ public interface SystemDatabase {
   boolean isLoaded();
 
   /**
+   * Whether {@link #contents} are the cluster's, if perhaps those of an earlier time. A node with a
+   * new data directory has no copy until a member has answered it, or it is loaded.
+   */
+  boolean hasCopy();
+
+  /**
    * Runs the listener once at first, then after each change of {@link #contents}, before that is
-   * acknowledged, and when the copy has been loaded.
+   * acknowledged, and when the node has got or loaded its copy.
    */
   void listen(Runnable listener);
 

@@ -61,6 +61,11 @@ public final class SystemReplica implements SystemDatabase, ShardService {
 
   private volatile Contents contents;
   private volatile boolean isLoaded;
+  private volatile boolean hasCopy;
+
+  /** Whether the node would still have a copy after a restart. */
+  private boolean isCopyStored;
+
   private VersionVector stored;
   private VersionVector offered;
   private long latestRead;
@@ -72,9 +77,15 @@ public final class SystemReplica implements SystemDatabase, ShardService {
    * Reads this node's copy from the disk.
    *
    * @param members of the ring; empty while this node knows none
+   * @param isNew whether the data directory has yet to be filled; one from a release without a
+   *     system database is not new, and its empty table counts as a copy
    */
   public SystemReplica(
-      Shard shard, SystemTable table, Supplier<List<NodeName>> members, Settings settings) {
+      Shard shard,
+      SystemTable table,
+      Supplier<List<NodeName>> members,
+      Settings settings,
+      boolean isNew) {
     this.shard = shard;
     this.table = table;
     this.members = members;
@@ -84,6 +95,8 @@ public final class SystemReplica implements SystemDatabase, ShardService {
     this.contents = state.snapshot();
     this.stored = state.version();
     this.offered = stored;
+    this.isCopyStored = !isNew || table.exists();
+    this.hasCopy = isCopyStored;
     int timeoutMillis = settings.requestTimeoutMillis;
     this.reads =
         new MajorityWaits(shard, members, timeoutMillis, settings.replicaTimeoutMillis, false);
@@ -98,6 +111,11 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   @Override
   public boolean isLoaded() {
     return isLoaded;
+  }
+
+  @Override
+  public boolean hasCopy() {
+    return hasCopy;
   }
 
   @Override
@@ -195,28 +213,36 @@ public final class SystemReplica implements SystemDatabase, ShardService {
 
   /** Does whatever the last event has made possible. */
   private void advance() {
-    if (!isStoring && !stored.equals(state.version())) {
+    noteAnswers();
+    if (!isStoring && (!stored.equals(state.version()) || (hasCopy && !isCopyStored))) {
       isStoring = true;
       table.store(
           state.takeDelta(),
           shard.loop(),
           delta -> {
             isStoring = false;
+            isCopyStored = true;
             stored = delta.version();
             advance();
           });
     }
     peers.values().forEach(PeerExchange::advance);
-    if (!isLoaded && latestRead >= FIRST_READ) {
-      List<NodeName> all = members.get();
-      if (all.stream().filter(member -> hasAnswered(member, FIRST_READ)).count()
-          >= MajorityWaits.majorityOf(all)) {
-        isLoaded = true;
-        listeners.forEach(Runnable::run);
-      }
-    }
     reads.check();
     writes.check();
+  }
+
+  private void noteAnswers() {
+    if (isLoaded || latestRead < FIRST_READ) {
+      return;
+    }
+    List<NodeName> all = members.get();
+    List<NodeName> answered = all.stream().filter(one -> hasAnswered(one, FIRST_READ)).toList();
+    boolean isMajority = answered.size() >= MajorityWaits.majorityOf(all);
+    if (isMajority || (!hasCopy && answered.stream().anyMatch(one -> !one.equals(shard.self())))) {
+      hasCopy = true;
+      isLoaded = isMajority;
+      listeners.forEach(Runnable::run);
+    }
   }
 
   @Override

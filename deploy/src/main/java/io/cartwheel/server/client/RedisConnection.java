@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.resp.server.LocalConnection;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -46,17 +48,17 @@ public final class RedisConnection implements Closeable {
   }
 
   private final ServerUrl url;
-  private final Socket socket;
+  private final Closeable link;
   private final RespInput in;
   private final OutputStream out;
   private final Map<Integer, ErrorReplyException> refusedDatabases = new HashMap<>();
   private int database;
 
-  private RedisConnection(ServerUrl url, Socket socket) throws IOException {
+  private RedisConnection(ServerUrl url, InputStream in, OutputStream out, Closeable link) {
     this.url = url;
-    this.socket = socket;
-    this.in = new RespInput(socket.getInputStream());
-    this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+    this.link = link;
+    this.in = new RespInput(in);
+    this.out = new BufferedOutputStream(out, BUFFER_BYTES);
   }
 
   /**
@@ -79,7 +81,15 @@ public final class RedisConnection implements Closeable {
 
   /** Connects, and logs in if the URL has a password. */
   static RedisConnection connect(ServerUrl url, int replyMillis) throws IOException {
-    return dial(url, replyMillis).closedUnless(RedisConnection::logIn);
+    if (url.inProcess() == null) {
+      return dial(url, replyMillis).closedUnless(RedisConnection::logIn);
+    }
+    try {
+      LocalConnection local = url.inProcess().connect(replyMillis);
+      return new RedisConnection(url, local.input(), local.output(), local);
+    } catch (IOException e) {
+      throw new LinkException(url, e);
+    }
   }
 
   private RedisConnection closedUnless(Step succeeds) throws IOException {
@@ -100,7 +110,7 @@ public final class RedisConnection implements Closeable {
       socket.setSoTimeout(CONNECT_MILLIS);
       Socket ready = url.usesTls() ? withTls(socket, url) : socket;
       ready.setSoTimeout(replyMillis);
-      return new RedisConnection(url, ready);
+      return new RedisConnection(url, ready.getInputStream(), ready.getOutputStream(), ready);
     } catch (IOException e) {
       socket.close();
       throw new LinkException(url, e);
@@ -252,6 +262,6 @@ public final class RedisConnection implements Closeable {
   /** May be called by any thread, and ends a read that is waiting. */
   @Override
   public void close() throws IOException {
-    socket.close();
+    link.close();
   }
 }

@@ -2,6 +2,8 @@ package io.cartwheel.server.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.resp.server.LocalConnection;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Objects;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Where a server is, and how to log in. {@link #toString} leaves the password out.
  *
  * @param database the one that the URL's path names, if any
+ * @param inProcess if the server is this process; host and port then only name it
  */
 public record ServerUrl(
     String host,
@@ -20,7 +23,15 @@ public record ServerUrl(
     boolean usesTls,
     @Nullable String user,
     @Nullable String password,
-    @Nullable Integer database) {
+    @Nullable Integer database,
+    @Nullable InProcess inProcess) {
+
+  /** Connects to the node of this process, without a socket or a password. */
+  @FunctionalInterface
+  public interface InProcess {
+    LocalConnection connect(int timeoutMillis) throws IOException;
+  }
+
   private static final int DEFAULT_PORT = 6379;
   private static final int MAX_PORT = 65_535;
 
@@ -32,7 +43,12 @@ public record ServerUrl(
               + "(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
 
   public ServerUrl(String host, int port, @Nullable String password) {
-    this(host, port, false, null, password, null);
+    this(host, port, false, null, password, null, null);
+  }
+
+  /** The node of this process. */
+  public static ServerUrl ofThisNode(int port, InProcess inProcess) {
+    return new ServerUrl("localhost", port, false, null, null, null, inProcess);
   }
 
   /** Whether the text is meant as a URL, and not as a path. */
@@ -62,7 +78,8 @@ public record ServerUrl(
         !url.group("tls").isEmpty(),
         decoded(url.group("user")),
         decoded(url.group("password")),
-        url.group("database") == null ? null : number(url, "database"));
+        url.group("database") == null ? null : number(url, "database"),
+        null);
   }
 
   private static int number(Matcher url, String group) {
@@ -78,12 +95,12 @@ public record ServerUrl(
   }
 
   public ServerUrl withPassword(@Nullable String other) {
-    return new ServerUrl(host, port, usesTls, user, other, database);
+    return new ServerUrl(host, port, usesTls, user, other, database, inProcess);
   }
 
   /** Another node of the same cluster. */
   public ServerUrl at(String otherHost, int otherPort) {
-    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database);
+    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null);
   }
 
   @Override

@@ -2,13 +2,14 @@ package io.cartwheel.server.console;
 
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.http.Access;
 import io.cartwheel.server.http.Handler;
 import io.cartwheel.server.http.Request;
 import io.cartwheel.server.http.Router;
 import io.cartwheel.server.http.Workers;
-import java.net.InetSocketAddress;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The console's routes. */
 public final class Console {
@@ -27,13 +28,10 @@ public final class Console {
   private final Workers keyWorkers = new Workers("cartwheel-console-keys", KEY_THREADS);
   private final Workers fileWorkers = new Workers("cartwheel-console-files", 1);
 
-  /**
-   * @param respAddress at which this process reaches its own port for clients
-   */
-  public Console(Services node, Inspector inspector, InetSocketAddress respAddress) {
-    this.node = node;
+  public Console(RespServer resp, Inspector inspector) {
+    this.node = resp.services();
     this.inspector = inspector;
-    this.port = new RespPort(respAddress, node.config());
+    this.port = new RespPort(resp);
   }
 
   public void addTo(Router router) {
@@ -46,15 +44,28 @@ public final class Console {
 
     router.get("/", Access.DATA, fileWorkers.running(request -> Assets.file("index.html")));
     router.get("/assets/*", Access.DATA, fileWorkers.running(Assets::serve));
-    router.get("/api/cluster", Access.DATA, json(statusWorkers, request -> status.current()));
-    router.get("/api/ring", Access.DATA, json(statusWorkers, request -> RingMap.of(node.ring())));
+    router.get("/api/cluster", Access.DATA, json(statusWorkers, needing(status::current, "INFO")));
     router.get(
-        "/api/slowlog", Access.DATA, json(keyWorkers, request -> SlowCommands.of(node, reports)));
+        "/api/ring",
+        Access.DATA,
+        json(statusWorkers, needing(() -> RingMap.of(node.ring()), "RING", "PARTITIONS")));
+    router.get(
+        "/api/slowlog",
+        Access.DATA,
+        json(keyWorkers, needing(() -> SlowCommands.of(node, reports), "SLOWLOG", "GET")));
     router.get("/api/keys", Access.DATA, json(keyWorkers, search::keys));
     router.get("/api/conflicts", Access.DATA, json(keyWorkers, search::conflicts));
     router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
     router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
     router.post("/api/merge", json(keyWorkers, merge::write));
+  }
+
+  /** For a page that runs no command: its user must have the right to one that shows the same. */
+  private static Function<Request, Object> needing(Supplier<Object> page, Object... command) {
+    return request -> {
+      request.visitor().require(command);
+      return page.get();
+    };
   }
 
   private static Handler json(Workers workers, Function<Request, Object> answer) {

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.server.http.HttpException;
 import io.cartwheel.server.http.Request;
@@ -15,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists of keys. Each request reads one page of bounded size, and the browser asks for more. */
+/**
+ * Lists of the keys to which the user has some right. Each request reads one page of bounded size,
+ * and the browser asks for more.
+ */
 final class KeySearch {
   /** A longer key would not fit into the URL that opens it. */
   private static final int MAX_KEY_BYTES = 4 << 10;
@@ -48,13 +52,16 @@ final class KeySearch {
     String text = request.parameter("text", "");
     String type = request.parameter("type", "");
     String cursor = request.parameter("cursor", "0");
+    Permissions permissions = request.visitor().account().permissions();
     return port.use(
         request,
         database,
         client -> {
           List<ListedKey> keys = new ArrayList<>();
           // In a large store the scan would take long to reach the very key that was typed.
-          if (cursor.equals("0") && !text.isEmpty()) {
+          if (cursor.equals("0")
+              && !text.isEmpty()
+              && permissions.coverKey(text.getBytes(ISO_8859_1))) {
             String exact = client.call("TYPE", text).text();
             if (type.isEmpty() ? !exact.equals("none") : exact.equals(type)) {
               Bytes key = Bytes.cut(text.getBytes(ISO_8859_1), MAX_KEY_BYTES);
@@ -62,7 +69,11 @@ final class KeySearch {
             }
           }
           RespValue page = client.callKeeping(MAX_KEY_BYTES, scan(cursor, text, type));
-          keys.addAll(withTypes(client, database, page.item(1).items()));
+          List<RespValue> found =
+              page.item(1).items().stream()
+                  .filter(key -> permissions.coverKey(key.prefix()))
+                  .toList();
+          keys.addAll(withTypes(client, database, found));
           return new KeyPage(keys, page.item(0).text());
         });
   }
@@ -99,6 +110,8 @@ final class KeySearch {
 
   /** The keys with siblings, in all databases. */
   KeyPage conflicts(Request request) {
+    request.visitor().require("RING", "CONFLICTS");
+    Permissions permissions = request.visitor().account().permissions();
     long cursor = Parameters.number(request, "cursor", ConflictPage.END);
     Result<ConflictPage> page =
         Waiting.forResult(done -> inspector.list(Database.ALL, cursor, PAGE_KEYS, done));
@@ -108,6 +121,7 @@ final class KeySearch {
     }
     return new KeyPage(
         page.value().keys().stream()
+            .filter(key -> permissions.coverKey(key.bytes()))
             .map(key -> new ListedKey(key.database(), Bytes.cut(key.bytes(), MAX_KEY_BYTES), null))
             .toList(),
         Long.toString(page.value().clientCursor()));

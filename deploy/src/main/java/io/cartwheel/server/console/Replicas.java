@@ -51,6 +51,8 @@ final class Replicas {
 
   Comparison compare(Request request) {
     Key key = Parameters.key(request);
+    request.visitor().require("GET", key.bytes());
+    request.visitor().require("RING", "EXPLAIN", key.bytes());
     Ownership ownership = node.ring().ownership();
     if (ownership == null) {
       throw new HttpException(503, "the ring has not formed: " + node.ring().notReadyReason());

@@ -2,7 +2,7 @@ package io.cartwheel.server.console;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cartwheel.server.http.HttpException;
+import io.cartwheel.server.client.ErrorReplyException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -84,7 +84,7 @@ final class RespClient {
     int type = in.read();
     String line = readLine();
     if (type != '*') {
-      throw new HttpException(502, line);
+      throw new ErrorReplyException(line);
     }
     List<RespValue> kept = new ArrayList<>();
     for (int i = 0; i < Integer.parseInt(line); i++) {
@@ -106,7 +106,7 @@ final class RespClient {
     int type = in.read();
     String line = readLine();
     return switch (type) {
-      case '-' -> throw new HttpException(502, line);
+      case '-' -> throw new ErrorReplyException(line);
       case '*' -> readArray(Integer.parseInt(line), stringBytes);
       case '$' -> readString(Integer.parseInt(line), stringBytes);
       default -> new RespValue(line.getBytes(ISO_8859_1), line.length(), List.of());

@@ -4,8 +4,8 @@ package io.cartwheel.server.http;
 public enum Access {
   /** Anybody may, under any host name: an orchestrator's probes carry no credentials. */
   PUBLIC,
-  /** The password is needed, except on a loopback listener. The route reveals no stored data. */
+  /** A login is needed, except on a loopback listener. The route reveals no stored data. */
   MONITORING,
-  /** The password is needed wherever one is set, as on the RESP port. */
+  /** A login is needed unless the default user has no password, as on the RESP port. */
   DATA
 }

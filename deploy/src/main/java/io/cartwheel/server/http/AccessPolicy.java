@@ -1,5 +1,6 @@
 package io.cartwheel.server.http;
 
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.server.http.Request.Exposure;
 import io.netty.util.NetUtil;
 import java.util.Collection;
@@ -21,7 +22,7 @@ public final class AccessPolicy {
     this.hostNames = hostNames.stream().map(AccessPolicy::normalized).collect(Collectors.toSet());
   }
 
-  /** The response that refuses a request, or null if it is admitted. */
+  /** The response that refuses a request, or null, and then the request has its visitor. */
   @Nullable Response refusal(Request request, Access access) {
     if (access == Access.PUBLIC) {
       return null;
@@ -34,19 +35,46 @@ public final class AccessPolicy {
       return Response.text(
           403, "a POST must have the content type application/json, and come from this origin");
     }
-    if (!authenticator.isEnabled()) {
-      return request.exposure() == Exposure.REMOTE_CLIENT
-          ? Response.text(403, "other machines are served only with a password; set requirepass")
-          : null;
-    }
     if (access == Access.MONITORING && request.exposure() == Exposure.LOOPBACK_LISTENER) {
-      return null;
+      return admit(request, Account.NODE, false);
     }
+    return switch (authenticator.usersState()) {
+      case KNOWN -> signIn(request);
+      case AWAITED, MISSING -> Response.text(503, "this node has not loaded the users yet");
+    };
+  }
+
+  /** Whether a request should wait a moment, because the node is about to learn its users. */
+  boolean postpones(Access access) {
+    return access != Access.PUBLIC
+        && authenticator.usersState() == Authenticator.UsersState.AWAITED;
+  }
+
+  private @Nullable Response signIn(Request request) {
+    Account anonymous = authenticator.anonymous();
     Credentials credentials = request.credentials();
-    return credentials != null && authenticator.accepts(credentials)
-        ? null
-        : Response.text(401, "sign in as the user default, with the node's password")
-            .with("WWW-Authenticate", "Basic realm=\"Cartwheel\", charset=\"UTF-8\"");
+    // Where no password is needed, credentials that name no user are those of a proxy in front.
+    if (credentials != null
+        && (anonymous == null || authenticator.isNamedUser(credentials.user()))) {
+      Account account = authenticator.authenticate(credentials, request.client());
+      return account == null ? challenge() : admit(request, account, false);
+    } else if (anonymous == null) {
+      return challenge();
+    }
+    return request.exposure() == Exposure.REMOTE_CLIENT
+        ? Response.text(403, "other machines are served only with a password; set requirepass")
+        : admit(request, anonymous, true);
+  }
+
+  private @Nullable Response admit(Request request, Account account, boolean isAnonymous) {
+    request.admit(new Visitor(account, request.client(), isAnonymous, authenticator));
+    return null;
+  }
+
+  private static Response challenge() {
+    return new HttpException(
+            401, "sign in as a user of the cluster; requirepass is that of default")
+        .response();
   }
 
   /**

@@ -1,9 +1,31 @@
 package io.cartwheel.server.http;
 
-/** Checks credentials. It is asked for each request, because passwords change at run time. */
-public interface Authenticator {
-  /** Whether the node has a password. */
-  boolean isEnabled();
+import io.cartwheel.resp.acl.Account;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
-  boolean accepts(Credentials credentials);
+/** The node's users. It is asked for each request, because they change at run time. */
+public interface Authenticator {
+  /** How far the node knows its users. */
+  enum UsersState {
+    /** They are about to arrive, so a request waits. */
+    AWAITED,
+    /** The node could not get them, so nobody is let in. */
+    MISSING,
+    KNOWN
+  }
+
+  UsersState usersState();
+
+  /** Who a client without credentials is; null if the default user needs a password. */
+  @Nullable Account anonymous();
+
+  /** Whether the user is there, and is another than the default user. */
+  boolean isNamedUser(String name);
+
+  /** Null if the credentials are wrong, which has then been logged. */
+  @Nullable Account authenticate(Credentials credentials, InetSocketAddress client);
+
+  /** Why a user may not run a command, which has then been logged; null if it may. */
+  @Nullable String denial(Account account, InetSocketAddress client, byte[][] command);
 }

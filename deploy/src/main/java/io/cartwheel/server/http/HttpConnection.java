@@ -149,7 +149,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     try {
       byte[] body = ByteBufUtil.getBytes(request.content());
       return new Request(
-          request.method().name(), request.uri(), request.headers(), body, exposure());
+          request.method().name(),
+          request.uri(),
+          request.headers(),
+          body,
+          exposure(),
+          channel.remoteAddress());
     } catch (IllegalArgumentException e) {
       throw new HttpException(400, "the URL has an invalid percent-encoding");
     }

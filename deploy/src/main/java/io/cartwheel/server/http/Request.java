@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A complete request. */
@@ -16,6 +18,8 @@ public final class Request {
   private final HttpHeaders headers;
   private final byte[] body;
   private final Exposure exposure;
+  private final InetSocketAddress client;
+  private @Nullable Visitor visitor;
 
   /** Who can reach the socket at which a request has arrived, and who has. */
   enum Exposure {
@@ -30,7 +34,13 @@ public final class Request {
   /**
    * @throws IllegalArgumentException if the URI has an invalid percent-encoding
    */
-  Request(String method, String uri, HttpHeaders headers, byte[] body, Exposure exposure) {
+  Request(
+      String method,
+      String uri,
+      HttpHeaders headers,
+      byte[] body,
+      Exposure exposure,
+      InetSocketAddress client) {
     // Keys are bytes, and ISO 8859-1 maps each byte to one char.
     QueryStringDecoder decoder = new QueryStringDecoder(uri, ISO_8859_1);
     this.method = method;
@@ -39,6 +49,7 @@ public final class Request {
     this.headers = headers;
     this.body = body;
     this.exposure = exposure;
+    this.client = client;
   }
 
   String method() {
@@ -51,6 +62,19 @@ public final class Request {
 
   Exposure exposure() {
     return exposure;
+  }
+
+  InetSocketAddress client() {
+    return client;
+  }
+
+  void admit(Visitor admitted) {
+    visitor = admitted;
+  }
+
+  /** Whose rights it has; only on a route that is not {@link Access#PUBLIC}. */
+  public Visitor visitor() {
+    return Objects.requireNonNull(visitor);
   }
 
   public @Nullable String header(String name) {
@@ -68,7 +92,7 @@ public final class Request {
   }
 
   /** The credentials that the client has sent, whether or not they are valid. */
-  public @Nullable Credentials credentials() {
+  @Nullable Credentials credentials() {
     return Credentials.parse(header("Authorization"));
   }
 }

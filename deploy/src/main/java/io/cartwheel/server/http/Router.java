@@ -5,9 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Passes each admitted request to the handler of its path. Add all routes before it serves. */
 public final class Router implements Handler {
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
+
   private final AccessPolicy policy;
   private final Map<String, Route> routes = new HashMap<>();
 
@@ -36,7 +41,11 @@ public final class Router implements Handler {
     String path = request.path();
     String directory = path.substring(0, path.lastIndexOf('/') + 1);
     Route route = routes.getOrDefault(path, routes.get(directory + "*"));
-    Response refusal = policy.refusal(request, route == null ? Access.MONITORING : route.access);
+    Access access = route == null ? Access.MONITORING : route.access;
+    if (policy.postpones(access)) {
+      return CompletableFuture.supplyAsync(() -> request, LATER).thenCompose(this::handle);
+    }
+    Response refusal = policy.refusal(request, access);
     if (refusal != null) {
       return completedFuture(refusal);
     }

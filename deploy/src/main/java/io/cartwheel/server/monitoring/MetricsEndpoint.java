@@ -23,6 +23,7 @@ public final class MetricsEndpoint {
   }
 
   private synchronized Response scrape(Request request) {
+    request.visitor().require("INFO");
     if (exporter == null) {
       exporter = new PrometheusExporter(node);
     }

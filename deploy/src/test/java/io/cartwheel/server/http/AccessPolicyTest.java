@@ -3,12 +3,15 @@ package io.cartwheel.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.server.http.Request.Exposure;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,15 +22,33 @@ class AccessPolicyTest implements Authenticator {
   private final AccessPolicy policy = new AccessPolicy(this, List.of("Node-1.example"));
   private String password = "";
 
+  private UsersState state = UsersState.KNOWN;
+
   @Override
-  public boolean isEnabled() {
-    return !password.isEmpty();
+  public UsersState usersState() {
+    return state;
   }
 
   @Override
-  public boolean accepts(Credentials credentials) {
-    return credentials.user().equals("default")
-        && Arrays.equals(credentials.password(), password.getBytes(UTF_8));
+  public Account anonymous() {
+    return password.isEmpty() ? Account.NODE : null;
+  }
+
+  @Override
+  public boolean isNamedUser(String name) {
+    return name.equals("alice");
+  }
+
+  @Override
+  public Account authenticate(Credentials credentials, InetSocketAddress client) {
+    String expected =
+        Map.of("default", password, "alice", "wonderland").getOrDefault(credentials.user(), "?");
+    return Arrays.equals(credentials.password(), expected.getBytes(UTF_8)) ? Account.NODE : null;
+  }
+
+  @Override
+  public String denial(Account account, InetSocketAddress client, byte[][] command) {
+    return null;
   }
 
   private int status(String method, Access access, Exposure exposure, String... headerLines) {
@@ -36,7 +57,9 @@ class AccessPolicyTest implements Authenticator {
       headers.set(line.split(": ", 2)[0], line.split(": ", 2)[1]);
     }
     Response refusal =
-        policy.refusal(new Request(method, "/", headers, new byte[0], exposure), access);
+        policy.refusal(
+            new Request(method, "/", headers, new byte[0], exposure, new InetSocketAddress(0)),
+            access);
     return refusal == null ? ADMITTED : refusal.status();
   }
 
@@ -60,7 +83,7 @@ class AccessPolicyTest implements Authenticator {
   }
 
   @Test
-  void basicCredentials_mustBeTheDefaultUsers() {
+  void basicCredentials_mustBeAUsers() {
     password = "sé:cret";
     assertEquals(ADMITTED, withBasic("default:sé:cret"));
     assertEquals(ADMITTED, withBasic(":sé:cret"));
@@ -71,6 +94,23 @@ class AccessPolicyTest implements Authenticator {
       assertEquals(
           401, status("GET", Access.DATA, Exposure.REMOTE_CLIENT, "Authorization: " + odd));
     }
+  }
+
+  @Test
+  void whileTheDefaultUserIsOpen_otherMachinesAreServedOnlyAsANamedUser() {
+    assertEquals(ADMITTED, withBasic("alice:wonderland"));
+    assertEquals(401, withBasic("alice:wrong"));
+    assertEquals(403, withBasic("default:any"));
+    assertEquals(403, withBasic("proxy:any"));
+  }
+
+  @Test
+  void nodeWithoutItsUsers_servesOnlyWhatNeedsNoLogin() {
+    state = UsersState.MISSING;
+    assertEquals(503, status("GET", Access.DATA, Exposure.LOOPBACK_LISTENER));
+    assertEquals(503, withBasic("alice:wonderland"));
+    assertEquals(ADMITTED, status("GET", Access.MONITORING, Exposure.LOOPBACK_LISTENER));
+    assertEquals(ADMITTED, status("GET", Access.PUBLIC, Exposure.REMOTE_CLIENT));
   }
 
   private int withBasic(String pair) {

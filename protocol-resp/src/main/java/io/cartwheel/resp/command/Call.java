@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
@@ -54,6 +55,11 @@ public interface Call {
 
   /** The connection that sent it. */
   Client client();
+
+  /** Whose rights it has: the connection's user when it was read, whatever a later AUTH says. */
+  default Account account() {
+    return client().login().account();
+  }
 
   /** In which it is answered: 2 or 3. */
   int protocolVersion();

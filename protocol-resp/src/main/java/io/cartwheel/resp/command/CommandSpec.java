@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.acl.CommandCatalog;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -334,6 +335,9 @@ public record CommandSpec(
 
     /** Categories beyond those that follow from the flags. */
     public Builder acl(String... categories) {
+      if (!CommandCatalog.CATEGORIES.containsAll(List.of(categories))) {
+        throw new IllegalArgumentException(name + " has an unknown category");
+      }
       aclCategories.addAll(List.of(categories));
       return this;
     }
@@ -434,7 +438,7 @@ public record CommandSpec(
       if (firstKey > 0 && group.equals("generic") && !all.contains("list")) {
         all.add("keyspace");
       }
-      return all;
+      return new LinkedHashSet<>(all);
     }
   }
 }

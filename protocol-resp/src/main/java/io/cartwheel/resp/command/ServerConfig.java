@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.resp.acl.AclSettings;
 import io.cartwheel.resp.push.EventFilter;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +38,8 @@ public interface ServerConfig {
    */
   record Refusal(String name, String reason) {}
 
-  /** Whether clients must authenticate. */
-  boolean passwordRequired();
-
-  /**
-   * Whether this is the password; false if none is set. Takes the same time for all candidates of
-   * the same length.
-   */
-  boolean passwordMatches(byte[] candidate);
+  /** The settings that concern users. */
+  AclSettings acl();
 
   /** The longest word of a command; a longer one is refused with an error. */
   long maxValueSizeBytes();

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.metrics.FrontMetrics;
@@ -51,6 +52,9 @@ public interface Services {
 
   /** The libraries whose functions FCALL finds. */
   FunctionStore functions();
+
+  /** The users and their rights. */
+  AccessControl acl();
 
   /** All connections of this node. */
   Clients clients();

@@ -9,6 +9,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.metric.Metric;
+import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class FrontMetrics {
           histogram("command.<name>.latency", "time from a command's beginning to its reply")
               .in(MICROSECONDS),
           counter("error.<code>", "error replies, by their first word"),
+          counter("acl.denied.<reason>", "failed logins, and commands that a user may not run"),
           counter("connections.received", "connections of clients that were accepted"),
           counter("connections.rejected", "connections of clients that were refused"),
           counter("connections.closed-output", "connections closed because clients did not read"),
@@ -190,6 +192,10 @@ public final class FrontMetrics {
   /** CONFIG RESETSTAT: everything starts again at zero. */
   public void reset() {
     registry.removeMatching((name, metric) -> name.startsWith(COMMAND) || name.startsWith(ERROR));
+    registry
+        .getCounters((name, metric) -> name.startsWith(AccessControl.DENIED))
+        .values()
+        .forEach(counter -> counter.dec(counter.getCount()));
     commands.clear();
     errors.clear();
     for (Counter counter :

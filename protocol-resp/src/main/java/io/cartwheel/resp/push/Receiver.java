@@ -15,6 +15,9 @@ public interface Receiver {
   /** Whether it has connected at the port for clients of Redis Cluster. */
   boolean isClusterClient();
 
+  /** Whether its user may be told the name of this key. */
+  boolean mayKnowOf(byte[] key);
+
   /**
    * Sends something between two replies. Pushes of one thread keep their order. A client that
    * leaves too many untaken is disconnected.

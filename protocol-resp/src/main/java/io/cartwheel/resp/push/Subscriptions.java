@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,17 @@ public final class Subscriptions {
     names.forEach((kind, all) -> all.forEach(name -> channels.remove(kind, name, receiver)));
     names.clear();
     sizeBytes = 0;
+  }
+
+  /** Whether all of them pass a test of their name, and of whether that is a pattern. */
+  public boolean allMatch(BiPredicate<byte[], Boolean> test) {
+    return names.entrySet().stream()
+        .allMatch(
+            ofKind ->
+                ofKind.getValue().stream()
+                    .allMatch(
+                        name ->
+                            test.test(name.getBytes(ISO_8859_1), ofKind.getKey() == Kind.PATTERN)));
   }
 
   public int count(Kind kind) {

@@ -152,6 +152,10 @@ public final class Tracker {
    * Even what is redirected waits for this connection's replies, one of which may bring the value.
    */
   private void invalidate(@Nullable EntryId key) {
+    TrackingMode now = mode;
+    if (key != null && now != null && now.choice() == Choice.BCAST && !own.mayKnowOf(key.key())) {
+      return;
+    }
     long bytes = key == null ? 0 : key.key().length;
     Reply keys = key == null ? Reply.NULL : new Reply.Array(List.of(Reply.bulk(key.key())));
     own.push(bytes, () -> route(keys, bytes));

@@ -149,9 +149,9 @@ final class SentinelCommands {
   }
 
   private Reply failOver() {
-    if (!settings.allowsFailover()) {
+    if (!settings.allowsFailover().getAsBoolean()) {
       return new Reply.Error(
-          "NOPERM SENTINEL FAILOVER needs sentinel.password to be set, because requirepass is");
+          "NOPERM SENTINEL FAILOVER needs sentinel.password to be set, because the data is protected");
     }
     return sentinel.failOver()
         ? Reply.OK

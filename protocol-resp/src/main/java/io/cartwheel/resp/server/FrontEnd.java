@@ -2,10 +2,14 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.environment.ChannelLoop;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.FunctionStore;
+import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.PushRouter;
@@ -23,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the clients of one node, on channels that somebody else has accepted: {@link RespServer}
@@ -82,6 +87,7 @@ public final class FrontEnd {
             router,
             scripts,
             new FunctionStore(backend.system()),
+            accessControl(backend, commands),
             false);
     this.clusterServices = services.asClusterFace();
     for (ChannelLoop loop : loops) {
@@ -93,6 +99,23 @@ public final class FrontEnd {
       sweepLater(scheduler);
     }
     measureLater(shares.get(0), backend.clock());
+  }
+
+  private AccessControl accessControl(Backend backend, CommandTable commands) {
+    AccessControl acl =
+        new AccessControl(
+            new AccessControl.Ports(
+                backend.system(),
+                () -> backend.ring().ownership() != null,
+                backend.clock(),
+                backend.metrics()),
+            Rights.catalogOf(commands),
+            backend.config()::acl);
+    // As in Redis, a Sentinel has its own password, and none of the data's users.
+    if (backend.facts().mode() != ServerMode.SENTINEL) {
+      acl.start(registry::onUsersChanged);
+    }
+    return acl;
   }
 
   /** What the commands use. */
@@ -108,8 +131,22 @@ public final class FrontEnd {
    * @return false, with the channel untouched, if {@code maxclients} is reached
    */
   public boolean open(Channel channel, int loop, boolean clusterFace) {
+    return start(channel, loop, clusterFace) != null;
+  }
+
+  /** The same for a connection from within the process, which is logged in from the start. */
+  boolean openAs(Account account, String name, Channel channel, int loop) {
+    Session session = start(channel, loop, false);
+    if (session != null) {
+      session.client().login().become(account);
+      session.client().name(name);
+    }
+    return session != null;
+  }
+
+  private @Nullable Session start(Channel channel, int loop, boolean clusterFace) {
     if (!registry.enter(services.config().maxClients())) {
-      return false;
+      return null;
     }
     SessionScheduler scheduler = shares.get(loop);
     ClientState.Identity identity =
@@ -122,7 +159,7 @@ public final class FrontEnd {
     registry.add(session);
     scheduler.add(session);
     channel.pipeline().addLast(new SessionHandler(session, scheduler, registry));
-    return true;
+    return session;
   }
 
   /** {@code ip:port}, an IPv6 address in brackets, as Redis writes it. */
@@ -149,6 +186,7 @@ public final class FrontEnd {
           if (!closed) {
             services.frontMetrics().onSecond(clock.monotonicNanos());
             registry.onSecond();
+            services.acl().audit().onSecond();
             measureLater(scheduler, clock);
           }
         });

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.Services;
@@ -16,11 +17,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
@@ -122,6 +125,39 @@ public final class RespServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
+  /**
+   * Opens a connection from within the process. It counts against {@code maxclients}. Not to be
+   * called on a loop.
+   *
+   * @param account whose rights it has
+   * @param name as CLIENT SETNAME gives it
+   * @param client the address of whoever it works for, as CLIENT LIST and the logs show it
+   * @param timeoutMillis after which a read or write that makes no progress fails
+   */
+  public LocalConnection connect(
+      Account account, String name, InetSocketAddress client, long timeoutMillis)
+      throws IOException {
+    PipeChannel channel = new PipeChannel(client, backend.facts().respPort());
+    CompletableFuture<Boolean> opened = new CompletableFuture<>();
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInitializer<PipeChannel>() {
+              @Override
+              protected void initChannel(PipeChannel registered) {
+                int loop = loops.of(channel.eventLoop()).index();
+                opened.complete(!closed && frontEnd.openAs(account, name, channel, loop));
+              }
+            });
+    if (closed || !loops.group().register(channel).awaitUninterruptibly().isSuccess()) {
+      throw new ConnectException("the node is stopping");
+    } else if (!opened.getNow(false)) {
+      Future<?> unused = channel.close();
+      throw new ConnectException(closed ? "the node is stopping" : "max number of clients reached");
+    }
+    return new LocalConnection(channel.requests, channel.replies, timeoutMillis);
+  }
+
   private void accept(SocketChannel channel, boolean clusterFace) {
     services.frontMetrics().connectionsReceived.inc();
     if (closed) {
@@ -152,7 +188,7 @@ public final class RespServer implements AutoCloseable {
   private boolean isStranger(InetSocketAddress remote) {
     InetAddress address = remote.getAddress();
     return services.config().protectedMode()
-        && !services.config().passwordRequired()
+        && services.acl().users().isOpen()
         && !address.isLoopbackAddress();
   }
 

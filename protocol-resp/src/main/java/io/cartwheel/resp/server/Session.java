@@ -100,7 +100,8 @@ final class Session implements Connection, SessionScheduler.Member {
         new SessionInput(
             channel,
             scheduler.loop,
-            new RespDecoder(wordLimits, () -> !client.isAuthenticated(), scheduler.readBuffers),
+            new RespDecoder(
+                wordLimits, () -> !client.login().isAuthenticated(), scheduler.readBuffers),
             budget,
             this::await);
     this.output = new SessionOutput(channel, scheduler, metrics, this::onOutputSent);
@@ -238,6 +239,19 @@ final class Session implements Connection, SessionScheduler.Member {
             output.closeWhenSent();
           }
         });
+  }
+
+  @Override
+  public void review() {
+    commands.reviewBlocked();
+    if (!client.mayGoOnListening()) {
+      client.subscriptions().end();
+      monitor.end();
+      closeAfterReplies();
+    } else if (client.login().account().isDeleted()) {
+      closeAfterReplies();
+    }
+    await();
   }
 
   /** Closes the connection at once because others need its memory. From any thread. */
@@ -380,7 +394,7 @@ final class Session implements Connection, SessionScheduler.Member {
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
-    if (!budget.mayGrow(outputBytes)) {
+    if (!budget.mayGrow(outputBytes) || services.acl().store().isAwaited()) {
       scheduler.watch(this);
       return false;
     }

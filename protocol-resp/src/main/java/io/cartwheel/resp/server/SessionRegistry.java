@@ -109,6 +109,11 @@ final class SessionRegistry implements Clients {
         .forEach(session -> session.loop().execute(session::await));
   }
 
+  /** The users have changed. Each loop ends what they may no longer do, before later messages. */
+  void onUsersChanged() {
+    sessions.values().forEach(session -> session.loop().execute(session::review));
+  }
+
   @Override
   public boolean unblock(long id, boolean withError) {
     Session session = sessions.get(id);
@@ -166,7 +171,7 @@ final class SessionRegistry implements Clients {
         && (filter.address() == null || filter.address().equals(client.identity.address()))
         && (filter.localAddress() == null
             || filter.localAddress().equals(client.identity.localAddress()))
-        && (filter.user() == null || filter.user().equals("default"))
+        && (filter.user() == null || filter.user().equals(client.login().account().name()))
         && (filter.type() == null
             || filter.type().equals(client.isSubscribed() ? "pubsub" : "normal"))
         && client.ageSeconds() >= filter.maxAgeSeconds();

@@ -9,6 +9,9 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.Account;
+import io.cartwheel.resp.acl.AclSettings;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
@@ -16,6 +19,7 @@ import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.NodeProcess;
+import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerFacts;
@@ -183,6 +187,11 @@ public final class Console implements Services {
     }
 
     @Override
+    public Account account() {
+      return Account.NODE;
+    }
+
+    @Override
     public Client client() {
       throw new UnsupportedOperationException("there is no connection");
     }
@@ -259,6 +268,14 @@ public final class Console implements Services {
   @Override
   public ScriptCache scripts() {
     return scripts;
+  }
+
+  @Override
+  public AccessControl acl() {
+    return new AccessControl(
+        new AccessControl.Ports(new LocalSystemDatabase(), () -> true, clock, metrics),
+        Rights.catalogOf(commands),
+        () -> AclSettings.DEFAULT);
   }
 
   @Override

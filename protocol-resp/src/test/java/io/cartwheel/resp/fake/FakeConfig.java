@@ -1,12 +1,14 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.message.Refusal;
+import io.cartwheel.resp.acl.AclSettings;
+import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.push.EventFilter;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,6 +18,8 @@ public class FakeConfig implements ServerConfig {
   public volatile long scriptTimeLimitMillis = 5_000;
   public volatile long transactionMaxBytes = 100 << 20;
   public volatile String password;
+  public volatile String recoveryPassword;
+  public volatile Path aclFile;
   public volatile long maxValueSizeBytes = 1 << 20;
   public volatile long protoMaxBulkLenBytes = 4 << 20;
   public volatile int maxClients = 100;
@@ -52,14 +56,17 @@ public class FakeConfig implements ServerConfig {
   }
 
   @Override
-  public boolean passwordRequired() {
-    return password != null;
+  public AclSettings acl() {
+    return new AclSettings(
+        password == null ? Passwords.ANY : passwordsOf(password),
+        recoveryPassword == null ? Passwords.NONE : passwordsOf(recoveryPassword),
+        false,
+        128,
+        aclFile);
   }
 
-  @Override
-  public boolean passwordMatches(byte[] candidate) {
-    return password != null
-        && MessageDigest.isEqual(password.getBytes(StandardCharsets.UTF_8), candidate);
+  private static Passwords passwordsOf(String text) {
+    return Passwords.of(text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -21,6 +21,7 @@ public final class LocalSystemDatabase implements SystemDatabase {
   public volatile Executor reads = Runnable::run;
 
   public volatile boolean isLoaded = true;
+  public volatile boolean hasCopy = true;
 
   @Override
   public Contents contents() {
@@ -30,6 +31,18 @@ public final class LocalSystemDatabase implements SystemDatabase {
   @Override
   public boolean isLoaded() {
     return isLoaded;
+  }
+
+  @Override
+  public boolean hasCopy() {
+    return hasCopy;
+  }
+
+  /** As when members have answered. */
+  public void setState(boolean hasCopy, boolean isLoaded) {
+    this.hasCopy = hasCopy;
+    this.isLoaded = isLoaded;
+    listeners.forEach(Runnable::run);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static io.cartwheel.resp.command.Handler.local;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.admin;
 import static io.cartwheel.resp.command.connection.ClientSubcommand.plain;
 
+import io.cartwheel.resp.acl.Users;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -235,7 +236,9 @@ final class ClientCommands {
     KillOptions options = new KillOptions();
     for (int i = 2; i < call.argc(); i += 2) {
       Reply wrong =
-          i + 1 < call.argc() ? options.take(call.arg(i), call.arg(i + 1)) : Arguments.SYNTAX_ERROR;
+          i + 1 < call.argc()
+              ? options.take(call.arg(i), call.arg(i + 1), call.services().acl().users())
+              : Arguments.SYNTAX_ERROR;
       if (wrong != null) {
         return wrong;
       }
@@ -254,7 +257,7 @@ final class ClientCommands {
     private boolean skipMe = true;
 
     /** Null, or what is wrong. */
-    @Nullable Reply take(byte[] option, byte[] value) {
+    @Nullable Reply take(byte[] option, byte[] value, Users users) {
       if (Args.is(option, "id")) {
         OptionalLong id = RedisNumbers.parseLong(value);
         if (id.isEmpty() || id.getAsLong() < 1) {
@@ -279,7 +282,7 @@ final class ClientCommands {
         localAddress = Args.text(value);
       } else if (Args.is(option, "user")) {
         user = Args.text(value);
-        return user.equals("default") ? null : Reply.err("No such user '" + user + "'");
+        return users.find(user) != null ? null : Reply.err("No such user '" + user + "'");
       } else if (Args.is(option, "skipme")) {
         skipMe = Args.is(value, "yes");
         return skipMe || Args.is(value, "no") ? null : Arguments.SYNTAX_ERROR;

@@ -33,6 +33,7 @@ public final class ConnectionCommands {
     List<CommandSpec> all = new ArrayList<>(plain());
     all.addAll(reading());
     all.add(ClientCommands.spec());
+    all.add(AclCommands.spec(table));
     all.add(CommandCommands.spec(table));
     return all;
   }
@@ -130,7 +131,7 @@ public final class ConnectionCommands {
     client.noTouch(false);
     client.noEvict(false);
     client.replyMode(Client.ReplyMode.ON);
-    client.authenticated(!call.services().config().passwordRequired());
+    client.login().reset();
     return new Reply.Simple("RESET");
   }
 

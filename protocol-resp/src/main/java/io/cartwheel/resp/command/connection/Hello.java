@@ -40,7 +40,7 @@ final class Hello {
     for (int i = 2; i < call.argc(); i++) {
       int following = call.argc() - 1 - i;
       if (Args.is(call.arg(i), "auth") && following >= 2) {
-        Reply wrong = Authentication.check(call, call.arg(i + 1), call.arg(i + 2));
+        Reply wrong = Authentication.check(call, Args.text(call.arg(i + 1)), call.arg(i + 2));
         if (wrong != null) {
           return wrong;
         }
@@ -55,7 +55,7 @@ final class Hello {
         return Reply.err("Syntax error in HELLO option '" + Args.quoted(call.arg(i), 128) + "'");
       }
     }
-    if (!call.client().isAuthenticated()) {
+    if (!call.client().login().isAuthenticated()) {
       return new Reply.Error(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
               + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"

@@ -29,7 +29,7 @@ public final class HyperLogLogCommands {
             .build("Adds elements to a HyperLogLog.", HyperLogLogCommands::add),
         command("pfcount", -2, "hyperloglog", "2.8.9")
             .flags("readonly")
-            .keys(1, -1, 1, "RO")
+            .keys(1, -1, 1, "RO", "access")
             .complexity("O(N), N the number of keys")
             .arguments("key [key ...]")
             .build(

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.plan;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.resp.acl.UserChanges;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.function.Function;
@@ -31,6 +32,21 @@ public final class Failures {
   /** What {@code view} makes of the result, or the error if there is none. */
   public static <T> Reply orReply(Result<T> result, Function<T, Reply> view) {
     return result.failure() == null ? view.apply(result.value()) : reply(result.failure());
+  }
+
+  /** The reply to a change of users, or its error. */
+  public static Reply orReply(UserChanges.Outcome outcome, Reply success) {
+    Failure failure = outcome.failure();
+    if (outcome.error() != null) {
+      return Reply.err(outcome.error());
+    } else if (failure instanceof Failure.NoQuorum none) {
+      return new Reply.Error(
+          ("NOQUORUM the change has reached " + none.answered() + " of the " + none.needed())
+              + " nodes that are a majority; it holds there, and at the others once they are back");
+    } else if (failure instanceof Failure.TooLarge) {
+      return Reply.err("the system database has no room for these rules; no user was changed");
+    }
+    return failure == null ? success : reply(failure);
   }
 
   /**

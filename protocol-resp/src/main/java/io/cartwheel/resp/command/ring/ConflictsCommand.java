@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.ring;
 
 import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.ring.ConflictPage;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -40,13 +42,14 @@ final class ConflictsCommand {
     call.services().ownership();
     ConflictsView conflicts = call.services().ring().conflicts();
     int database = call.database();
+    Permissions permissions = call.account().permissions();
     return new Plan.Task(
         done ->
             conflicts.list(
                 database,
                 cursor,
                 count,
-                page -> done.accept(Failures.orReply(page, ConflictsCommand::reply))));
+                page -> done.accept(Failures.orReply(page, found -> reply(found, permissions)))));
   }
 
   private static int count(Call call) throws ReplyException {
@@ -58,8 +61,14 @@ final class ConflictsCommand {
     return (int) Math.min(count, ConflictsView.MAX_LIMIT);
   }
 
-  private static Reply reply(ConflictPage page) {
-    List<Reply> keys = page.keys().stream().map(key -> Reply.bulk(key.bytes())).toList();
+  /** A user sees only the keys to which it has some right. */
+  private static Reply reply(ConflictPage page, Permissions permissions) {
+    List<Reply> keys =
+        page.keys().stream()
+            .map(Key::bytes)
+            .filter(permissions::coverKey)
+            .map(Reply::bulk)
+            .toList();
     return new Reply.Array(
         List.of(Reply.bulk(Long.toString(page.clientCursor())), new Reply.Array(keys)));
   }

@@ -93,6 +93,7 @@ public final class RingCommands {
                             "Shows a line for each partition that is to get other owners.",
                             local(PlanCommands::transfers)),
                     ring("hints", -2)
+                        .acl("admin", "dangerous")
                         .arguments("[PAUSE | RESUME | DROP node CONFIRM]")
                         .complexity("O(N), N the number of hints")
                         .build(
@@ -105,6 +106,7 @@ public final class RingCommands {
                                 + " what that repaired.",
                             local(SyncCommands::sync)),
                     ring("repair", -2)
+                        .acl("admin", "dangerous")
                         .arguments("[node]")
                         .complexity("O(N), N the number of members; the comparison goes on after")
                         .build(

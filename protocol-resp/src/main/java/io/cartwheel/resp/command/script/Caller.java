@@ -6,6 +6,10 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.acl.Account;
+import io.cartwheel.resp.acl.Denial;
+import io.cartwheel.resp.acl.Denial.Context;
+import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Databases;
@@ -15,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a script needs to know of its client, and of that client's node.
@@ -22,6 +28,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param protocolVersion of the reply
  * @param database in which the script begins, and to which its declared keys belong
  * @param seed of {@code math.random}: the same however often it is run
+ * @param permissions of the client's user when the script began
+ * @param denials logs a denial; null away from the client's node
  * @param subscribers at that node, of those of the script's keys that name a channel with any
  */
 record Caller(
@@ -32,6 +40,8 @@ record Caller(
     long maxValueSizeBytes,
     long maxStringBytes,
     EncodingLimits limits,
+    Permissions permissions,
+    @Nullable Consumer<Denial> denials,
     Map<Channel, Integer> subscribers) {
   record Channel(String name, boolean isSharded) {}
 
@@ -47,6 +57,7 @@ record Caller(
         }
       }
     }
+    Account account = call.account();
     return new Caller(
         call.protocolVersion(),
         call.database(),
@@ -55,11 +66,22 @@ record Caller(
         call.maxValueSizeBytes(),
         call.maxStringBytes(),
         call.encodingLimits(),
+        account.permissions(),
+        denial -> call.services().acl().onDenied(denial, Context.LUA, account, call.client()),
         subscribers);
   }
 
+  /** At another node the script ends here, and runs again at the client's, which has the log. */
+  void onDenied(Denial denial) {
+    if (denials == null) {
+      throw new ShortPath.Exceeded();
+    }
+    denials.accept(denial);
+  }
+
   long sizeBytes() {
-    return 108
+    return 109
+        + (permissions.isAll() ? 0 : permissions.encoded().length)
         + subscribers.keySet().stream().mapToLong(channel -> 9L + channel.name.length()).sum();
   }
 
@@ -78,6 +100,10 @@ record Caller(
         .writeLong(maxValueSizeBytes)
         .writeLong(maxStringBytes);
     limits.values().forEach(out::writeLong);
+    out.writeBoolean(permissions.isAll());
+    if (!permissions.isAll()) {
+      out.writeRaw(permissions.encoded());
+    }
   }
 
   static Caller read(ByteReader in) {
@@ -93,6 +119,8 @@ record Caller(
         in.readLong(),
         in.readLong(),
         EncodingLimits.of(setting -> in.readLong()),
+        in.readBoolean() ? Permissions.ALL : Permissions.read(in),
+        null,
         subscribers);
   }
 }

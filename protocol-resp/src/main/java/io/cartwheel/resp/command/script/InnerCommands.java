@@ -1,9 +1,13 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.resp.acl.Denial;
+import io.cartwheel.resp.acl.Needs;
+import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.lua.Halt;
@@ -55,6 +59,17 @@ final class InnerCommands {
     return table.resolve(argv) != null;
   }
 
+  /** Whether the script's user may run a command that the table {@link #knows}. */
+  boolean permits(byte[][] argv) {
+    CommandSpec spec = table.resolve(argv);
+    Permissions permissions = script.caller().permissions();
+    // Scripts may ask with just the name, which does not say where the keys are.
+    return spec != null
+        && (spec.fits(argv.length)
+            ? Rights.check(permissions, spec, argv) == null
+            : permissions.check(new Needs(spec.name(), spec.aclCategories(), null)) == null);
+  }
+
   /**
    * @throws Halt if it needs what no transaction has: the script must not be left half done for
    *     that
@@ -70,6 +85,11 @@ final class InnerCommands {
     } else if (spec.name().startsWith("xread") && spec.orderOf(argv) == CommandSpec.Order.WAITING) {
       return Reply.err(
           Args.text(argv[0]) + " command is not allowed with BLOCK option from scripts");
+    }
+    Denial denial = Rights.check(script.caller().permissions(), spec, argv);
+    if (denial != null) {
+      script.caller().onDenied(denial);
+      return new Reply.Error(denial.errorInScript());
     }
     for (byte[] word : argv) {
       if (word.length > script.caller().maxValueSizeBytes()) {

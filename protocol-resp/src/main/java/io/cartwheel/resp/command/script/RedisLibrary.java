@@ -128,10 +128,10 @@ final class RedisLibrary {
     return words;
   }
 
-  /** There is one user, who may do everything. */
   private Varargs isPermitted(Passed in) {
-    require(in, commands.knows(words(in)), "Invalid command passed to redis.acl_check_cmd()");
-    return LuaValue.TRUE;
+    byte[][] words = words(in);
+    require(in, commands.knows(words), "Invalid command passed to redis.acl_check_cmd()");
+    return commands.permits(words) ? LuaValue.TRUE : LuaValue.FALSE;
   }
 
   private Varargs setProtocol(Passed in) {

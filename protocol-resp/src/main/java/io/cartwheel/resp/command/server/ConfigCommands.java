@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.GlobPattern;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** CONFIG: the settings of this node. */
 final class ConfigCommands {
@@ -115,9 +117,21 @@ final class ConfigCommands {
       return;
     }
     if (call.services().config().keyspaceEvents() == before) {
-      done.accept(Reply.OK);
+      updateDefaultUser(call, done);
     } else {
-      call.services().switchboard().announce(() -> done.accept(Reply.OK));
+      call.services().switchboard().announce(() -> updateDefaultUser(call, done));
+    }
+  }
+
+  private static void updateDefaultUser(Call call, Consumer<Reply> done) {
+    if (IntStream.range(1, call.argc() / 2)
+        .anyMatch(i -> name(call, 2 * i).equals("requirepass"))) {
+      call.services()
+          .acl()
+          .changes()
+          .onRequirepassSet(outcome -> done.accept(Failures.orReply(outcome, Reply.OK)));
+    } else {
+      done.accept(Reply.OK);
     }
   }
 

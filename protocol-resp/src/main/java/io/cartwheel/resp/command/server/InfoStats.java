@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.reap.ReapMetrics;
+import io.cartwheel.resp.acl.AccessControl;
+import io.cartwheel.resp.acl.Denial;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.Channels;
@@ -32,10 +34,7 @@ final class InfoStats {
           "active_defrag_key_hits",
           "active_defrag_key_misses",
           "unexpected_error_replies",
-          "dump_payload_sanitizations",
-          "acl_access_denied_cmd",
-          "acl_access_denied_key",
-          "acl_access_denied_channel");
+          "dump_payload_sanitizations");
 
   private InfoStats() {}
 
@@ -59,7 +58,11 @@ final class InfoStats {
     fields.put("keyspace_hits", metrics.keyspaceHits.getCount());
     fields.put("keyspace_misses", metrics.keyspaceMisses.getCount());
     fields.put("total_error_replies", Statistics.errorReplies(metrics));
-    fields.put("acl_access_denied_auth", metrics.errors().getOrDefault("WRONGPASS", 0L));
+    for (Denial.Reason reason : Denial.Reason.values()) {
+      fields.put(
+          "acl_access_denied_" + (reason == Denial.Reason.COMMAND ? "cmd" : reason.word()),
+          node.counter(AccessControl.DENIED + reason.word()).getCount());
+    }
     fields.put("total_reads_processed", metrics.reads.getCount());
     fields.put("total_writes_processed", metrics.writes.getCount());
     fields.put(

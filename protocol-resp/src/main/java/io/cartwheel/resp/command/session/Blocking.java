@@ -38,7 +38,7 @@ public final class Blocking {
     /** Answers the command, unless the wait is over. */
     public void end() {
       if (current.compareAndSet(this, null)) {
-        answer(false);
+        answer(null);
       }
     }
 
@@ -54,14 +54,14 @@ public final class Blocking {
               });
     }
 
-    private void answer(boolean withError) {
+    private void answer(@Nullable Reply error) {
       if (timeout != null) {
         timeout.cancel();
       }
       if (pause != null) {
         pause.cancel();
       }
-      to.accept(withError ? UNBLOCKED : reply.get());
+      to.accept(error != null ? error : reply.get());
     }
   }
 
@@ -122,9 +122,14 @@ public final class Blocking {
    * @return whether there was one
    */
   public boolean unblock(boolean withError) {
+    return unblockWith(withError ? UNBLOCKED : null);
+  }
+
+  /** The same, with this error or none. */
+  public boolean unblockWith(@Nullable Reply error) {
     Wait wait = current.getAndSet(null);
     if (wait != null) {
-      loop.execute(() -> wait.answer(withError));
+      loop.execute(() -> wait.answer(error));
     }
     return wait != null;
   }

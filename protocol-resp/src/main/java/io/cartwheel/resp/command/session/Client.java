@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.session;
 
+import io.cartwheel.resp.acl.Login;
+import io.cartwheel.resp.acl.Origin;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.push.Subscriptions;
 import io.cartwheel.resp.push.Tracker;
@@ -8,7 +10,7 @@ import io.cartwheel.resp.push.Tracker;
  * What commands may know and change of the connection they came by. On its loop only, except for
  * {@link #id} and {@link #run}.
  */
-public interface Client {
+public interface Client extends Origin {
   long id();
 
   /** 2 or 3. */
@@ -19,9 +21,7 @@ public interface Client {
   /** SELECT: the commands that are read from now on use this database. */
   void select(int database);
 
-  boolean isAuthenticated();
-
-  void authenticated(boolean yes);
+  Login login();
 
   /** What it has sent since MULTI, and the keys that it watches. */
   Transaction transaction();
@@ -72,9 +72,6 @@ public interface Client {
 
   /** Closes the connection once all replies so far have left; no later command is read. */
   void closeAfterReplies();
-
-  /** CLIENT INFO's line of this connection. */
-  String infoLine();
 
   /** Which replies are sent. */
   enum ReplyMode {

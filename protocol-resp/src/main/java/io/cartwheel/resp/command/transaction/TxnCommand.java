@@ -2,10 +2,11 @@ package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.VersionVector;
+import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.resp.command.Handler;
+import io.cartwheel.resp.command.CompoundHandler;
 import io.cartwheel.resp.command.KeySpec;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.argument.Tokens;
@@ -14,8 +15,10 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.strings.StringViews;
 import io.cartwheel.resp.protocol.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,7 +30,7 @@ import java.util.stream.IntStream;
  *
  * @param table has the commands that its writes run
  */
-record TxnCommand(CommandTable table) implements Handler {
+record TxnCommand(CommandTable table) implements CompoundHandler {
   static CommandSpec spec(CommandTable table) {
     TxnCommand handler = new TxnCommand(table);
     return CommandSpec.command("txn", -3)
@@ -61,6 +64,29 @@ record TxnCommand(CommandTable table) implements Handler {
     } catch (ReplyException wrong) {
       return false;
     }
+  }
+
+  /** Comparisons and reads need the rights of GET, or of EXISTS if they look at no value. */
+  @Override
+  public List<Inner> innerCommands(byte[][] argv) {
+    List<Inner> inner = new ArrayList<>();
+    try {
+      TxnItems items = TxnItems.parse(argv, table);
+      for (TxnItems.If item : items.comparisons()) {
+        inner.add(onKey(item.kind().hasOperand() ? "get" : "exists", argv[item.keyAt()]));
+      }
+      items.reads().forEach(at -> inner.add(onKey("get", argv[at])));
+      items.writes().forEach(write -> inner.add(new Inner(write.spec(), write.argv())));
+      return inner;
+    } catch (ReplyException wrong) {
+      return List.of();
+    }
+  }
+
+  private Inner onKey(String command, byte[] key) {
+    return new Inner(
+        Objects.requireNonNull(table.find(command)),
+        new byte[][] {command.getBytes(StandardCharsets.US_ASCII), key});
   }
 
   @Override
@@ -131,6 +157,11 @@ record TxnCommand(CommandTable table) implements Handler {
     @Override
     public int database() {
       return txn.database();
+    }
+
+    @Override
+    public Account account() {
+      return txn.account();
     }
 
     @Override

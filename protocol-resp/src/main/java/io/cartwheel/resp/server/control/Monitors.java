@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.control;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.protocol.QuotedWords;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -55,35 +56,8 @@ public final class Monitors {
     line.append(" [").append(database).append(' ').append(address).append(']');
     for (byte[] word : words) {
       line.append(' ');
-      quote(word, line);
+      QuotedWords.append(word, MAX_WORD_BYTES, line);
     }
     return line.toString();
-  }
-
-  /** As Redis writes a word, so that it is one line of ASCII. */
-  private static void quote(byte[] word, StringBuilder line) {
-    line.append('"');
-    for (int i = 0; i < Math.min(word.length, MAX_WORD_BYTES); i++) {
-      byte b = word[i];
-      switch (b) {
-        case '\\', '"' -> line.append('\\').append((char) b);
-        case '\n' -> line.append("\\n");
-        case '\r' -> line.append("\\r");
-        case '\t' -> line.append("\\t");
-        case 7 -> line.append("\\a");
-        case '\b' -> line.append("\\b");
-        default -> {
-          if (b >= ' ' && b <= '~') {
-            line.append((char) b);
-          } else {
-            line.append(String.format(Locale.ROOT, "\\x%02x", b));
-          }
-        }
-      }
-    }
-    line.append('"');
-    if (word.length > MAX_WORD_BYTES) {
-      line.append("... (").append(word.length - MAX_WORD_BYTES).append(" more bytes)");
-    }
   }
 }

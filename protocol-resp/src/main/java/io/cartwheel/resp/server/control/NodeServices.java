@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.FunctionStore;
@@ -40,6 +41,7 @@ public record NodeServices(
     PushRouter switchboard,
     ScriptCache scripts,
     FunctionStore functions,
+    AccessControl acl,
     boolean clusterFace)
     implements Services {
 
@@ -76,6 +78,7 @@ public record NodeServices(
         switchboard,
         scripts,
         functions,
+        acl,
         true);
   }
 }

@@ -1,5 +1,9 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.resp.acl.Login;
+import io.cartwheel.resp.acl.Permissions;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.session.Blocking;
 import io.cartwheel.resp.command.session.Client;
@@ -30,6 +34,7 @@ public final class ClientState implements Client, Receiver {
   private final NodeServices services;
   private final Subscriptions subscriptions;
   private final Tracker tracker;
+  private final Login login;
   public final Identity identity;
   private final long createdNanos;
 
@@ -38,7 +43,6 @@ public final class ClientState implements Client, Receiver {
 
   private volatile int protocolVersion = 2;
   private volatile int database;
-  private volatile boolean authenticated;
   private volatile String name = "";
   private volatile String libraryName = "";
   private volatile String libraryVersion = "";
@@ -66,10 +70,10 @@ public final class ClientState implements Client, Receiver {
     this.services = connection.services();
     this.identity = identity;
     this.ledger = new WriteLedger(services.coordinator());
-    this.blocking = new Blocking(connection.loop(), connection::await);
+    this.blocking = new Blocking(connection.loop(), connection::review);
     this.subscriptions = new Subscriptions(services.switchboard().channels(), this);
     this.tracker = new Tracker(services.switchboard(), this);
-    this.authenticated = !services.config().passwordRequired();
+    this.login = new Login(services.acl(), this);
     this.createdNanos = services.clock().monotonicNanos();
     this.lastCommandNanos = createdNanos;
   }
@@ -104,13 +108,13 @@ public final class ClientState implements Client, Receiver {
   }
 
   @Override
-  public boolean isAuthenticated() {
-    return authenticated || !services.config().passwordRequired();
+  public Login login() {
+    return login;
   }
 
   @Override
-  public void authenticated(boolean yes) {
-    authenticated = yes;
+  public String address() {
+    return identity.address;
   }
 
   @Override
@@ -146,6 +150,23 @@ public final class ClientState implements Client, Receiver {
   @Override
   public boolean isOnlyListening() {
     return isSubscribed() && protocolVersion == 2;
+  }
+
+  @Override
+  public boolean mayKnowOf(byte[] key) {
+    return login.account().permissions().coverKey(key);
+  }
+
+  /** Whether its user still has the rights to its subscriptions, and to MONITOR if it watches. */
+  public boolean mayGoOnListening() {
+    if (!isSubscribed() && !monitoring) {
+      return true;
+    }
+    Permissions permissions = login.account().permissions();
+    CommandSpec monitor = monitoring ? services.commands().find("monitor") : null;
+    return login.isAuthenticated()
+        && (monitor == null || Rights.check(permissions, monitor, new byte[1][0]) == null)
+        && subscriptions.allMatch(permissions::coverChannel);
   }
 
   @Override
@@ -319,7 +340,9 @@ public final class ClientState implements Client, Receiver {
         + memory.total()
         + " events=r cmd="
         + lastCommand
-        + " user=default redir="
+        + " user="
+        + login.account().name()
+        + " redir="
         + tracker.redirect()
         + " resp="
         + protocolVersion

@@ -24,6 +24,9 @@ public interface Connection {
   /** There may be something to begin. */
   void await();
 
+  /** Ends what its user has lost the right to, and then looks for something to begin. */
+  void review();
+
   /** As {@link io.cartwheel.resp.push.Receiver#push}. */
   void push(long sizeBytes, Supplier<@Nullable Reply> push);
 

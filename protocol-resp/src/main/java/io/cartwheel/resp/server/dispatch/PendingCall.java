@@ -1,6 +1,8 @@
 package io.cartwheel.resp.server.dispatch;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.acl.Account;
+import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
@@ -14,6 +16,7 @@ import io.cartwheel.resp.command.session.WatchedKeys;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespLimits;
 import io.cartwheel.resp.push.Tracker;
+import io.cartwheel.resp.server.dispatch.Authorization.Stage;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.io.ReplyItems;
 import io.cartwheel.resp.server.io.SessionOutput;
@@ -56,6 +59,7 @@ public final class PendingCall extends CommandOrder.Ticket
   private final @Nullable CommandSpec spec;
   private final byte[][] argv;
   private final int database;
+  private final Account account;
 
   /** What an item of another command's reply does; null for a command of the client's. */
   private final @Nullable Plan item;
@@ -85,6 +89,15 @@ public final class PendingCall extends CommandOrder.Ticket
 
   /** If it reads a key that its connection watches: those keys, which learn what it has read. */
   @Nullable WatchedKeys watched;
+
+  /** The rights that have allowed it, so that it is checked again only if they have changed. */
+  @Nullable Permissions checkedAgainst;
+
+  /** Whether it is a command of a MULTI. */
+  boolean isQueued;
+
+  /** The number of its line in the audit log; 0 for none. */
+  long auditSequence;
 
   /** Whether CLIENT REPLY suppresses its reply. */
   public boolean silent;
@@ -128,6 +141,7 @@ public final class PendingCall extends CommandOrder.Ticket
     this.spec = spec;
     this.argv = argv;
     this.database = database;
+    this.account = commands.client().login().account();
     this.item = item;
     this.block = null;
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size();
@@ -150,6 +164,7 @@ public final class PendingCall extends CommandOrder.Ticket
     this.spec = spec;
     this.argv = argv;
     this.database = commands.client().nextDatabase();
+    this.account = commands.client().login().account();
     this.item = null;
     this.block = block;
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size() + block.sizeBytes();
@@ -231,9 +246,31 @@ public final class PendingCall extends CommandOrder.Ticket
 
   @Override
   public Plan plan() {
-    Plan plan = item != null ? item : spec().plan(this);
+    if (item != null) {
+      return item;
+    }
+    // It may have waited long: for EXEC, a pause, or a blocked command.
+    Reply refusal = refusal(isQueued ? Stage.EXECUTING : Stage.ALONE);
+    if (refusal != null) {
+      return Plan.answering(refusal);
+    }
+    auditSequence = Authorization.audit(this, spec());
+    Plan plan = spec().plan(this);
     Tracker tracker = client().tracker();
-    return tracker.isNoLoop() && item == null ? TrackedCalls.signed(plan, tracker) : plan;
+    return tracker.isNoLoop() ? TrackedCalls.signed(plan, tracker) : plan;
+  }
+
+  /** Why its user may not run it now; null if it may. */
+  Reply.@Nullable Error refusal(Stage stage) {
+    Permissions permissions = account.permissions();
+    if (commands.services().acl().store().isMissing()) {
+      return Authorization.NO_USERS;
+    } else if (permissions == checkedAgainst) {
+      return null;
+    }
+    Reply.Error refusal = Authorization.refusal(this, spec(), permissions, stage);
+    checkedAgainst = refusal == null ? permissions : null;
+    return refusal;
   }
 
   /** Whether it reads keys and does nothing else, so that it may be carried out once more. */
@@ -380,6 +417,11 @@ public final class PendingCall extends CommandOrder.Ticket
   @Override
   public Client client() {
     return commands.client();
+  }
+
+  @Override
+  public Account account() {
+    return account;
   }
 
   @Override

@@ -47,6 +47,10 @@ public final class Refusals {
   /** They take effect when they are read, but can do so later. */
   private static final Set<String> ALSO_STEPS =
       Set.of(
+          "acl|deluser",
+          "acl|load",
+          "acl|save",
+          "acl|setuser",
           "unwatch",
           "select",
           "subscribe",
@@ -122,7 +126,7 @@ public final class Refusals {
     if (!spec.fits(argv.length) || spec.handler() == null) {
       return Arguments.wrongArity(spec.name());
     }
-    if (!client.isAuthenticated() && !spec.has("no_auth")) {
+    if (!client.login().isAuthenticated() && !spec.has("no_auth")) {
       return NO_AUTH;
     }
     if (client.isOnlyListening() && !WHILE_LISTENING.matcher(spec.name()).matches()) {

@@ -237,6 +237,17 @@ public final class SessionCommands {
     }
   }
 
+  /** Ends the wait of a blocked command whose user may no longer run it. */
+  public void reviewBlocked() {
+    PendingCall call = replies.first();
+    if (client.blocking().isOn() && call != null && call.mayBlock()) {
+      Reply refusal = call.refusal(Authorization.Stage.ALONE);
+      if (refusal != null) {
+        client.blocking().unblockWith(refusal);
+      }
+    }
+  }
+
   /** The command that is being carried out, in this very step; or null. */
   public @Nullable PendingCall executing() {
     return executing;
@@ -387,6 +398,9 @@ public final class SessionCommands {
       long micros = (nowNanos - call.begunNanos) / NANOS_PER_MICRO;
       metrics.onAnswered(call.name(), reply, micros);
       SlowCalls.onAnswered(call, client, services, micros);
+      if (call.auditSequence > 0 && reply instanceof Reply.Error error) {
+        services.acl().audit().onFailed(call.auditSequence, error.text());
+      }
     }
     if (call.travels() && call.items == null) {
       end(call, nowNanos);

@@ -8,6 +8,7 @@ import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.server.control.NodeServices;
+import io.cartwheel.resp.server.dispatch.Authorization.Stage;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.cartwheel.resp.server.io.SessionOutput;
 import java.util.ArrayList;
@@ -91,6 +92,9 @@ public final class SessionIntake {
     PendingCall call = new PendingCall(commands, spec, argv);
     client.onCommand(spec == null ? "NULL" : spec.name(), scheduler.time.nanos());
     Reply.Error refusal = Refusals.of(spec, argv, client, services.commands());
+    if (refusal == null) {
+      refusal = call.refusal(client.transaction().isOpen() ? Stage.QUEUEING : Stage.ALONE);
+    }
     if (refusal != null) {
       if (spec != null) {
         metrics.of(spec.name()).rejected().inc();
@@ -109,6 +113,7 @@ public final class SessionIntake {
       return;
     }
     PendingCall call = next.spec().order() == Order.BLOCK ? withBlock(next) : next;
+    call.checkedAgainst = next.checkedAgainst;
     call.needsTracking =
         client.tracker().mode() != null
             && TrackedCalls.onArrived(call)
@@ -142,6 +147,7 @@ public final class SessionIntake {
 
   /** A command of a transaction waits for EXEC. */
   private void queue(PendingCall call) {
+    call.isQueued = true;
     boolean fits = client.transaction().add(call, call.queuedBytes());
     answerAtOnce(call, fits ? QUEUED : TOO_LONG);
   }

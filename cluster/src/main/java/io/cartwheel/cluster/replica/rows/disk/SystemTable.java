@@ -62,6 +62,11 @@ public final class SystemTable {
     return new Delta(version, values, List.of());
   }
 
+  /** Whether a copy has ever been stored, even an empty one. Waits for the disk. */
+  public boolean exists() {
+    return engine.get(NodeStore.SYSTEM, VERSION) != null;
+  }
+
   /** Stores a change atomically, and runs {@code synced} on the loop; never if the disk breaks. */
   public void store(Delta delta, EventLoop loop, Consumer<Delta> synced) {
     disk.onIo(() -> write(delta), loop, synced);

@@ -1,0 +1,37 @@
+package io.cartwheel.server.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.resp.acl.Account;
+import java.net.InetSocketAddress;
+import java.util.stream.Stream;
+
+/**
+ * The user on whose behalf a request is served.
+ *
+ * @param isAnonymous whether the client has not signed in, and so is the default user
+ */
+public record Visitor(
+    Account account, InetSocketAddress address, boolean isAnonymous, Authenticator users) {
+
+  /**
+   * Ends the request unless the user may run the command that would show the same.
+   *
+   * @param words byte arrays, or strings with one char for each byte
+   */
+  public void require(Object... words) {
+    byte[][] command =
+        Stream.of(words)
+            .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(ISO_8859_1))
+            .toArray(byte[][]::new);
+    String denial = users.denial(account, address, command);
+    if (denial != null) {
+      throw forbidden(denial);
+    }
+  }
+
+  /** An anonymous client is asked to sign in, since another user may have the right. */
+  public HttpException forbidden(String reason) {
+    return new HttpException(isAnonymous ? 401 : 403, reason);
+  }
+}

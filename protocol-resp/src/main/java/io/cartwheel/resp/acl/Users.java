@@ -1,0 +1,77 @@
+package io.cartwheel.resp.acl;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The users that one port of a node knows now. Safe for use by all threads. */
+public final class Users {
+  private final Supplier<AclSettings> settings;
+  private final Account defaultAccount = new Account(User.DEFAULT_NAME, User.DEFAULT);
+
+  /** Replaced as a whole, never changed. */
+  private volatile NavigableMap<String, Account> accounts =
+      new TreeMap<>(Map.of(User.DEFAULT_NAME, defaultAccount));
+
+  Users(Supplier<AclSettings> settings) {
+    this.settings = settings;
+  }
+
+  public Account defaultAccount() {
+    return defaultAccount;
+  }
+
+  public @Nullable Account find(String name) {
+    return accounts.get(name);
+  }
+
+  /** In order of their names. */
+  public Collection<Account> all() {
+    return accounts.values();
+  }
+
+  /** Whether a client that does not log in is the default user. */
+  public boolean isOpen() {
+    User user = defaultAccount.user();
+    return user.isEnabled() && user.passwords().given(settings.get().requirepass()).acceptAny();
+  }
+
+  /** The account of a name and password; null if they are wrong, or the user is disabled. */
+  @Nullable Account authenticate(String name, byte[] password) {
+    // Hashed in any case, so that the time does not tell whether a user exists.
+    String hash = Passwords.hashOf(password);
+    AclSettings now = settings.get();
+    if (now.recoveryPassword().accept(hash) && name.equals(User.DEFAULT_NAME)) {
+      return Account.RECOVERY;
+    }
+    Account account = find(name);
+    User user = account == null ? User.NOBODY : account.user();
+    return user.passwords().given(now.requirepass()).accept(hash) && user.isEnabled()
+        ? account
+        : null;
+  }
+
+  /** Makes these the users. Without a default user among them, the built-in one holds. */
+  synchronized void replace(Map<String, User> users) {
+    NavigableMap<String, Account> next = new TreeMap<>();
+    users.forEach(
+        (name, user) -> {
+          Account known = accounts.get(name);
+          boolean isSame = known != null && known.user().createdMillis() == user.createdMillis();
+          next.put(name, isSame ? known : new Account(name, user));
+        });
+    next.put(User.DEFAULT_NAME, defaultAccount);
+    next.forEach((name, account) -> account.update(users.getOrDefault(name, User.DEFAULT)));
+    Map<String, Account> before = accounts;
+    accounts = next;
+    before.forEach(
+        (name, account) -> {
+          if (next.get(name) != account) {
+            account.delete();
+          }
+        });
+  }
+}
