@@ -11,6 +11,7 @@ import static io.cartwheel.server.Setting.Kind.SECRET;
 import static io.cartwheel.server.Setting.Kind.SIZE;
 import static io.cartwheel.server.Setting.Kind.TEXT;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Position;
@@ -268,6 +269,18 @@ final class SettingTable {
               "storage.engine",
               "rocksdb",
               "rocksdb, bdb, mvstore, jdbc, memory-log, memory, or the name of a plugin"),
+          number(
+              "packed.max-elements",
+              Pack.Limits.DEFAULTS.elements(),
+              0,
+              Pack.Limits.MAX_ELEMENTS,
+              "elements up to which a collection is stored as one record; 0 packs none"),
+          size(
+              "packed.max-size",
+              "2KiB",
+              0,
+              64 << 10,
+              "size of all names and values up to which a collection is stored as one record"),
           new Setting(
               "row-cache-size",
               MEMORY,

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -222,7 +223,8 @@ final class Settings {
             (Long) Setting.value(values, "row-cache-size"),
             (Long) Setting.value(values, "version-cache-size"),
             waitingBytes,
-            bytes("transaction.max-memory")),
+            bytes("transaction.max-memory"),
+            new Pack.Limits(number("packed.max-elements"), number("packed.max-size"))),
         new NodeSettings.Repair(
             (Long) Setting.value(values, "hints.max-bytes"),
             (Long) Setting.value(values, "hints.max-age"),

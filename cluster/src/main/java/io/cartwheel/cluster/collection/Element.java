@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Count;
+import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -111,6 +112,11 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
       }
     }
     return !row.hasTally();
+  }
+
+  /** What a write stores for a value that does not expire. */
+  static Sibling lasting(Dot dot, long time, byte[] value) {
+    return Stamp.element(dot, time, LASTING, value);
   }
 
   Sibling toSibling(Stamp stamp) {

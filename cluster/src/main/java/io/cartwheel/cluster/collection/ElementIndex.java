@@ -45,6 +45,28 @@ public final class ElementIndex {
     this.tree = tree;
   }
 
+  /**
+   * The index of a packed collection, in one page.
+   *
+   * @param maxElements up to which it stays in one page as it grows
+   */
+  public static ElementIndex of(Pack pack, int maxElements, Pages pages) {
+    ElementIndex index = new ElementIndex(new CountedTree(pages));
+    index.keepInOnePage(Math.max(maxElements, pack.entries().size()));
+    List<RowChange> rows = new ArrayList<>(pack.entries().size());
+    for (Pack.Entry entry : pack.entries()) {
+      rows.add(new RowChange(entry.name(), Row.EMPTY, entry.row().row()));
+    }
+    index.tryFollow(rows);
+    index.onHead(pack.head().row().elements());
+    return index;
+  }
+
+  /** Does not split a root that has up to so many elements; each has one or two items. */
+  public void keepInOnePage(int elements) {
+    tree.keepInRoot(2 * elements);
+  }
+
   /** A copy to be read, or changed on trial, in other pages that hold the same for now. */
   public ElementIndex in(Pages pages) {
     ElementIndex copy = new ElementIndex(tree.in(pages));
@@ -224,6 +246,11 @@ public final class ElementIndex {
   /** Pages with lower numbers are no longer in the tree, and some are still stored; or 0. */
   public long abandonedPages() {
     return abandonedPages;
+  }
+
+  /** Whether all rows have been sifted by the present floor. */
+  public boolean isSwept() {
+    return isSwept;
   }
 
   /** Whether rows below the floor, or abandoned pages, may be stored. */

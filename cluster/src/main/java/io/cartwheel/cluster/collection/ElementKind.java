@@ -91,13 +91,23 @@ public enum ElementKind {
 
   /** Where a name is among those of a scattered kind: 32 bits. */
   public static long cursorOf(byte[] name) {
-    return Hashing.xxh3_64().hashBytesToLong(name) >>> Integer.SIZE;
+    return cursorOf(name, 0);
+  }
+
+  private static long cursorOf(byte[] bytes, int nameAt) {
+    return Hashing.xxh3_64().hashBytesToLong(bytes, nameAt, bytes.length - nameAt) >>> Integer.SIZE;
   }
 
   /** Under what an element is stored. */
   public byte[] stored(byte[] name) {
     ByteBuffer stored = ByteBuffer.allocate(nameAt() + name.length).put((byte) code);
     return (isScattered() ? stored.putInt((int) cursorOf(name)) : stored).put(name).array();
+  }
+
+  /** Whether {@link #stored} gives these bytes of this kind for the name in them. */
+  boolean isWellFormed(byte[] stored) {
+    return !isScattered()
+        || ByteBuffer.wrap(stored).getInt(1) == (int) cursorOf(stored, nameAt());
   }
 
   /** The reverse of {@link #stored}. */

@@ -11,8 +11,12 @@ record Stamp(StoredRow.Mint mint, long time, RequestId request) {
   private static final RequestId NO_REQUEST = new RequestId(0, 0);
 
   Sibling element(byte type, byte[] value) {
+    return element(dot(), time, type, value);
+  }
+
+  static Sibling element(Dot dot, long time, byte type, byte[] value) {
     return new Sibling(
-        dot(), time, Sibling.NO_EXPIRY, type, Sibling.Form.VALUE, value, NO_REQUEST, true);
+        dot, time, Sibling.NO_EXPIRY, type, Sibling.Form.VALUE, value, NO_REQUEST, true);
   }
 
   Sibling head(byte type, byte[] value, long expiryMillis) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -220,6 +221,7 @@ public record NodeSettings(
    * @param waitingBytes how much waiting data of peers and writes the node may keep on the heap;
    *     see {@link NodeBudgets}
    * @param transactionBytes how much one transaction may keep on the heap of its client's node
+   * @param packing which collections this node stores as one record
    */
   public record Limits(
       int maxValueSizeBytes,
@@ -230,7 +232,8 @@ public record NodeSettings(
       long rowCacheBytes,
       long versionCacheBytes,
       long waitingBytes,
-      long transactionBytes) {
+      long transactionBytes,
+      Pack.Limits packing) {
     private static final long DEFAULT_WAITING_BYTES = 256L << 20;
 
     public static final Limits DEFAULTS =
@@ -240,6 +243,44 @@ public record NodeSettings(
       if (maxValueSizeBytes < 1 || vectorEntries < 1 || liveSiblings < 1 || waitingBytes < 1) {
         throw new IllegalArgumentException("limits below 1");
       }
+    }
+
+    /** With the usual limits for packed collections. */
+    public Limits(
+        int maxValueSizeBytes,
+        int vectorEntries,
+        int liveSiblings,
+        long tombstoneGraceMillis,
+        long clockToleranceMillis,
+        long rowCacheBytes,
+        long versionCacheBytes,
+        long waitingBytes,
+        long transactionBytes) {
+      this(
+          maxValueSizeBytes,
+          vectorEntries,
+          liveSiblings,
+          tombstoneGraceMillis,
+          clockToleranceMillis,
+          rowCacheBytes,
+          versionCacheBytes,
+          waitingBytes,
+          transactionBytes,
+          Pack.Limits.DEFAULTS);
+    }
+
+    public Limits withPacking(Pack.Limits other) {
+      return new Limits(
+          maxValueSizeBytes,
+          vectorEntries,
+          liveSiblings,
+          tombstoneGraceMillis,
+          clockToleranceMillis,
+          rowCacheBytes,
+          versionCacheBytes,
+          waitingBytes,
+          transactionBytes,
+          other);
     }
 
     /** With a limit for transactions in proportion to the memory for waiting data. */

@@ -127,10 +127,16 @@ public final class ReplicaService {
       ElementShard elements =
           new ElementShard(
               new ElementPorts(
-                  shard, rows, disk, hints::whenTaken, elementBudget, settings.oldestMergeMillis()),
+                  shard,
+                  rows,
+                  disk,
+                  hints::whenTaken,
+                  elementBudget,
+                  settings.oldestMergeMillis(),
+                  limits.packing()),
               settings.partitions(),
               limits.indexBytes());
-      rows.listen(elements);
+
       rows.maintain(elements);
       rows.consult(elements);
       VersionReader versions = new VersionReader(rows, disk, loop);

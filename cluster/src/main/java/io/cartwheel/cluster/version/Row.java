@@ -72,6 +72,11 @@ public final class Row {
     this(context, only, NO_MORE);
   }
 
+  /** The row that one write leaves if it has seen nothing but earlier writes of its actor. */
+  public static Row of(Sibling only) {
+    return new Row(VersionVector.of(only.actor(), only.counter(), only.time()), only);
+  }
+
   /** A row with the first {@code count} of these siblings, which are in order of their dots. */
   static Row of(VersionVector context, Sibling[] siblings, int count) {
     return new Row(

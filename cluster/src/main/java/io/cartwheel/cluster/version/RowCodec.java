@@ -23,6 +23,9 @@ public final class RowCodec {
   /** The first byte of a stored row. */
   public static final int STORED_FORMAT = 1;
 
+  /** The first byte of a record that has a head as a stored row, and then packed elements. */
+  public static final int PACKED_FORMAT = 2;
+
   private static final int FORM_MASK = 0x03;
   private static final int EXPIRES = 0x04;
   private static final int READ_MODIFY_WRITE = 0x08;
@@ -85,6 +88,8 @@ public final class RowCodec {
   }
 
   /**
+   * The row in a record; of a packed collection, its head.
+   *
    * @throws MalformedException if the bytes are not a stored row of a known format
    */
   public static StoredRow decode(byte[] bytes) {
@@ -107,6 +112,9 @@ public final class RowCodec {
 
   private static StoredRow decode(byte[] bytes, int from, int length, boolean withValues) {
     ByteReader in = new ByteReader(bytes, from, length);
+    if (in.skipIf(PACKED_FORMAT)) {
+      in = in.part(in.readCount(1));
+    }
     int format = in.readByte();
     if (format != STORED_FORMAT) {
       throw new MalformedException("a stored row of format " + format);

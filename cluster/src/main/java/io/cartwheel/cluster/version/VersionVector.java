@@ -75,7 +75,7 @@ public final class VersionVector {
   }
 
   /** The index of the actor's entry, -1 if the actor is unknown. */
-  int indexOf(long wanted) {
+  public int indexOf(long wanted) {
     if (actor == wanted && counter > 0) {
       return 0;
     }

@@ -114,6 +114,7 @@ class CollectionModelTest {
       steps.add(new Step("tick", ModelWorld::tick));
       steps.add(copyAll((node + 1) % 3, node));
       steps.add(new Step("sync of " + node, world -> world.sync(node)));
+      steps.add(new Step("packing at " + node, world -> world.pack(node)));
       IntStream.of(0, 1, 4)
           .forEach(
               ago ->

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.collection;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.Page;
@@ -7,6 +9,7 @@ import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.LinkedHashMap;
@@ -48,7 +51,7 @@ final class ModelReplica implements StoredKey {
 
   private final Map<EntryId, Tagged> rows = new LinkedHashMap<>();
   private final Pages pages = Pages.over(number -> null);
-  private final ElementIndex index = new ElementIndex(new CountedTree(pages));
+  private ElementIndex index = new ElementIndex(new CountedTree(pages));
   private long heard;
 
   Tagged row(EntryId id) {
@@ -93,6 +96,30 @@ final class ModelReplica implements StoredKey {
       merge(row(ElementId.of(KEY, item.key())));
     }
     index.onSifted();
+  }
+
+  /**
+   * As a node does that packs the key, closes it and reads it again: the rows pass through the
+   * record, those below the floor go, and the index is rebuilt. Returns false if it may not pack.
+   */
+  boolean reopenPacked() {
+    Map<EntryId, StoredRow> all = new LinkedHashMap<>();
+    rows.forEach((id, row) -> all.put(id, row.stored));
+    Pack pack = Pack.EMPTY.with(all);
+    if (!pack.implies(index.context().floor())) {
+      return false;
+    }
+    ByteWriter out = new ByteWriter();
+    PackCodec.write(out, pack);
+    Pack read = PackCodec.decode(out.buffer(), 0, out.size());
+    long digest = index.tree().digest();
+    index = ElementIndex.of(read, 0, pages);
+    for (Pack.Entry entry : read.entries()) {
+      store(entry.row(), row(ElementId.of(KEY, entry.name())));
+    }
+    index.onSifted();
+    assertEquals(digest, index.tree().digest());
+    return true;
   }
 
   @Override

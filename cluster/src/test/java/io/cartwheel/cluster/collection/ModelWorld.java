@@ -254,6 +254,10 @@ final class ModelWorld implements Clock {
     return !replicas[node].rows().equals(synced.put(node, replicas[node].rows()));
   }
 
+  boolean pack(int node) {
+    return replicas[node].reopenPacked();
+  }
+
   /** A new process begins on what was synced. */
   boolean crash(int node) {
     minters[node] = new DotAllocator(random.split(), random.nextLong());

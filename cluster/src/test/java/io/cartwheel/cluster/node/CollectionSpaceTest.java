@@ -3,12 +3,16 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import org.junit.jupiter.api.Test;
 
-/** The elements of a small collection leave the disk without waiting for a pass over all rows. */
+/**
+ * The elements of a small unpacked collection leave the disk without waiting for a pass over all
+ * rows.
+ */
 class CollectionSpaceTest extends OneCollection {
-  private static final int FIELDS = 20;
+  private static final int FIELDS = Pack.Limits.DEFAULTS.elements() + 1;
   private static final long TOLERANCE_MILLIS = NodeSettings.Limits.DEFAULTS.clockToleranceMillis();
 
   @Test

@@ -72,7 +72,7 @@ abstract class OneCollection {
   boolean holds(int node, int field) {
     EntryId id = ElementId.of(TestUpdates.key(KEY), ElementKind.FIELD.stored(name(field)));
     return Element.isIn(
-        RowProbe.row(nodes.get(node).disk.get(NodeStore.ROWS, RowProbe.rowKey(id))).row());
+        RowProbe.row(id, place -> nodes.get(node).disk.get(NodeStore.ROWS, place)).row());
   }
 
   int stored(int node, Table table) {

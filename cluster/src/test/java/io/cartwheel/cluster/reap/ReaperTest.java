@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
@@ -75,7 +76,8 @@ class ReaperTest {
                         shard.disk,
                         (ids, task) -> task.run(),
                         ByteBudget.unlimited(),
-                        0),
+                        0,
+                        Pack.Limits.NONE),
                     1,
                     0),
                 partition -> handingOn),

@@ -1,13 +1,22 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.hints.HintKey;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Table;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads what a replica has put on its disk. Not in the kit, because only this package knows the
@@ -50,6 +59,35 @@ public final class RowProbe {
   /** The client's key of a stored row. */
   public static byte[] key(byte[] rowKey) {
     return Disk.entryAt(rowKey).key();
+  }
+
+  /** An entry's row, packed or not, on a disk whose records are found by their keys. */
+  public static StoredRow row(EntryId id, UnaryOperator<byte[]> records) {
+    byte[] own = records.apply(rowKey(Key.of(id)));
+    return id instanceof ElementId && isPack(own)
+        ? Disk.decodePack(own).find(id.element())
+        : row(records.apply(rowKey(id)));
+  }
+
+  /** Whether a record, null for none, is a packed collection. */
+  public static boolean isPack(byte[] record) {
+    return record != null && PackCodec.isPack(record, 0, record.length);
+  }
+
+  /** The rows in a record, null for none, each as it would be stored by itself. */
+  public static SortedMap<byte[], byte[]> unpack(byte[] rowKey, byte[] record) {
+    SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+    if (isPack(record)) {
+      Pack pack = Disk.decodePack(record);
+      rows.put(rowKey, RowCodec.encode(pack.head()));
+      for (Pack.Entry entry : pack.entries()) {
+        EntryId id = ElementId.of(Disk.entryAt(rowKey), entry.name());
+        rows.put(rowKey(id), RowCodec.encode(entry.row()));
+      }
+    } else if (record != null) {
+      rows.put(rowKey, record);
+    }
+    return rows;
   }
 
   /** The row, absent where {@code stored} is null. */

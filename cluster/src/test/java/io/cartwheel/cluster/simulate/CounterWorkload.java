@@ -79,8 +79,7 @@ final class CounterWorkload implements Update.Decoder {
   }
 
   private Row row(int node, EntryId id) {
-    return RowProbe.row(run.machines().get(node).disk.row(RowProbe.ROWS, RowProbe.rowKey(id)))
-        .row();
+    return RowProbe.row(id, place -> run.machines().get(node).disk.row(RowProbe.ROWS, place)).row();
   }
 
   /** Reads all counters at all nodes of a cluster that is well, and whose replicas are equal. */

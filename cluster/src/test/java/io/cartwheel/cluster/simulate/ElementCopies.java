@@ -307,7 +307,12 @@ final class ElementCopies {
     rows(node).clear();
     disk(node)
         .rows(RowProbe.ROWS)
-        .forEach((place, row) -> rows(node).put(Disk.entryAt(place), RowProbe.row(row).row()));
+        .forEach(
+            (at, record) ->
+                RowProbe.unpack(at, record)
+                    .forEach(
+                        (place, row) ->
+                            rows(node).put(Disk.entryAt(place), RowProbe.row(row).row())));
     stored.values().forEach(values -> values.forEach(value -> look(node, value, how)));
   }
 
@@ -347,7 +352,7 @@ final class ElementCopies {
                             fact,
                             id ->
                                 RowProbe.row(
-                                        disk(node).syncedRow(RowProbe.ROWS, RowProbe.rowKey(id)))
+                                        id, place -> disk(node).syncedRow(RowProbe.ROWS, place))
                                     .row()))
             .count();
   }

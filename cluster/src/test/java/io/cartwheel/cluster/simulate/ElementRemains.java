@@ -75,6 +75,8 @@ final class ElementRemains {
   private final class Replica {
     private final Key key;
     private final Row head;
+
+    private final boolean isPacked;
     private final Map<EntryId, Row> rows = new LinkedHashMap<>();
     private final Map<Long, byte[]> pages = new TreeMap<>();
 
@@ -91,6 +93,7 @@ final class ElementRemains {
                 }
               });
       byte[] place = RowProbe.rowKey(key);
+      isPacked = RowProbe.isPack(run.machines().get(node).disk.row(RowProbe.ROWS, place));
       run.machines()
           .get(node)
           .disk
@@ -135,7 +138,7 @@ final class ElementRemains {
           && (anew.dead() > 0 || (!isEmpty() && head.liveCount(run.nowMillis()) == 0))) {
         return "dead rows";
       }
-      return flawOfIndex(anew);
+      return isPacked ? null : flawOfIndex(anew);
     }
 
     private String flawOfIndex(ElementIndex anew) {

@@ -87,6 +87,10 @@ enum Fault {
   HANDED_ON,
   /** A write's outcome is not known to its client. */
   UNCERTAIN,
+  /** A collection with a record for each row becomes one record. */
+  REPACKED,
+  /** A packed collection gets a record for each row. */
+  UNPACKED,
   /** A value that has expired loses its bytes. */
   STRIPPED,
   /** A dead row that hides nothing goes. */

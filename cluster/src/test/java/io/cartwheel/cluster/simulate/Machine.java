@@ -56,6 +56,7 @@ final class Machine {
   private long frozenSinceNanos;
   private long heldNanos;
   private long process;
+  private int starts;
   private boolean stopping;
   private long startedNanos;
 
@@ -267,7 +268,7 @@ final class Machine {
             address() + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         around.plan.timeouts(),
-        around.plan.limits(),
+        around.plan.limits().withPacking(PackedChanges.limits(around.plan.seed(), index, starts++)),
         repair());
   }
 

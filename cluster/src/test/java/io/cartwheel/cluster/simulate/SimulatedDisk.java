@@ -97,6 +97,10 @@ final class SimulatedDisk {
     return table(table);
   }
 
+  SortedMap<byte[], byte[]> rows(Table table, byte[] from, byte[] to) {
+    return table(table).subMap(from, to);
+  }
+
   byte[] row(Table table, byte[] key) {
     return table(table).get(key);
   }
@@ -276,11 +280,14 @@ final class SimulatedDisk {
     private void apply(List<WriteBatch.Operation> operations) {
       List<Undo> undo = new ArrayList<>(operations.size());
       observer.onBatch();
+      PackedChanges packed = new PackedChanges(SimulatedDisk.this, operations);
       for (WriteBatch.Operation operation : operations) {
         byte[] key = operation.key();
         TreeMap<byte[], byte[]> table = table(operation.table());
         byte[] before = table.get(key);
-        observer.onWrite(operation.table(), key, before, operation.value());
+        if (!packed.hides(operation)) {
+          observer.onWrite(operation.table(), key, before, operation.value());
+        }
         undo.add(new Undo(operation.table().name(), key, before));
         if (operation.value() == null) {
           table.remove(key);
@@ -289,6 +296,7 @@ final class SimulatedDisk {
         }
       }
       unsynced.add(undo);
+      packed.report(observer, counts);
       observer.onApplied();
     }
 

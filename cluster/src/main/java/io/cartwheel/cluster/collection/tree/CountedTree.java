@@ -38,6 +38,8 @@ public final class CountedTree {
   private long digest;
   private long nextPage;
 
+  private int rootItems;
+
   /** An empty one. */
   public CountedTree(Pages pages) {
     this(pages, 0, 1, Page.emptyRoot(true));
@@ -52,7 +54,14 @@ public final class CountedTree {
 
   /** The same items, in other pages that hold the same for now. */
   public CountedTree in(Pages others) {
-    return new CountedTree(others, digest, nextPage, root.copy());
+    CountedTree copy = new CountedTree(others, digest, nextPage, root.copy());
+    copy.rootItems = rootItems;
+    return copy;
+  }
+
+  /** Keeps up to so many items in the root however long they are, for a tree that is not stored. */
+  public void keepInRoot(int items) {
+    rootItems = items;
   }
 
   /** Writes all that is not in its pages. */
@@ -297,7 +306,7 @@ public final class CountedTree {
 
   private void descend(TreeEdit change) {
     apply(root, change);
-    if (isOverfull(root)) {
+    if (isOverfull(root) && !(root.isLeaf() && root.size() <= rootItems)) {
       Page child = root.copyAs(nextPage++);
       pages.add(child);
       root = Page.emptyRoot(false);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -17,6 +18,7 @@ import java.util.function.BiConsumer;
  * @param budget for the rows that are fetched for steps, or kept for snapshots; shared by all
  *     shards
  * @param oldestMergeMillis what was read longer ago than this is not merged
+ * @param packing which collections are stored as one record
  */
 public record ElementPorts(
     Shard shard,
@@ -24,7 +26,8 @@ public record ElementPorts(
     Disk disk,
     BiConsumer<List<EntryId>, Runnable> whenTaken,
     ByteBudget budget,
-    long oldestMergeMillis) {
+    long oldestMergeMillis,
+    Pack.Limits packing) {
   EventLoop loop() {
     return shard.loop();
   }

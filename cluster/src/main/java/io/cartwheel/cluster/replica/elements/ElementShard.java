@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collections of one shard. Hears of every staged row, and has the index of its key follow
@@ -34,8 +35,7 @@ import java.util.function.ObjLongConsumer;
  * be read from the disk, the commit waits. Keys that were used last stay open, within a bound on
  * their bytes. On the shard's loop only.
  */
-public final class ElementShard
-    implements LocalElements, RowStore.Listener, RowStore.ElementIndexes, SecondaryIndex {
+public final class ElementShard implements LocalElements, RowStore.ElementIndexes, SecondaryIndex {
   /** Fewer dead rows of a collection that lives on are left to the pass over all rows. */
   private static final int LEAST_SWEPT_AT_ONCE = 256;
 
@@ -97,6 +97,13 @@ public final class ElementShard
   }
 
   private PinnedKey open(Key key) {
+    PinnedKey held = openUncounted(key);
+    held.uses++;
+    return held;
+  }
+
+  /** For a look-up that is only a part of some use. */
+  private PinnedKey openUncounted(Key key) {
     PinnedKey held = open.get(key);
     if (held == null) {
       held = new PinnedKey(ports, key, roots, journals, common);
@@ -104,7 +111,6 @@ public final class ElementShard
       open.put(key, held);
       count(held);
     }
-    held.uses++;
     return held;
   }
 
@@ -145,6 +151,7 @@ public final class ElementShard
    */
   public void tend(Key key, Row head, LongConsumer done) {
     PinnedKey held = open(key);
+    held.open.layout.bypassCache();
     long nowMillis = ports.shard().hybrid().expiry().nowMillis();
     held.open.read(
         index -> index.expired(nowMillis),
@@ -187,19 +194,24 @@ public final class ElementShard
   }
 
   @Override
-  public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+  public boolean onStaging(EntryId id, StoredRow before, StoredRow after) {
     boolean isString =
         id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
     PinnedKey held = !isString ? open(Key.of(id)) : open.isEmpty() ? null : open.get((Key) id);
-    if (held != null && held.onStaged(id, before, after) && !isString) {
+    if (held == null) {
+      return false;
+    }
+    boolean isTaken = held.open.take(id, after, isString);
+    if (held.onStaged(id, before, after) && !isString) {
       departureTimes[id.partition(partitions)] = ports.shard().hybrid().now();
     }
     if (!isString && id instanceof Key key && after.row().count() > 1) {
       onDue.accept(key, 0);
     }
-    if (held != null && !isString && id instanceof Key && deletes(before.row(), after.row())) {
+    if (!isString && id instanceof Key && deletes(before.row(), after.row())) {
       held.isDeleted = true;
     }
+    return isTaken;
   }
 
   /** Whether a change of a key's row ends a collection other than by removing its last element. */
@@ -209,6 +221,31 @@ public final class ElementShard
         && !after.sibling(0).isCollection()
         && !(after.sibling(0).type() == Sibling.EMPTIED
             && after.sibling(0).form() == Sibling.Form.TOMBSTONE);
+  }
+
+  @Override
+  public @Nullable StoredRow findPacked(ElementId id) {
+    OpenKey key = openUncounted(Key.of(id)).open;
+    key.load();
+    return key.layout.find(id);
+  }
+
+  @Override
+  public boolean isUnpacked(ElementId id) {
+    PinnedKey held = open.get(Key.of(id));
+    return held != null && held.open.layout.isUnpacked();
+  }
+
+  @Override
+  public void whenFormKnown(ElementId id, Runnable task) {
+    OpenKey key = openUncounted(Key.of(id)).open;
+    key.use();
+    key.load();
+    key.layout.whenKnown(
+        () -> {
+          task.run();
+          key.leave();
+        });
   }
 
   @Override
@@ -256,6 +293,7 @@ public final class ElementShard
       ElementIndex index = held.open.index();
       look(held, index, held.isDeleted);
       held.isDeleted = false;
+      held.repacker.onCommitted(index);
       count(held);
     }
   }

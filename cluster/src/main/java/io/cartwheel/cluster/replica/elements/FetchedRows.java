@@ -26,6 +26,7 @@ final class FetchedRows {
   private static final int FEW = 4;
 
   private final ElementPorts ports;
+  private final KeyLayout layout;
   private final Runnable onFetched;
   private Map<EntryId, StoredRow> kept = new HashMap<>();
   private final Set<EntryId> wanted = new LinkedHashSet<>();
@@ -41,7 +42,8 @@ final class FetchedRows {
   /**
    * @param onFetched run when all have come
    */
-  FetchedRows(ElementPorts ports, Runnable onFetched) {
+  FetchedRows(ElementPorts ports, KeyLayout layout, Runnable onFetched) {
+    this.layout = layout;
     this.ports = ports;
     this.onFetched = onFetched;
     this.reservation = new Reservation(ports.budget());
@@ -51,7 +53,8 @@ final class FetchedRows {
   @Nullable StoredRow find(EntryId id, Use use) {
     StoredRow row = null;
     if (!ports.rows().isAwaited(id)) {
-      row = findKept(id);
+      row = layout.find(id);
+      row = row != null ? row : findKept(id);
       if (row == null && use == Use.OVERWRITE) {
         row = ports.rows().findToOverwrite(id);
       }

@@ -1,16 +1,15 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
-import io.cartwheel.cluster.replica.rows.disk.Orphans;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
-import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class OpenKey {
   /** About what the objects for an open key cost. */
   private static final int OVERHEAD_BYTES = 1_200;
-
-  private static final byte[] NO_ROOT = {};
-
-  /** The bits of a root's first byte. */
-  private static final int HAS_HEAD = 1;
-
-  private static final int HAS_JOURNAL = 2;
 
   /** Who is told what becomes of it. */
   interface Owner {
@@ -55,8 +48,9 @@ final class OpenKey {
   final ElementPorts ports;
   final PageFile pages;
   final FetchedRows fetched;
+  final KeyLayout layout;
   private final Owner owner;
-  private final RecordCache roots;
+  private final IndexRoot root;
 
   /** Null until it has been read. */
   private @Nullable ElementIndex index;
@@ -64,19 +58,13 @@ final class OpenKey {
   /** Set while the index is not to be used yet. */
   private @Nullable JournalReplay replay;
 
-  /** Whether the key's own row is stored: for so long the floor is kept, even without elements. */
-  private boolean hasHead;
-
-  /** Whether it is stored as one of the {@link Orphans}. */
-  private boolean isMarked;
-
   private Map<EntryId, Change> changes = new LinkedHashMap<>();
 
   /** What heads have said that the index has not followed yet. */
   private ElementContext news = ElementContext.NONE;
 
   private @Nullable Consumer<EntryId> listener;
-  private boolean isHeadKnown;
+
   private boolean isChanged;
   private boolean isSifting;
   private boolean isCatchingUp;
@@ -89,13 +77,15 @@ final class OpenKey {
 
   OpenKey(
       ElementPorts ports, Key key, RecordCache roots, PageJournal.Budget journals, Owner owner) {
-    this.roots = roots;
+
     this.ports = ports;
     this.key = key;
     this.owner = owner;
     this.pages = new PageFile(ports, key, journals, this::onFetched, this::onChanged);
-    this.fetched = new FetchedRows(ports, this::onFetched);
-    ByteReader cached = roots.get(key, ByteReader::new);
+    this.layout = new KeyLayout(ports, key);
+    this.fetched = new FetchedRows(ports, layout, this::onFetched);
+    this.root = new IndexRoot(key, pages, roots);
+    ByteReader cached = root.findCached();
     if (cached != null) {
       onRead(cached);
     }
@@ -104,6 +94,15 @@ final class OpenKey {
   /** Tells one listener of each row that is staged; null for none. */
   void listen(@Nullable Consumer<EntryId> next) {
     listener = next;
+  }
+
+  /** As {@link KeyLayout#take}. */
+  boolean take(EntryId id, StoredRow row, boolean isString) {
+    boolean isTaken = layout.take(id, row, isString);
+    if (isTaken) {
+      onChanged();
+    }
+    return isTaken;
   }
 
   /** A row of the key has been staged. */
@@ -123,8 +122,7 @@ final class OpenKey {
       onChanged();
     } else if (!before.elements().equals(after.row().elements())) {
       news = news.join(after.row().elements());
-      hasHead = !after.isAbsent();
-      isHeadKnown = true;
+      root.onStagedHead(!after.isAbsent());
       onChanged();
     }
   }
@@ -137,17 +135,44 @@ final class OpenKey {
     }
   }
 
+  boolean isChanged() {
+    return isChanged;
+  }
+
+  /** Reads the pack, or else the root of the index, or begins to; it stages nothing. */
+  void load() {
+    if (index != null) {
+      return;
+    }
+    layout.lookUp(this::onPack, this::onRecordFetched);
+    if (layout.hasNoPack()) {
+      pages.fetch(0, this::onRootFetched);
+    }
+  }
+
+  private void onRecordFetched() {
+    load();
+    onFetched();
+  }
+
+  private void onPack(Pack pack) {
+    root.onStoredHead(true);
+    index = ElementIndex.of(pack, ports.packing().elements(), pages);
+  }
+
+  private void onRootFetched(byte @Nullable [] stored) {
+    byte[] bytes = stored == null ? IndexRoot.NONE : stored;
+    onRead(new ByteReader(bytes));
+    // Scripts open strings again and again. A new key is about to be packed, and needs no entry.
+    StoredRow own = stored == null ? ports.rows().latestVersions(key) : null;
+    if (stored != null || (own != null && !own.isAbsent() && own.row().elements().isEmpty())) {
+      root.cache(bytes);
+    }
+  }
+
   /** Has the index follow the rows; returns false if it waits for the disk. */
   boolean catchUp() {
-    if (index == null) {
-      pages.fetch(
-          0,
-          stored -> {
-            byte[] root = stored == null ? NO_ROOT : stored;
-            onRead(new ByteReader(root));
-            roots.put(key, 0, root, 0, root.length);
-          });
-    }
+    load();
     ElementIndex known = index;
     if (known == null || replay != null) {
       return false;
@@ -156,6 +181,33 @@ final class OpenKey {
       known.onHead(news);
       news = ElementContext.NONE;
     }
+    followChanges(known);
+    if (!known.isSwept() && changes.isEmpty() && layout.mayStayPacked()) {
+      sweepPack(known);
+      followChanges(known);
+    }
+    return changes.isEmpty();
+  }
+
+  /** All rows of a pack are in memory, so those below the floor go in the commit that raises it. */
+  private void sweepPack(ElementIndex known) {
+    ElementContext context = known.context();
+    boolean hasSiftedAll = true;
+    for (Pack.Entry entry : layout.current().entries()) {
+      ElementId id = ElementId.of(key, entry.name());
+      if (ports.rows().isAwaited(id)) {
+        hasSiftedAll &= entry.row().row().siftedBy(context).equals(entry.row().row());
+      } else {
+        sift(id, entry.row(), context);
+      }
+    }
+    if (hasSiftedAll) {
+      known.onSifted();
+      known.onSwept(context.floor(), 0);
+    }
+  }
+
+  private void followChanges(ElementIndex known) {
     if (!changes.isEmpty()) {
       isCatchingUp = true;
       List<Change> all = List.copyOf(changes.values());
@@ -165,7 +217,6 @@ final class OpenKey {
       }
       isCatchingUp = false;
     }
-    return changes.isEmpty();
   }
 
   private void follow(ElementIndex known, List<Change> some) {
@@ -252,7 +303,7 @@ final class OpenKey {
   }
 
   private boolean isFetching() {
-    return replay != null || pages.isFetching() || fetched.isFetching();
+    return replay != null || layout.isFetching() || pages.isFetching() || fetched.isFetching();
   }
 
   private void onFetched() {
@@ -313,25 +364,23 @@ final class OpenKey {
   long sizeBytes() {
     return OVERHEAD_BYTES
         + 2L * key.bytes().length
+        + layout.sizeBytes()
         + pages.sizeBytes()
         + (index == null ? 0 : index.tree().rootBytes());
   }
 
   private void onRead(ByteReader in) {
+    layout.onRoot(in.remaining() > 0);
     if (in.remaining() == 0) {
-      index = new ElementIndex(new CountedTree(pages));
+      index = ElementIndex.of(Pack.EMPTY, ports.packing().elements(), pages);
       return;
     }
-    int flags = in.readVarint(HAS_HEAD | HAS_JOURNAL);
-    boolean hadHead = (flags & HAS_HEAD) != 0;
-    hasHead = isHeadKnown ? hasHead : hadHead;
-    index = ElementIndex.read(in, pages);
-    isMarked = isOrphan(hadHead, index);
-    if ((flags & HAS_JOURNAL) != 0) {
+    IndexRoot.Contents stored = root.read(in);
+    index = stored.index();
+    PageJournal.Range journal = stored.journal();
+    if (journal != null) {
       pages.beginJournal();
-      replay =
-          new JournalReplay(
-              ports, pages, index.tree(), PageJournal.Range.read(in), this::onReplayed);
+      replay = new JournalReplay(ports, pages, index.tree(), journal, this::onReplayed);
       replay.start();
     }
   }
@@ -341,37 +390,34 @@ final class OpenKey {
     onFetched();
   }
 
-  private static boolean isOrphan(boolean hasHead, ElementIndex index) {
-    return !hasHead && index.isVacant() && index.abandonedPages() > 0;
+  /** Whether the index has no page but its root, no journal, and no abandoned pages. */
+  boolean isRootAlone(ElementIndex known) {
+    return known.tree().isOnePage() && !pages.hasJournal() && known.abandonedPages() == 0;
+  }
+
+  /** As {@link KeyLayout#repack}. */
+  void repack(Pack all) {
+    index().keepInOnePage(ports.packing().elements());
+    layout.repack(all);
+    onChanged();
   }
 
   /** Only after it has caught up. */
   void addChangesTo(WriteBatch batch) {
     ElementIndex known = index();
     PageJournal.Range journal = pages.addChangesTo(batch);
-    if (isMarked != isOrphan(hasHead, known)) {
-      Orphans.mark(batch, key, !isMarked);
+    if (layout.write(isRootAlone(known), known.context().floor())) {
+      root.drop(batch, layout.isRepacking());
+    } else {
+      known.keepInOnePage(0);
+      root.write(batch, known, journal);
     }
-
-    byte[] root = NO_ROOT;
-    if (hasHead || !known.isVacant() || known.abandonedPages() > 0 || journal != null) {
-      ByteWriter out =
-          new ByteWriter(known.tree().rootBytes() + Byte.MAX_VALUE)
-              .writeVarint((hasHead ? HAS_HEAD : 0) | (journal == null ? 0 : HAS_JOURNAL));
-      known.write(out);
-      if (journal != null) {
-        journal.write(out);
-      }
-      root = out.toByteArray();
-    }
-    pages.write(batch, 0, root.length == 0 ? null : root);
-    roots.put(key, 0, root, 0, root.length);
   }
 
   void onCommitted() {
     pages.onCommitted();
-
-    isMarked = index != null && isOrphan(hasHead, index);
+    layout.onCommitted();
+    root.onCommitted(Objects.requireNonNull(index));
     isChanged = false;
     onMaybeIdle();
   }

@@ -45,6 +45,7 @@ final class PinnedKey implements LocalElements.Held {
   final PeerDigests peers;
   final IndexRevalidator sifter;
   final Snapshots snapshots;
+  final Repacker repacker;
   private final Common common;
   private @Nullable ReadAhead readAhead;
   private boolean isStamping;
@@ -89,6 +90,7 @@ final class PinnedKey implements LocalElements.Held {
     this.peers = new PeerDigests(open, common::nextName);
     this.sifter = new IndexRevalidator(open);
     this.snapshots = new Snapshots(open);
+    this.repacker = new Repacker(open);
   }
 
   /** A row of the key has been staged; returns whether a live one has been let go. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 
@@ -16,6 +17,7 @@ import io.cartwheel.cluster.replica.rows.cache.RowCache;
  *     all shards
  * @param fetched room for the elements that commands have read from the disk, and for snapshots;
  *     shared by all shards
+ * @param packing which collections are stored as one record
  */
 public record RowLimits(
     int waiting,
@@ -23,7 +25,8 @@ public record RowLimits(
     long versionCacheBytes,
     ByteBudget merges,
     ByteBudget loaded,
-    ByteBudget fetched) {
+    ByteBudget fetched,
+    Pack.Limits packing) {
   /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
   private static final int IDS_SHARE = 8;
 
@@ -32,7 +35,7 @@ public record RowLimits(
 
   /** Without a bound on elements. */
   public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
-    this(waiting, cacheBytes, 0, merges, loaded, ByteBudget.unlimited());
+    this(waiting, cacheBytes, 0, merges, loaded, ByteBudget.unlimited(), Pack.Limits.DEFAULTS);
   }
 
   /** Without a bound on bytes. */

@@ -50,8 +50,24 @@ public final class RowStore {
   /** So many rows can be {@linkplain #expect expected} at once. */
   public static final int EXPECTED = 64;
 
-  /** What the indexes of collections know of their elements' rows, and want of them. */
+  /** What the collections of a shard know of their rows and records, and want of them. */
   public interface ElementIndexes {
+    /**
+     * As {@link Listener#onStaged}, but before the row can be found.
+     *
+     * @return whether they add it to the batch themselves, through {@link PackedRecords}
+     */
+    boolean onStaging(EntryId id, StoredRow before, StoredRow after);
+
+    /** The row of an element whose key is packed; null if it is not, or that is not known yet. */
+    @Nullable StoredRow findPacked(ElementId id);
+
+    /** Whether the element is known to have a record of its own, if it has a row. */
+    boolean isUnpacked(ElementId id);
+
+    /** Runs a task, later, when it is known whether the element's key is packed. */
+    void whenFormKnown(ElementId id, Runnable task);
+
     /** True only for an element that certainly has no row, unless one is staged. */
     boolean lack(ElementId id);
 
@@ -84,6 +100,7 @@ public final class RowStore {
   private final RowLoader loader;
 
   private final RowTable table;
+  private final PackedRecords records;
 
   private final List<Listener> listeners = new ArrayList<>();
 
@@ -107,9 +124,10 @@ public final class RowStore {
     this.vectorLimit = vectorLimit;
 
     this.loader = new RowLoader(loop, disk, limits.loaded(), this::onLoaded);
-    this.cold = new ColdRows(limits.waiting(), loader::load, this::warm, disk.metrics());
+    this.cold = new ColdRows(limits.waiting(), this::load, this::warm, disk.metrics());
     WriteBatch batch = disk.newBatch();
     this.table = new RowTable(batch, limits.newCache());
+    this.records = new PackedRecords(table, id -> absent.test(id));
     this.commit = new GroupCommit(loop, disk, table, batch, limits.merges());
     this.merges = limits.merges();
     this.metrics = disk.metrics();
@@ -152,6 +170,11 @@ public final class RowStore {
   /** Asks them before it reads an element's row. */
   public void consult(ElementIndexes theirs) {
     indexes = theirs;
+  }
+
+  /** For the {@link ElementIndexes} only. */
+  public PackedRecords records() {
+    return records;
   }
 
   /** Reads many rows at once of which {@code whoIsShort} says that they are short. */
@@ -218,7 +241,8 @@ public final class RowStore {
     if (cold.isAwaited(id)) {
       return null;
     }
-    StoredRow row = find(id);
+    StoredRow packed = findPacked(element);
+    StoredRow row = packed != null ? packed : find(id);
     return row != null || (indexes != null && indexes.keepOldRowOf(element))
         ? row
         : table.findDropped(id);
@@ -384,7 +408,7 @@ public final class RowStore {
     if (limited.equals(earlier)) {
       return;
     }
-    table.stage(id, limited);
+    table.stage(id, limited, indexes != null && indexes.onStaging(id, earlier, limited));
     commit.onStaged(id, keyspaces.of(id).fsync() != Keyspace.Fsync.NO);
     cold.onStaged(id, limited);
     for (int i = 0; i < listeners.size(); i++) {
@@ -404,8 +428,14 @@ public final class RowStore {
     if (ifResident != null) {
       return ifResident;
     }
-    if (id instanceof ElementId element && indexes != null && indexes.lack(element)) {
-      return StoredRow.ABSENT;
+    if (id instanceof ElementId element && indexes != null) {
+      StoredRow packed = indexes.findPacked(element);
+      if (packed != null || !indexes.isUnpacked(element)) {
+        return packed;
+      }
+      if (indexes.lack(element)) {
+        return StoredRow.ABSENT;
+      }
     }
     // A head or a tombstone has no value that could be missing.
     StoredRow versions = table.findDropped(id);
@@ -415,6 +445,28 @@ public final class RowStore {
       table.keep(id, read);
     }
     return read;
+  }
+
+  private @Nullable StoredRow findPacked(ElementId id) {
+    return indexes == null ? null : indexes.findPacked(id);
+  }
+
+  /** The engine is asked for an element only if its key is known to be unpacked. */
+  private void load(EntryId id) {
+    if (!(id instanceof ElementId element) || indexes == null || indexes.isUnpacked(element)) {
+      loader.load(id);
+      return;
+    }
+    indexes.whenFormKnown(
+        element,
+        () -> {
+          StoredRow packed = findPacked(element);
+          if (packed == null) {
+            loader.load(id);
+          } else {
+            cold.onLoaded(id, packed);
+          }
+        });
   }
 
   private void onLoaded(EntryId id, StoredRow row) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordCache {
   /** Makes something of the bytes of a row, which may change afterwards. */
   public interface Reader<T> {
-    T read(byte[] bytes, int from, int length);
+    @Nullable T read(byte[] bytes, int from, int length);
   }
 
   /** Is told of each record that has to make room. */
@@ -253,7 +253,7 @@ public final class RecordCache {
   }
 
   /** Drops a row, if it is here; nobody inherits it. */
-  void remove(EntryId id) {
+  public void remove(EntryId id) {
     int slot = find(id, mix(id.hash()));
     if (slot >= 0) {
       int before = beginChange();

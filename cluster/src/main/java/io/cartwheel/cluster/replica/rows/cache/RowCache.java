@@ -51,6 +51,11 @@ public final class RowCache {
     return records.get(id, RowCodec::decode);
   }
 
+  /** What the reader makes of the bytes of a cached record; null if there is none. */
+  public <T> @Nullable T record(EntryId id, RecordCache.Reader<T> reader) {
+    return records.get(id, reader);
+  }
+
   /** The row without its values; null if nothing is known of it. */
   public @Nullable StoredRow versions(EntryId id) {
     StoredRow row = records.get(id, RowCodec::decodeVersions);

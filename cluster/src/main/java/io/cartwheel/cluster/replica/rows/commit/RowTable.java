@@ -1,10 +1,13 @@
 package io.cartwheel.cluster.replica.rows.commit;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.RowCodec;
@@ -55,6 +58,9 @@ public final class RowTable {
 
     /** How many bytes it has there, 0 if it is deleted. */
     private int length;
+
+    /** Whether somebody else adds it to the batch, with {@link RowTable#write}. */
+    private boolean isDelegated;
 
     private Staged(EntryId id, StoredRow row) {
       this.id = id;
@@ -152,17 +158,40 @@ public final class RowTable {
     return committed.tryLocalRead(id, shown);
   }
 
-  /** Keeps a committed row that was read because it was not at hand. */
+  /**
+   * Keeps a committed row that was read because it was not at hand. Not the absence of an element:
+   * it could be added to a pack, which would leave that entry stale.
+   */
   public void keep(EntryId id, StoredRow row) {
-    if (committed.takes(KeyedRow.sizeOf(id, row.row()))) {
+    if (!(row.isAbsent() && id instanceof ElementId)
+        && committed.takes(KeyedRow.sizeOf(id, row.row()))) {
       writer.clear();
       RowCodec.write(writer, row);
       committed.put(id, turn - 1, writer.buffer(), 0, writer.size());
     }
   }
 
+  /** The same for the bytes of a record. */
+  public void keep(EntryId id, byte[] record) {
+    committed.put(id, turn - 1, record, 0, record.length);
+  }
+
+  /** The rows as they were before this turn, except where it has added them to the batch. */
+  public RowCache committed() {
+    return committed;
+  }
+
   /** A row has been changed; it is at hand at least until the commit. */
   public void stage(EntryId id, StoredRow row) {
+    stage(id, row, false);
+  }
+
+  /**
+   * The same.
+   *
+   * @param isDelegated whether the caller will {@link #write} it; once so, always in this turn
+   */
+  public void stage(EntryId id, StoredRow row, boolean isDelegated) {
     Staged changed = stagedOf(id);
     if (changed == null) {
       changed = new Staged(id, row);
@@ -175,6 +204,10 @@ public final class RowTable {
     }
     long bytes = changed.sizeBytes();
     stagedBytes += bytes;
+    changed.isDelegated = isDelegated;
+    if (isDelegated) {
+      return;
+    }
     if (bytes <= LONG_BYTES) {
       encode(changed);
     } else {
@@ -222,6 +255,21 @@ public final class RowTable {
     }
   }
 
+  /** Appends a row's record to the completed batch, where it overrides any earlier one. */
+  public void write(EntryId id, StoredRow row) {
+    encode(new Staged(id, row));
+  }
+
+  /** The same for the record of a packed collection. */
+  public void write(Key key, Pack pack) {
+    byte[] place = StorageKey.bytesOf(key);
+    writer.clear();
+    PackCodec.write(writer.writeRaw(place), pack);
+    int length = writer.size() - place.length;
+    batch.put(NodeStore.ROWS, writer.buffer(), place.length, length);
+    committed.put(key, turn, writer.buffer(), place.length, length);
+  }
+
   /** Makes sure that the batch has each staged row once, and as it is now. */
   void completeBatch() {
     if (isRowOld) {
@@ -233,7 +281,7 @@ public final class RowTable {
     }
     if (isRowOld || isRowMissing) {
       for (Staged changed : staged) {
-        if (changed.at < 0) {
+        if (changed.at < 0 && !changed.isDelegated) {
           encode(changed);
         }
       }

@@ -1,8 +1,12 @@
 package io.cartwheel.cluster.replica.rows.disk;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.Row;
@@ -12,8 +16,10 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
 import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
 import io.cartwheel.storage.UnavailableException;
 import io.cartwheel.storage.WriteBatch;
+import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -115,13 +121,10 @@ public final class Disk {
     return clock.monotonicNanos();
   }
 
-  /** The stored row, or null if only the disk knows it or the disk is broken. */
+  /** As {@link #get}; null if only the disk knows it or the disk is broken. */
   public @Nullable StoredRow getIfWarm(EntryId id) {
-    if (isBroken()) {
-      return null;
-    }
     try {
-      byte[] stored = engine.getIfWarm(NodeStore.ROWS, StorageKey.bytesOf(id));
+      byte[] stored = recordIfWarm(id);
       return stored == StorageEngine.COLD ? null : decode(stored);
     } catch (StorageException failure) {
       fail(failure);
@@ -130,12 +133,23 @@ public final class Disk {
   }
 
   /**
-   * The stored row; may wait for the disk, so on an I/O thread only.
+   * The stored row of a key, or of an element of an unpacked collection; may wait for the disk, so
+   * on an I/O thread only.
    *
    * @throws StorageException for whoever runs {@link #onIo} to handle
    */
   public StoredRow get(EntryId id) {
-    return decode(engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
+    return decode(record(id));
+  }
+
+  /** The same undecoded; null if there is none. */
+  public byte @Nullable [] record(EntryId id) {
+    return engine.get(NodeStore.ROWS, StorageKey.bytesOf(id));
+  }
+
+  /** The same at once; {@link StorageEngine#COLD} if only the disk knows, or it is broken. */
+  public byte @Nullable [] recordIfWarm(EntryId id) {
+    return ifWarm(NodeStore.ROWS, StorageKey.bytesOf(id));
   }
 
   /**
@@ -146,9 +160,22 @@ public final class Disk {
     try {
       return stored == null ? StoredRow.ABSENT : RowCodec.decode(stored);
     } catch (MalformedException damaged) {
-      throw new StorageException(
-          "the data directory is damaged, or of a later format: " + damaged.getMessage(), damaged);
+      throw failure(damaged);
     }
+  }
+
+  /** As {@link #decode}, for all rows of a packed collection. */
+  public static Pack decodePack(byte[] record) {
+    try {
+      return PackCodec.decode(record, 0, record.length);
+    } catch (MalformedException damaged) {
+      throw failure(damaged);
+    }
+  }
+
+  private static StorageException failure(MalformedException damaged) {
+    return new StorageException(
+        "the data directory is damaged, or of a later format: " + damaged.getMessage(), damaged);
   }
 
   /**
@@ -226,10 +253,23 @@ public final class Disk {
   }
 
   /**
-   * A snapshot of the rows in a range, as of now. Creating it does not wait for the disk; walking
-   * it does.
+   * A snapshot of the rows in a range, as of now, packed or not. Creating it does not wait for the
+   * disk; walking it does. To be created on the loop of the range's shard: it may need two
+   * iterators, and a commit between them could pack a collection so that its elements are in
+   * neither.
    */
   public StorageIterator snapshot(StorageKey from, StorageKey to) {
+    if (!(StorageKey.entryAt(from.bytes()) instanceof ElementId within)) {
+      return new UnpackingIterator(records(from, to), null, from, to, Disk::decodePack);
+    }
+    byte[] head = StorageKey.bytesOf(Key.of(within));
+    StorageIterator firstKey =
+        engine.iterate(NodeStore.ROWS, head, Arrays.copyOf(head, head.length + 1));
+    return new UnpackingIterator(records(from, to), firstKey, from, to, Disk::decodePack);
+  }
+
+  /** The same without the elements of packed collections; from any thread. */
+  public StorageIterator records(StorageKey from, StorageKey to) {
     return engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes());
   }
 
@@ -238,8 +278,12 @@ public final class Disk {
    * or it is broken.
    */
   public byte @Nullable [] pageIfWarm(byte[] place) {
+    return ifWarm(NodeStore.PAGES, place);
+  }
+
+  private byte @Nullable [] ifWarm(Table table, byte[] place) {
     try {
-      return isBroken() ? StorageEngine.COLD : engine.getIfWarm(NodeStore.PAGES, place);
+      return isBroken() ? StorageEngine.COLD : engine.getIfWarm(table, place);
     } catch (StorageException failure) {
       fail(failure);
       return StorageEngine.COLD;
@@ -266,21 +310,36 @@ public final class Disk {
     return engine.iterate(NodeStore.HINTS, null, null);
   }
 
-  /** Walks a snapshot on an I/O thread; the snapshot is taken when the walk begins. */
+  /**
+   * Takes a {@link #snapshot} and walks it on an I/O thread; again if the engine is unreachable.
+   */
   public <T> void walk(
       StorageKey from,
       StorageKey to,
       Function<StorageIterator, T> walker,
       EventLoop loop,
       Consumer<T> then) {
-    onIo(
+    Runnable again = () -> loop.schedule(AGAIN_MILLIS, () -> walk(from, to, walker, loop, then));
+    StorageIterator snapshot;
+    try {
+      snapshot = snapshot(from, to);
+    } catch (UnavailableException away) {
+      again.run();
+      return;
+    } catch (StorageException failure) {
+      fail(failure);
+      return;
+    }
+    DiskWork<Runnable> work =
         () -> {
-          try (StorageIterator rows = snapshot(from, to)) {
-            return walker.apply(rows);
+          try (snapshot) {
+            T result = walker.apply(snapshot);
+            return () -> then.accept(result);
+          } catch (UnavailableException away) {
+            return again;
           }
-        },
-        loop,
-        then);
+        };
+    onIo(work, loop, Runnable::run);
   }
 
   /**

@@ -28,7 +28,7 @@ public final class KeyIterator implements AutoCloseable {
   public KeyIterator(Disk disk, StorageKey from, StorageKey to) {
     this.disk = disk;
     this.to = to;
-    this.range = disk.snapshot(from, to);
+    this.range = disk.records(from, to);
   }
 
   /** Moves to the next key; returns false if there is none. */
@@ -48,7 +48,7 @@ public final class KeyIterator implements AutoCloseable {
         return false;
       }
       range.close();
-      range = disk.snapshot(after, to);
+      range = disk.records(after, to);
     }
     return false;
   }

@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads elements of one key, which are wanted in their order, by one walk: a step costs a fraction
- * of a search. If too many others turn out to lie between them, the rest are searched for after
- * all. On an I/O thread.
+ * Reads elements of one unpacked key, which are wanted in their order, by one walk: a step costs a
+ * fraction of a search. If too many others turn out to lie between them, the rest are searched for
+ * after all. On an I/O thread.
  */
 final class ElementRun implements AutoCloseable {
   private final Disk disk;
@@ -29,7 +29,7 @@ final class ElementRun implements AutoCloseable {
     byte[] last = StorageKey.bytesOf(ids.get(ids.size() - 1));
     this.disk = disk;
     this.walk =
-        disk.snapshot(
+        disk.records(
             StorageKey.of(ids.get(0)), new StorageKey(Arrays.copyOf(last, last.length + 1)));
     this.stepsLeft = 2 * ids.size();
   }

@@ -32,6 +32,14 @@ class RowTableTest {
   }
 
   @Test
+  void absenceOfAnElement_isNotKept_sinceAPackCouldGainIt() {
+    RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
+    ElementId element = ElementId.of(OneShard.key("k"), new byte[] {1});
+    table.keep(element, StoredRow.ABSENT);
+    assertNull(table.find(element));
+  }
+
+  @Test
   void rowTooLarge_isHereUntilItIsCommitted() {
     RowTable table = new RowTable(new WriteBatch(), new RowCache(MAX_BYTES, 0));
     table.keep(OneShard.key("k"), StoredRow.ABSENT);

@@ -1,0 +1,62 @@
+package io.cartwheel.cluster.replica.rows;
+
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackCodec;
+import io.cartwheel.cluster.replica.rows.commit.RowTable;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's records and row cache as they are physically, for the one user that decides which
+ * collections are packed. All others see only rows, through the {@link RowStore}. The writing
+ * methods add to the pending commit, and are to be called again for each attempt at it. On the
+ * shard's loop only.
+ */
+public final class PackedRecords {
+
+  private final RowTable table;
+
+  private final Predicate<EntryId> isAbsent;
+
+  PackedRecords(RowTable table, Predicate<EntryId> isAbsent) {
+    this.table = table;
+
+    this.isAbsent = isAbsent;
+  }
+
+  /** The key's committed rows if they are packed and cached, else null. */
+  public @Nullable Pack findCached(Key key) {
+    return table.committed().record(key, PackedRecords::decodeIfPack);
+  }
+
+  private static @Nullable Pack decodeIfPack(byte[] bytes, int from, int length) {
+    return PackCodec.isPack(bytes, from, length) ? PackCodec.decode(bytes, from, length) : null;
+  }
+
+  /** False if the key's committed record is known to be missing, or a plain string. */
+  public boolean mayBePacked(Key key) {
+    if (isAbsent.test(key)) {
+      return false;
+    }
+    StoredRow versions = table.committed().versions(key);
+    return versions == null || !versions.row().elements().isEmpty();
+  }
+
+  /** Caches a pack that was read. No commit may have changed the key meanwhile. */
+  public void cache(Key key, byte[] pack) {
+    table.keep(key, pack);
+  }
+
+  /** Stores all rows of a key as its one record. */
+  public void write(Key key, Pack pack) {
+    table.write(key, pack);
+  }
+
+  /** Stores a row as a record of its own, or deletes that if the row is absent. */
+  public void write(EntryId id, StoredRow row) {
+    table.write(id, row);
+  }
+}
