@@ -106,8 +106,7 @@ public enum ElementKind {
 
   /** Whether {@link #stored} gives these bytes of this kind for the name in them. */
   boolean isWellFormed(byte[] stored) {
-    return !isScattered()
-        || ByteBuffer.wrap(stored).getInt(1) == (int) cursorOf(stored, nameAt());
+    return !isScattered() || ByteBuffer.wrap(stored).getInt(1) == (int) cursorOf(stored, nameAt());
   }
 
   /** The reverse of {@link #stored}. */

@@ -23,12 +23,19 @@ public interface Notation {
     /** Limits text and exponent, and with them a tally; there is room for every double. */
     private static final int MAX_DIGITS = 400;
 
+    /** So many digits always fit a {@code long}. */
+    static final int LONG_DIGITS = 18;
+
     private Decimal() {}
 
     @Override
     public @Nullable BigDecimal parse(byte[] value) {
       if (value.length == 0 || value.length > MAX_DIGITS) {
         return null;
+      }
+      BigDecimal small = smallInteger(value);
+      if (small != null) {
+        return small;
       }
       // Whatever gets an expiry comes here, and should not cost an exception.
       for (byte b : value) {
@@ -44,6 +51,22 @@ public interface Notation {
       } catch (NumberFormatException e) {
         return null;
       }
+    }
+
+    /** Nearly all counters are such, and need no text parser; null for any other value. */
+    private static @Nullable BigDecimal smallInteger(byte[] value) {
+      int first = value[0] == '-' ? 1 : 0;
+      if (value.length == first || value.length - first > LONG_DIGITS) {
+        return null;
+      }
+      long number = 0;
+      for (int i = first; i < value.length; i++) {
+        if (value[i] < '0' || value[i] > '9') {
+          return null;
+        }
+        number = 10 * number + (value[i] - '0');
+      }
+      return BigDecimal.valueOf(first == 0 ? number : -number);
     }
 
     @Override

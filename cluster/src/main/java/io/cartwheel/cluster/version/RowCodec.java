@@ -294,6 +294,10 @@ public final class RowCodec {
         throw new MalformedException("an import mark of none");
       }
     }
+    if (isCounted && form == Sibling.Form.OMITTED) {
+      TallyCodec.skip(in);
+      return sibling;
+    }
     return isCounted ? sibling.with(TallyCodec.read(in)) : sibling;
   }
 

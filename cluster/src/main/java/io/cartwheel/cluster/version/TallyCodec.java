@@ -74,6 +74,33 @@ final class TallyCodec {
     return new Tally(origin, folded, List.of(chains));
   }
 
+  /** Passes over a tally without checking its numbers, for a reader of versions only. */
+  static void skip(ByteReader in) {
+    if (in.readBoolean()) {
+      skipMoment(in);
+    }
+    if (in.readBoolean()) {
+      in.readVarint();
+      in.skip(Long.BYTES);
+      skipNumber(in);
+    }
+    for (int chains = in.readCount(LEAST_CHAIN_BYTES); chains > 0; chains--) {
+      skipMoment(in);
+      in.readVarint();
+      skipNumber(in);
+    }
+  }
+
+  private static void skipMoment(ByteReader in) {
+    in.readVarint();
+    in.skip(Long.BYTES);
+  }
+
+  private static void skipNumber(ByteReader in) {
+    in.readVarint();
+    in.skipBytes();
+  }
+
   private static void writeMoment(ByteWriter out, Tally.Moment moment) {
     out.writeVarint(moment.time()).writeLong(moment.actor());
   }
@@ -83,15 +110,34 @@ final class TallyCodec {
   }
 
   private static void writeNumber(ByteWriter out, BigDecimal number) {
-    out.writeVarint(number.scale()).writeBytes(number.unscaledValue().toByteArray());
+    out.writeVarint(number.scale());
+    if (number.scale() != 0 || number.precision() > Notation.Decimal.LONG_DIGITS) {
+      out.writeBytes(number.unscaledValue().toByteArray());
+      return;
+    }
+    // The same bytes without a BigInteger: nearly all sums are small integers.
+    long value = number.longValue();
+    int length =
+        (Long.SIZE - Long.numberOfLeadingZeros(value < 0 ? ~value : value)) / Byte.SIZE + 1;
+    out.writeVarint(length);
+    for (int i = length - 1; i >= 0; i--) {
+      out.writeByte((int) (value >> (i * Byte.SIZE)));
+    }
   }
 
   private static BigDecimal readNumber(ByteReader in) {
     int scale = in.readVarint(MAX_SCALE);
-    byte[] digits = in.readBytes();
-    if (digits.length == 0) {
+    int length = in.readCount(1);
+    if (length == 0) {
       throw new MalformedException("a number without digits");
     }
-    return new BigDecimal(new BigInteger(digits), scale);
+    if (length > Long.BYTES) {
+      return new BigDecimal(new BigInteger(in.readRaw(length)), scale);
+    }
+    long value = (byte) in.readByte();
+    for (int i = 1; i < length; i++) {
+      value = value << Byte.SIZE | in.readByte();
+    }
+    return BigDecimal.valueOf(value, scale);
   }
 }

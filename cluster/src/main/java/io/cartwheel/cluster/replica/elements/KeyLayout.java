@@ -55,7 +55,7 @@ final class KeyLayout {
 
   private State state = State.UNKNOWN;
   private Pack pack = Pack.EMPTY;
- private long packBytes;
+  private long packBytes;
 
   /** The staged rows that the next commit must get from here. */
   private Map<EntryId, StoredRow> unwritten = new LinkedHashMap<>();
