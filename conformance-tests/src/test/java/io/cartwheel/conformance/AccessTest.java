@@ -193,17 +193,21 @@ class AccessTest {
   }
 
   @Test
-  void otherSettingsOfTheCluster_areRefusedAndNamed() throws IOException {
+  void otherKeyspacesInAFile_areNamed_andTheNodeUsesThoseOfTheCluster() throws IOException {
     try (TestCluster cluster = TestCluster.prepare(2)) {
       cluster.node(0).start();
       cluster.node(1).with("cartwheel.keyspaces.default.w=1").start();
+      cluster.nodes().forEach(TestNode::awaitServing);
+      try (RawClient one = new RawClient(cluster.node(0).port());
+          RawClient other = new RawClient(cluster.node(1).port())) {
+        assertEquals(one.ask("RING", "KEYSPACE", "LIST"), other.ask("RING", "KEYSPACE", "LIST"));
+      }
       Await.until(
-          "the setting is named with both values",
+          "the difference is named",
           30_000,
-          () -> {
-            String log = cluster.node(0).log() + cluster.node(1).log();
-            return log.lines().anyMatch(line -> line.contains("w=1") && line.contains("w=2"));
-          });
+          () ->
+              (cluster.node(0).log() + cluster.node(1).log())
+                  .contains("has other keyspaces than the cluster"));
     }
   }
 

@@ -92,6 +92,11 @@ final class Load implements AutoCloseable {
         });
   }
 
+  /** Increments of a counter that were answered with an error, and may have taken effect. */
+  long uncertainIncrements(String key) {
+    return counts.get(key).uncertain;
+  }
+
   /** INCR of one counter. */
   Load increments(String key, int... ports) {
     counts.put(key, new Count(0, 0));

@@ -206,9 +206,11 @@ final class NodeConfig implements ServerConfig {
     if (BY_NATURE.containsKey(name)) {
       return IMMUTABLE + ": it is always '" + BY_NATURE.get(name) + "' here";
     }
+    if (name.startsWith("keyspaces.")) {
+      return IMMUTABLE + ": change it with RING KEYSPACE SET";
+    }
     boolean clusterWide =
-        name.startsWith("keyspaces.")
-            || SettingTable.ALL.stream().anyMatch(s -> s.name().equals(name) && s.clusterWide());
+        SettingTable.ALL.stream().anyMatch(s -> s.name().equals(name) && s.clusterWide());
     if (clusterWide) {
       return IMMUTABLE
           + ": it must be the same on all nodes; change it in their settings and restart them";

@@ -125,8 +125,7 @@ class ConfigCommandTest {
             + " the node",
         "max-value-size 1MB|: it must be the same on all nodes; change it in their settings and"
             + " restart them",
-        "keyspaces.default n=1|: it must be the same on all nodes; change it in their settings and"
-            + " restart them",
+        "keyspaces.default n=1|: change it with RING KEYSPACE SET",
         "appendonly no|: it is always 'yes' here",
         "cluster-enabled no|: it is always 'yes' here",
         "maxmemory 1gb timeout x|: it is always '0' here",

@@ -103,7 +103,7 @@ final class Exchange {
             owners.epoch(),
             ports.ring().requireTable().partitions(),
             owners.leastCopiesWith(conversation.peer()),
-            freshness.isEmpty(partition));
+            freshness.needsAllRows(partition, conversation.peer()));
     return new Part(rows, freshness.generation(partition));
   }
 

@@ -17,6 +17,11 @@ final class Exchanged {
     with.clear();
   }
 
+  /** Exchanges under way do not count, but completed ones still do. */
+  void nextGeneration() {
+    generation++;
+  }
+
   /** To be passed to {@link #onCompleted} by an exchange that begins now. */
   long generation() {
     return generation;

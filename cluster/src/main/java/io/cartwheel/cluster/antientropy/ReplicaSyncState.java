@@ -48,7 +48,8 @@ public final class ReplicaSyncState implements InSyncState {
     return isEmptied;
   }
 
-  ShardSyncState ofShard(int index) {
+  /** For use on that shard's loop. */
+  public ShardSyncState ofShard(int index) {
     return shards.get(index);
   }
 

@@ -8,7 +8,11 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +64,18 @@ public final class ShardSyncState {
 
     /** Whether it is counted in {@link #notCurrent}. */
     boolean counted;
+
+    /** During a copy, the owners with which an exchange has begun and ended since; else null. */
+    @Nullable Set<NodeName> copiedWith;
+
+    /** The first generation of exchanges that counts for the copy. */
+    long copyGeneration;
+
+    boolean copiesTombstones;
+
+    boolean isToCopyWith(NodeName peer) {
+      return copiedWith != null && !copiedWith.contains(peer);
+    }
   }
 
   private final Share share;
@@ -209,14 +225,62 @@ public final class ShardSyncState {
   }
 
   void onExchanged(int partition, NodeName peer, long generation) {
-    if (of(partition).exchanged.onCompleted(peer, generation)) {
+    Replica replica = of(partition);
+    if (replica.copiedWith != null && generation >= replica.copyGeneration) {
+      replica.copiedWith.add(peer);
+    }
+    if (replica.exchanged.onCompleted(peer, generation)) {
       look(share.placeOf(partition));
     }
   }
 
   /** Whether an exchange with this owner is missing, and would count if it began now. */
   boolean lacks(int partition, NodeName peer) {
-    return !of(partition).exchanged.isWith(peer) && !reports.areHintsForUs(partition);
+    return (!of(partition).exchanged.isWith(peer) || of(partition).isToCopyWith(peer))
+        && !reports.areHintsForUs(partition);
+  }
+
+  /**
+   * Has each replica exchange with every other owner once more, so that it holds whatever any of
+   * them holds now. The replicas stay current meanwhile, and a write that they miss undoes nothing
+   * of it.
+   *
+   * @param copiesTombstones whether the owner at a place in the list needs dead rows too
+   */
+  public void beginCopy(IntPredicate copiesTombstones) {
+    for (int i = 0; i < replicas.length; i++) {
+      Replica replica = replicas[i];
+      replica.exchanged.nextGeneration();
+      replica.copyGeneration = replica.exchanged.generation();
+      replica.copiedWith = new TreeSet<>();
+      replica.copiesTombstones =
+          copiesTombstones.test(ring.owners(share.partitionAt(i)).ownPlace());
+    }
+  }
+
+  /** How many own replicas have yet to exchange with one of these owners for the copy. */
+  public int partitionsToCopy(Predicate<NodeName> counts) {
+    int count = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      Replica replica = replicas[i];
+      boolean isLeft =
+          isOwn(i)
+              && ring.owners(share.partitionAt(i)).committed().stream()
+                  .anyMatch(
+                      owner ->
+                          !owner.equals(ring.self())
+                              && counts.test(owner)
+                              && replica.isToCopyWith(owner));
+      count += isLeft ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** Ends the copy, if there is one. */
+  public void endCopy() {
+    for (Replica replica : replicas) {
+      replica.copiedWith = null;
+    }
   }
 
   /** Whether a peer holds hints of this partition for this node. */
@@ -236,6 +300,12 @@ public final class ShardSyncState {
   /** Whether the replica has never held all it should, and so needs dead rows too. */
   boolean isEmpty(int partition) {
     return of(partition).empty;
+  }
+
+  /** Whether an exchange with this peer must compare all rows, dead ones too. */
+  boolean needsAllRows(int partition, NodeName peer) {
+    return isEmpty(partition)
+        || (of(partition).copiesTombstones && of(partition).isToCopyWith(peer));
   }
 
   /** Whether none of this node's own replicas is empty; false without a table. */

@@ -38,6 +38,7 @@ import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,6 +236,11 @@ public final class CoordinatorShard implements ShardService {
   @Override
   public void onReachability(NodeName peer, boolean reachable) {
     shard.onReachability(peer, reachable);
+  }
+
+  /** Returns what tells whether all requests that are under way now have ended. */
+  public BooleanSupplier watchRequests() {
+    return shard.underWay().watchAll();
   }
 
   EventLoop loop() {

@@ -5,6 +5,8 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.hints.OutgoingMove;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.OwnershipTransfer;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -41,6 +43,9 @@ public final class OwnershipShard implements ShardService {
 
   /** How many rows are dropped in one step. */
   private static final int ROWS_PER_COMMIT = 128;
+
+  /** The search for rows of other owners pauses while a shard's hints take more than this. */
+  private static final long MAX_HINT_BYTES = 16 << 20;
 
   private final HandoffPorts ports;
   private final RowRanges ranges;
@@ -91,12 +96,35 @@ public final class OwnershipShard implements ShardService {
       }
     }
     if (table == null) {
-      for (int place = 0; place < ports.shard().share().size(now.partitions()); place++) {
-        unchecked.add(ports.shard().share().partitionAt(place));
-      }
+      checkAll(now);
     }
     table = now;
     quiet = false;
+  }
+
+  /** Rows that have fewer owners under the new keyspaces may have to be handed on. */
+  public void onKeyspaces(Keyspaces before, Keyspaces after) {
+    if (table != null && before.anyKey(after, (old, next) -> next.n() < old.n())) {
+      unchecked.clear();
+      checkAll(table);
+      quiet = false;
+    }
+  }
+
+  private void checkAll(PartitionTable now) {
+    for (int place = 0; place < ports.shard().share().size(now.partitions()); place++) {
+      unchecked.add(ports.shard().share().partitionAt(place));
+    }
+  }
+
+  /** How many partitions may hold rows that others own, without hints. */
+  public int unchecked() {
+    return unchecked.size() + (checking ? 1 : 0);
+  }
+
+  /** Whether a partition is on its way to another owner. */
+  public boolean isMoving() {
+    return giving != null && !giving.dropping;
   }
 
   /** Whether all rows here that others own have hints, and none is on its way; from any thread. */
@@ -139,6 +167,11 @@ public final class OwnershipShard implements ShardService {
 
   /** Returns whether there is a step to make. */
   private boolean begin(PartitionTable table) {
+    KeyspaceChange change = ring().keyspaceChange();
+    if (change.isJoint()) {
+      // A move keeps the quorums of one n intact, and nodes may be using two.
+      return false;
+    }
     for (int place = 0; place < ports.shard().share().size(table.partitions()); place++) {
       int partition = ports.shard().share().partitionAt(place);
       PartitionTable.Entry entry = table.entry(partition);
@@ -157,7 +190,7 @@ public final class OwnershipShard implements ShardService {
       } else if (entry.isSettled()) {
         ring().announce(partition, step.announced(entry));
       } else {
-        giving = new Giving(table, partition, step, taker);
+        giving = new Giving(table, partition, step, taker, change);
       }
       return true;
     }
@@ -180,6 +213,7 @@ public final class OwnershipShard implements ShardService {
     private final PartitionTable.Entry entry;
     private final OwnershipTransfer step;
     private final NodeName taker;
+    private final KeyspaceChange change;
     private final OutgoingMove departure;
     private final Transfer transfer;
     private final StorageKey end;
@@ -191,7 +225,13 @@ public final class OwnershipShard implements ShardService {
     private long closedNanos;
     private boolean written;
 
-    Giving(PartitionTable table, int partition, OwnershipTransfer step, NodeName taker) {
+    Giving(
+        PartitionTable table,
+        int partition,
+        OwnershipTransfer step,
+        NodeName taker,
+        KeyspaceChange change) {
+      this.change = change;
       this.step = step;
       this.partition = partition;
       this.entry = table.entry(partition);
@@ -218,6 +258,9 @@ public final class OwnershipShard implements ShardService {
         end();
       } else if (!ring().isReachable(taker) || isObsolete(table.entry(partition), taker)) {
         // Others may go meanwhile.
+        end();
+      } else if (!ring().keyspaceChange().equals(change)) {
+        // The taker may need other rows than those that it was sent.
         end();
       } else if (departure.isClosing()) {
         close();
@@ -331,12 +374,28 @@ public final class OwnershipShard implements ShardService {
         end,
         key -> true,
         page -> {
+          boolean hasHinted = false;
           for (KeyedRow row : page.rows()) {
             if (ring().isForeign(row.entry()) && !ports.hintTable().isHeld(row.entry())) {
               ports.hints().keepForOwners(row.entry(), row.row());
+              hasHinted = true;
             }
           }
-          check(page.until(), end);
+          if (hasHinted) {
+            whenHintsHaveRoom(() -> check(page.until(), end));
+          } else {
+            check(page.until(), end);
+          }
         });
+  }
+
+  /** Hints are held in memory, and after n was lowered most rows may need them. */
+  private void whenHintsHaveRoom(Runnable task) {
+    if (ports.hintTable().targets().stream().mapToLong(ports.hintTable()::bytes).sum()
+        < MAX_HINT_BYTES) {
+      task.run();
+    } else {
+      ports.loop().schedule(BUSY_MILLIS, () -> whenHintsHaveRoom(task));
+    }
   }
 }

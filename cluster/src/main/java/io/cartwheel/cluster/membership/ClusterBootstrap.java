@@ -2,6 +2,8 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -9,6 +11,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -41,7 +44,6 @@ final class ClusterBootstrap {
   private final Member self;
   private final Seeds seeds;
   private final int partitions;
-  private final int copies;
 
   /** The member that each seed has led to, in this run or an earlier one. */
   private final SortedMap<String, NodeName> answeredBy = new TreeMap<>();
@@ -52,6 +54,9 @@ final class ClusterBootstrap {
   private long origin;
   private long restoredFrom;
   private @Nullable PartitionTable table;
+
+  /** Those of the configuration file until there is a table. */
+  private KeyspaceChange keyspaces;
 
   /** Null unless this node is a copy that belongs to no cluster yet. */
   private @Nullable RestoreElection election;
@@ -64,14 +69,14 @@ final class ClusterBootstrap {
 
   /**
    * @param seeds {@code host:port} of all members, with or without this node
-   * @param copies how many owners each partition is to have
+   * @param configured the keyspaces of a cluster that this node founds
    */
-  ClusterBootstrap(Member self, List<String> seeds, int partitions, int copies) {
+  ClusterBootstrap(Member self, List<String> seeds, int partitions, Keyspaces configured) {
     this.self = self;
     this.seeds = new Seeds(self, seeds);
     this.ringSeeds = this.seeds.configured();
     this.partitions = partitions;
-    this.copies = copies;
+    this.keyspaces = KeyspaceChange.initial(configured);
   }
 
   /** Begins as a copy of a checkpoint with this ring. */
@@ -91,6 +96,7 @@ final class ClusterBootstrap {
     ring = seatsByName(recollection.seats());
     ring.computeIfPresent(self.name(), (name, state) -> state.meet(self));
     table = recollection.table();
+    keyspaces = Objects.requireNonNullElse(recollection.keyspaces(), keyspaces);
     ringSeeds = recollection.seeds();
     answeredBy.putAll(recollection.answeredBy());
     answeredBy.keySet().retainAll(seeds.configured());
@@ -101,7 +107,7 @@ final class ClusterBootstrap {
     if (table == null) {
       throw new IllegalStateException("there is nothing to remember without a table");
     }
-    return new PersistedRingState(ringSeeds, answeredBy(), origin, seats(), table);
+    return new PersistedRingState(ringSeeds, answeredBy(), origin, seats(), table, keyspaces);
   }
 
   private SortedMap<String, NodeName> answeredBy() {
@@ -154,7 +160,9 @@ final class ClusterBootstrap {
 
   /** All that this node knows of the ring; from a copy, its vote. */
   Control statement() {
-    return election != null ? election.vote() : new Control.TellTable(origin, seats(), table);
+    return election != null
+        ? election.vote()
+        : new Control.TellTable(origin, seats(), table, table == null ? null : keyspaces);
   }
 
   /** A copy has told its vote, or a member has answered this copy's. */
@@ -206,6 +214,7 @@ final class ClusterBootstrap {
       ring = theirs;
       origin = told.origin();
       table = theirTable;
+      keyspaces = Objects.requireNonNullElse(told.keyspaces(), keyspaces);
       return Told.RING_CHANGED;
     }
     if (told.origin() != origin) {
@@ -292,6 +301,17 @@ final class ClusterBootstrap {
         : List.copyOf(ring.values());
   }
 
+  KeyspaceChange keyspaces() {
+    return keyspaces;
+  }
+
+  /** Merges a change of the keyspaces; returns whether it was news. */
+  boolean onKeyspaces(KeyspaceChange told) {
+    KeyspaceChange before = keyspaces;
+    keyspaces = before.merge(told);
+    return !keyspaces.equals(before);
+  }
+
   long origin() {
     return origin;
   }
@@ -310,7 +330,7 @@ final class ClusterBootstrap {
   /** Plans where the partitions go, for the members that are to stay. */
   void plan() {
     if (table != null) {
-      take(table.merge(Planner.plan(lasting(), copies, table)));
+      take(table.merge(Planner.plan(lasting(), keyspaces.owners(), table)));
     }
   }
 
@@ -319,7 +339,7 @@ final class ClusterBootstrap {
    * made apart, and have been merged partition by partition.
    */
   boolean isPlanBroken() {
-    return table != null && !Planner.isPlanFor(lasting(), copies, table);
+    return table != null && !Planner.isPlanFor(lasting(), keyspaces.owners(), table);
   }
 
   private Told take(PartitionTable merged) {
@@ -347,7 +367,7 @@ final class ClusterBootstrap {
     // A node without seeds founds its ring again whenever it loses its disk. With the same id as
     // before, the members that have joined since can still take it back.
     origin = ring.size() == 1 ? PartitionTable.origin(ring.keySet()) : randomId;
-    table = Planner.firstTable(members(), copies, partitions);
+    table = Planner.firstTable(members(), keyspaces.owners(), partitions);
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.function.BooleanSupplier;
@@ -58,7 +59,13 @@ public final class Heartbeats {
    * @param handingOn as {@link HeldForOthers#handingOn}
    * @param ring as {@link RingDigest#all}
    */
-  Heartbeat to(NodeName peer, long losses, byte[] hintsForPeer, byte[] handingOn, long ring) {
+  Heartbeat to(
+      NodeName peer,
+      long losses,
+      byte[] hintsForPeer,
+      byte[] handingOn,
+      long ring,
+      @Nullable KeyspaceReport keyspaces) {
     return new Heartbeat(
         self,
         losses,
@@ -69,7 +76,8 @@ public final class Heartbeats {
         ring,
         clocks.readingFor(peer),
         load,
-        applicationState);
+        applicationState,
+        keyspaces);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** What membership knows, in the form that the shards need. */
 public final class MemberRing implements Ring {
   private final NodeName self;
-  private final Keyspaces keyspaces;
+
   private final Membership membership;
 
   private volatile @Nullable Learned learned;
@@ -20,9 +21,9 @@ public final class MemberRing implements Ring {
   /** Who owns what by the table that was current at the last call; null before the first. */
   private volatile @Nullable Ownership known;
 
-  public MemberRing(NodeName self, Keyspaces keyspaces, Membership membership) {
+  public MemberRing(NodeName self, Membership membership) {
     this.self = self;
-    this.keyspaces = keyspaces;
+
     this.membership = membership;
   }
 
@@ -33,7 +34,12 @@ public final class MemberRing implements Ring {
 
   @Override
   public Keyspaces keyspaces() {
-    return keyspaces;
+    return membership.view().keyspaces();
+  }
+
+  @Override
+  public KeyspaceChange keyspaceChange() {
+    return membership.view().keyspaceChange();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.environment.Memory;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -32,13 +33,13 @@ public final class Membership {
    * What membership is told at the start.
    *
    * @param seeds {@code host:port} of all members, with or without this node
-   * @param copies how many owners each partition is to have; a smaller ring has fewer
+   * @param keyspaces of this node's configuration file
    * @param clockToleranceMillis a member's clock that is off by more is wrong
    */
   public record Settings(
       List<String> seeds,
       int partitions,
-      int copies,
+      Keyspaces keyspaces,
       int heartbeatIntervalMillis,
       int heartbeatTimeoutMillis,
       long clockToleranceMillis) {}
@@ -79,12 +80,16 @@ public final class Membership {
   private final ClusterBootstrap bootstrap;
   private final Reachability reachability;
   private final RingGossip gossip;
+  private final KeyspaceAgreement keyspaces;
   private final DialledAddresses addresses;
   private final Views views;
   private final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
 
   /** Peers whose {@link #onHeard} is on its way to the loop. */
   private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
+
+  /** Whether the ring was stored by a release that did not store keyspaces. */
+  private final boolean lacksKeyspaces;
 
   private volatile MembershipView view;
   private volatile MoveProgress progress = MoveProgress.NONE;
@@ -128,7 +133,7 @@ public final class Membership {
         persisted != null && restore.isCopy()
             ? RestoreElection.seedsOf(self, settings.seeds(), persisted)
             : settings.seeds();
-    this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.copies());
+    this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.keyspaces());
     this.reachability =
         new Reachability(
             settings.heartbeatIntervalMillis() * 1_000_000L,
@@ -143,6 +148,14 @@ public final class Membership {
             clock,
             machine.io,
             settings.partitions());
+    this.keyspaces =
+        new KeyspaceAgreement(
+            self.name(),
+            settings.keyspaces(),
+            bootstrap,
+            gossip,
+            new GossipHost(),
+            heartbeats.reports());
     this.addresses = new DialledAddresses(self.name(), seeds);
     if (persisted == null) {
       this.members = new Members(self, List.of());
@@ -156,8 +169,9 @@ public final class Membership {
       addresses.addAll(persisted.addressesBeside(settings.seeds(), self.name()));
       log.onRecalled(persisted, settings.seeds(), members.self());
     }
+    this.lacksKeyspaces = persisted != null && persisted.keyspaces() == null;
     this.gate = new PeerGate(members, bootstrap, restore);
-    this.views = new Views(self.name(), bootstrap, reachability, clock);
+    this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
     this.view = views.after(null);
   }
 
@@ -174,6 +188,10 @@ public final class Membership {
     if (bootstrap.table() == null) {
       formIfPossible();
     } else {
+      if (lacksKeyspaces) {
+        gossip.store(() -> {});
+      }
+      keyspaces.onPublished();
       listener.onRing();
     }
     addresses.dialAll(links);
@@ -222,6 +240,7 @@ public final class Membership {
     heartbeats.reports().onConnected(peer.name());
     gossip.change(() -> bootstrap.onConnected(peer));
     send(peer.name(), gossip.greeting());
+    keyspaces.onConnected(peer.name());
     announce(reachability.onConnected(peer.name(), clock.monotonicNanos()));
     formIfPossible();
   }
@@ -259,6 +278,9 @@ public final class Membership {
         listener.onHadUsDown(heartbeat.from());
       }
       gossip.onDigest(from, heartbeat.ring());
+      keyspaces.onReport(from, heartbeat.keyspaces());
+    } else if (message instanceof Control.TellKeyspaces told) {
+      keyspaces.onTold(told);
     } else if (message instanceof Control.AskAddresses asked) {
       send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
     } else if (message instanceof Control.TellAddresses told) {
@@ -281,6 +303,11 @@ public final class Membership {
       sendHeartbeats(connected);
     }
     return !connected.isEmpty();
+  }
+
+  /** How the members change their keyspaces together. */
+  public KeyspaceAgreement keyspaces() {
+    return keyspaces;
   }
 
   /** What the members tell of themselves. */
@@ -352,6 +379,7 @@ public final class Membership {
       progress = progress.with(table, clock.monotonicNanos());
     }
     addresses.onRing(bootstrap.seats(), links);
+    keyspaces.onPublished();
     listener.onRing();
     // Who becomes a member, or is one no more, may be connected all the time.
     SortedSet<NodeName> now = view.reachable().inOrder();
@@ -426,6 +454,7 @@ public final class Membership {
     }
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
+    keyspaces.onTick();
     addresses.onTick(view.seats(), connected, links);
     if (view.isFirst(members.self().name())) {
       gossip.mendPlan();
@@ -435,6 +464,8 @@ public final class Membership {
   }
 
   private void sendHeartbeats(SortedSet<NodeName> peers) {
+    // In this order: a node that has finished a step has made the hints that belong to it.
+    Control.KeyspaceReport report = keyspaces.report();
     byte[] handingOn = held.handingOn();
     for (NodeName peer : peers) {
       send(
@@ -444,7 +475,8 @@ public final class Membership {
               reachability.losses(peer),
               held.hintsFor(peer),
               handingOn,
-              view.digest().all()));
+              view.digest().all(),
+              report));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param reachable the peers that can be reached; this node is not among them
  * @param metNanos as {@link io.cartwheel.cluster.shard.Ring#metNanos}
  * @param isWhole whether every member can be reached
+ * @param keyspaces in effect at this node, by that change
  */
 public record MembershipView(
     List<MemberState> seats,
@@ -30,7 +33,9 @@ public record MembershipView(
     @Nullable String notReadyReason,
     NodeNames reachable,
     long metNanos,
-    boolean isWhole) {
+    boolean isWhole,
+    KeyspaceChange keyspaceChange,
+    Keyspaces keyspaces) {
 
   /** Whether no other node that is to stay and can be reached comes before this one. */
   boolean isFirst(NodeName self) {

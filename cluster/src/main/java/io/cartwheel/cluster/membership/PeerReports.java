@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.Control.KeyspaceReport;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
@@ -99,6 +100,12 @@ public final class PeerReports {
   Load loadOf(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat == null ? Load.NONE : heartbeat.load();
+  }
+
+  /** Null until the peer has a table, and has said so. */
+  @Nullable KeyspaceReport keyspacesOf(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null ? null : heartbeat.keyspaces();
   }
 
   /** Null before the peer's first heartbeat. */

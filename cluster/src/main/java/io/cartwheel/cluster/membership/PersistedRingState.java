@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.message.KeyspaceCodec;
 import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.message.RingCodec.MemberLayout;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -25,15 +27,20 @@ import org.jspecify.annotations.Nullable;
  * @param origin the cluster's id
  * @param seats in order of their names, this node's among them
  * @param table never null
+ * @param keyspaces null if an earlier release has written it
  */
 record PersistedRingState(
     List<String> seeds,
     SortedMap<String, NodeName> answeredBy,
     long origin,
     List<MemberState> seats,
-    PartitionTable table) {
+    PartitionTable table,
+    @Nullable KeyspaceChange keyspaces) {
 
-  private static final int FORMAT = 4;
+  private static final int FORMAT = 5;
+
+  /** From this format on, the keyspaces are stored. */
+  private static final int WITH_KEYSPACES = 5;
 
   /** From this format on, the cluster's id and each member's status are stored. */
   private static final int WITH_SEATS = 3;
@@ -80,7 +87,7 @@ record PersistedRingState(
     for (Map.Entry<Integer, PartitionTable.Entry> later : entries.entrySet()) {
       merged = merged.merge(later.getKey(), later.getValue());
     }
-    return new PersistedRingState(seeds, answeredBy, origin, seats, merged);
+    return new PersistedRingState(seeds, answeredBy, origin, seats, merged, keyspaces);
   }
 
   byte[] encode() {
@@ -97,6 +104,7 @@ record PersistedRingState(
     out.writeLong(origin);
     RingCodec.writeSeats(out, seats);
     RingCodec.writeTable(out, table);
+    KeyspaceCodec.writeOptional(out, keyspaces);
     return out.toByteArray();
   }
 
@@ -130,7 +138,8 @@ record PersistedRingState(
           answeredBy,
           in.readLong(),
           RingCodec.readSeats(in, layout),
-          RingCodec.readTable(in));
+          RingCodec.readTable(in),
+          format >= WITH_KEYSPACES ? KeyspaceCodec.readOptional(in) : null);
     }
     List<Member> members = RingCodec.readMembers(in, layout);
     return new PersistedRingState(
@@ -138,6 +147,7 @@ record PersistedRingState(
         answeredBy,
         PartitionTable.origin(members.stream().map(Member::name).toList()),
         members.stream().map(member -> MemberState.of(member, MemberState.Status.MEMBER)).toList(),
-        RingCodec.readOldTable(in));
+        RingCodec.readOldTable(in),
+        null);
   }
 }

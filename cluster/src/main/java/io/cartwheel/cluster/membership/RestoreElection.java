@@ -90,7 +90,7 @@ final class RestoreElection {
     List<MemberState> seats =
         copied.seats().stream().map(seat -> seat.meet(seat.member().withoutAddresses())).toList();
     return new PersistedRingState(
-        seeds.configured(), new TreeMap<>(), clusterId, seats, copied.table());
+        seeds.configured(), new TreeMap<>(), clusterId, seats, copied.table(), copied.keyspaces());
   }
 
   private @Nullable String unmetSeeds() {

@@ -329,12 +329,22 @@ final class RingGossip {
     if (brokenTicks == BROKEN_TICKS) {
       brokenTicks = 0;
       log.info("plans that were made apart have met: the partitions are placed anew");
-      change(
-          () -> {
-            bootstrap.plan();
-            return true;
-          });
+      plan();
     }
+  }
+
+  /** Plans where the partitions go. */
+  void plan() {
+    change(
+        () -> {
+          bootstrap.plan();
+          return true;
+        });
+  }
+
+  /** Runs the task once what is known now is on the disk. */
+  void store(Runnable done) {
+    notes.write(done);
   }
 
   /**

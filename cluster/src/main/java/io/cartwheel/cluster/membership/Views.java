@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -23,12 +25,19 @@ final class Views {
   private final ClusterBootstrap bootstrap;
   private final Reachability reachability;
   private final Clock clock;
+  private final Keyspaces configured;
 
-  Views(NodeName self, ClusterBootstrap bootstrap, Reachability reachability, Clock clock) {
+  Views(
+      NodeName self,
+      ClusterBootstrap bootstrap,
+      Reachability reachability,
+      Clock clock,
+      Keyspaces configured) {
     this.self = self;
     this.bootstrap = bootstrap;
     this.reachability = reachability;
     this.clock = clock;
+    this.configured = configured;
   }
 
   /**
@@ -42,6 +51,7 @@ final class Views {
     NodeNames reachable = new NodeNames(reachableOf(all));
     List<MemberState> seats = bootstrap.seats();
     PartitionTable table = bootstrap.table();
+    KeyspaceChange change = bootstrap.keyspaces();
     return new MembershipView(
         seats,
         // The same object while no member has changed, so that whoever computed something from it
@@ -55,7 +65,11 @@ final class Views {
         bootstrap.notReadyReason(),
         reachable,
         reachable.inOrder().isEmpty() ? Long.MIN_VALUE : metNanos(last),
-        all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)));
+        all.stream().map(Member::name).allMatch(n -> n.equals(self) || reachable.contains(n)),
+        change,
+        last != null && last.keyspaceChange().equals(change)
+            ? last.keyspaces()
+            : change.inEffect(configured));
   }
 
   private long metNanos(@Nullable MembershipView last) {

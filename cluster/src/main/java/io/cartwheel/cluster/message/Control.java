@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -52,9 +53,43 @@ public sealed interface Control extends Message {
    * @param origin the cluster's {@linkplain ClusterIdentity#id id}; 0 without a table
    * @param seats of all nodes that it knows
    * @param table null if it has none
+   * @param keyspaces null without a table
    */
-  record TellTable(long origin, List<MemberState> seats, @Nullable PartitionTable table)
+  record TellTable(
+      long origin,
+      List<MemberState> seats,
+      @Nullable PartitionTable table,
+      @Nullable KeyspaceChange keyspaces)
       implements Control {}
+
+  /**
+   * The latest change of the keyspaces that the sender knows.
+   *
+   * @param origin the cluster's {@linkplain ClusterIdentity#id id}
+   */
+  record TellKeyspaces(long origin, KeyspaceChange change) implements Control {}
+
+  /**
+   * How far a node is with the latest change of the keyspaces that it knows.
+   *
+   * @param change its {@linkplain KeyspaceChange#id id}
+   * @param partitionsLeft in which the node has work left in the step
+   * @param finished 0 until it has finished and stored the step; then a hash of the ring as it
+   *     knows it
+   * @param configured a hash of the keyspaces in its configuration file
+   */
+  record KeyspaceReport(
+      long change,
+      KeyspaceChange.Step step,
+      boolean isForced,
+      int partitionsLeft,
+      long finished,
+      long configured) {
+    /** Whether the node is at this step of this change. */
+    public boolean isOf(KeyspaceChange known) {
+      return step == known.step() && isForced == known.isForced() && change == known.id();
+    }
+  }
 
   /**
    * Repeated by a node that runs on a checkpoint until it belongs to a cluster; members answer with
@@ -78,6 +113,7 @@ public sealed interface Control extends Message {
    * @param clock its time of day
    * @param load what it has to carry
    * @param applicationState opaque to the cluster: what its front end tells those of the others
+   * @param keyspaces null without a table
    */
   record Heartbeat(
       NodeName from,
@@ -89,8 +125,35 @@ public sealed interface Control extends Message {
       long ring,
       ClockReading clock,
       Load load,
-      byte[] applicationState)
-      implements Control {}
+      byte[] applicationState,
+      @Nullable KeyspaceReport keyspaces)
+      implements Control {
+    /** Of a node without a table. */
+    public Heartbeat(
+        NodeName from,
+        long losses,
+        byte[] hintsForYou,
+        byte[] handingOn,
+        boolean diskLow,
+        boolean stopping,
+        long ring,
+        ClockReading clock,
+        Load load,
+        byte[] applicationState) {
+      this(
+          from,
+          losses,
+          hintsForYou,
+          handingOn,
+          diskLow,
+          stopping,
+          ring,
+          clock,
+          load,
+          applicationState,
+          null);
+    }
+  }
 
   /**
    * What the sender's clocks said when a heartbeat left, and which heartbeat of the receiver it

@@ -107,12 +107,19 @@ final class NodeFormats {
                 if (m.table() != null) {
                   RingCodec.writeTable(out, m.table());
                 }
+                KeyspaceCodec.writeOptional(out, m.keyspaces());
               },
               in ->
                   new TellTable(
                       in.readLong(),
                       RingCodec.readSeats(in),
-                      in.readBoolean() ? RingCodec.readTable(in) : null)),
+                      in.readBoolean() ? RingCodec.readTable(in) : null,
+                      KeyspaceCodec.readOptional(in))),
+          new Format<>(
+              70,
+              Control.TellKeyspaces.class,
+              (out, m) -> KeyspaceCodec.write(out.writeLong(m.origin()), m.change()),
+              in -> new Control.TellKeyspaces(in.readLong(), KeyspaceCodec.read(in))),
           new Format<>(
               18,
               Heartbeat.class,
@@ -126,7 +133,10 @@ final class NodeFormats {
                 out.writeLong(m.load().keys())
                     .writeLong(m.load().bytes())
                     .writeLong(m.load().requestsPerSecond());
-                out.writeBytes(m.applicationState());
+                out.writeBytes(m.applicationState()).writeBoolean(m.keyspaces() != null);
+                if (m.keyspaces() != null) {
+                  KeyspaceCodec.writeReport(out, m.keyspaces());
+                }
               },
               in ->
                   new Heartbeat(
@@ -139,7 +149,8 @@ final class NodeFormats {
                       in.readLong(),
                       readClock(in),
                       new Load(in.readLong(), in.readLong(), in.readLong()),
-                      in.readBytes())),
+                      in.readBytes(),
+                      in.readBoolean() ? KeyspaceCodec.readReport(in) : null)),
           new Format<>(
               31,
               AskEntry.class,

@@ -40,6 +40,7 @@ public final class TransactionFormats {
               (out, m) -> {
                 Fields.request(out, m);
                 writeAttempt(Fields.entry(out, m.key()), m.attempt())
+                    .writeVarint(m.copies())
                     .writeBoolean(m.isForReplica());
               },
               in ->
@@ -49,6 +50,7 @@ public final class TransactionFormats {
                       in.readVarint(),
                       Fields.key(in),
                       readAttempt(in),
+                      in.readVarint(Integer.MAX_VALUE),
                       in.readBoolean())),
           new Format<>(
               142, Granted.class, TransactionFormats::granted, TransactionFormats::readGranted),

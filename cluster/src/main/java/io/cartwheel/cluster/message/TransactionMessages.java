@@ -23,10 +23,17 @@ public final class TransactionMessages {
    * Granted}; a replica answers {@link Message.ElementsChecked}. Either may answer {@link
    * Message.Locked}, or refuse with a {@link Message.Forwarded}.
    *
+   * @param copies the key's n at the executor, which names the share of the record that unlocks it
    * @param isForReplica whether the key's coordinator asks, not the executor
    */
   public record Lock(
-      long id, int partition, long epoch, Key key, Attempt attempt, boolean isForReplica)
+      long id,
+      int partition,
+      long epoch,
+      Key key,
+      Attempt attempt,
+      int copies,
+      boolean isForReplica)
       implements TransactionRequest {
     @Override
     public long batchedBytes() {

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
@@ -22,7 +21,6 @@ import io.cartwheel.storage.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -218,25 +216,12 @@ public final class NettyNode implements AutoCloseable {
   }
 
   private static ClusterFacts facts(NodeSettings settings) {
-    List<ClusterFacts.Setting> shared = new ArrayList<>();
-    for (Keyspace keyspace : settings.keyspaces().clusterWide()) {
-      shared.add(
-          new ClusterFacts.Setting(
-              keyspace.path(),
-              "n="
-                  + keyspace.n()
-                  + " r="
-                  + keyspace.r()
-                  + " w="
-                  + keyspace.w()
-                  + " conflicts="
-                  + keyspace.conflicts().name().toLowerCase(Locale.ROOT)));
-    }
+
     String secret = settings.peering().secret();
     return new ClusterFacts(
         settings.clusterName(),
         settings.partitions(),
-        shared,
+        List.of(),
         secret == null || secret.isEmpty() ? null : secret);
   }
 

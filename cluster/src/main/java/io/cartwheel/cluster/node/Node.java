@@ -149,7 +149,7 @@ public final class Node {
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
-    Ring seen = new MemberRing(self.name(), settings.keyspaces(), membership);
+    Ring seen = new MemberRing(self.name(), membership);
     for (EventLoop loop : ports.loops()) {
       batchers.add(new Batcher(batchers.size(), loop, this::transmit, seen::isReachable));
     }
@@ -192,6 +192,12 @@ public final class Node {
     List<ExpiryShard> expiries = assembly.expiries(notices, coordinators);
     List<RepairShard> exchanges = assembly.exchanges(ports.random());
     this.antiEntropy = new AntiEntropy(exchanges, freshness, membership, common);
+    List<KeyspaceWork> keyspaceWork =
+        assembly.keyspaceWork(coordinators, successions, transactions);
+    membership
+        .keyspaces()
+        .awaitWork(
+            change -> keyspaceWork.stream().mapToInt(work -> work.partitionsLeft(change)).sum());
     this.inspector =
         new Inspector(all, replica, settings.partitions(), settings.timeouts().request());
     metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
@@ -205,7 +211,7 @@ public final class Node {
                 membership,
                 ports.control(),
                 ports.clock(),
-                settings.keyspaces().greatestN()),
+                new NodeKeyspaces(membership, ports.control(), settings.keyspaces())),
             handoff,
             antiEntropy,
             inspector,
@@ -226,6 +232,7 @@ public final class Node {
               reapers.get(i),
               expiries.get(i),
               exchanges.get(i),
+              keyspaceWork.get(i),
               replica.liveKeys(i),
               notices.part(i),
               inspector,
@@ -251,9 +258,15 @@ public final class Node {
     return all;
   }
 
-  /** Whether any member, this node among them, holds rows of a partition for others. */
+  /**
+   * Whether any member, this node among them, holds rows of a partition for others. While the
+   * keyspaces change, former owners do so before they have made hints.
+   */
   private IntPredicate isAnyHandingOn(HeldForOthers own) {
-    return partition -> own.isHandingOn(partition) || membership.isAnyPeerHandingOn(partition);
+    return partition ->
+        own.isHandingOn(partition)
+            || membership.view().keyspaceChange().isUnderWay()
+            || membership.isAnyPeerHandingOn(partition);
   }
 
   private List<NodeName> memberNames() {
@@ -282,13 +295,13 @@ public final class Node {
   }
 
   private Membership membership(NodeStore store, Restore restore) {
-    int copies = settings.keyspaces().greatestN();
+
     int partitions = settings.partitions();
     return new Membership(
         new Membership.Settings(
             settings.peering().seeds(),
             partitions,
-            copies,
+            settings.keyspaces(),
             settings.timeouts().heartbeatInterval(),
             settings.timeouts().heartbeatTimeout(),
             settings.limits().clockToleranceMillis()),
@@ -317,7 +330,7 @@ public final class Node {
     return new ReplicaService(
         new ReplicaService.Settings(
             settings.partitions(),
-            settings.keyspaces(),
+            membership.view().keyspaces(),
             limit,
             settings.repair().maxRowAgeMillis(),
             new RowLimits(

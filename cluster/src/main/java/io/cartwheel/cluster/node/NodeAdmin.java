@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * {@link RingAdmin} by way of membership.
- *
- * @param copies how many owners are written down for each partition
- */
-record NodeAdmin(NodeName self, Membership membership, EventLoop control, Clock clock, int copies)
+/** {@link RingAdmin} by way of membership. */
+record NodeAdmin(
+    NodeName self, Membership membership, EventLoop control, Clock clock, KeyspaceAdmin keyspaces)
     implements RingAdmin {
+  @Override
+  public int copies() {
+    return membership.view().keyspaceChange().owners();
+  }
+
   @Override
   public List<MemberState> seats() {
     return membership.view().seats();
@@ -54,6 +56,6 @@ record NodeAdmin(NodeName self, Membership membership, EventLoop control, Clock 
             .toList();
     return table == null || lasting.isEmpty()
         ? null
-        : new Ownership(self, Planner.plan(lasting, copies, table), lasting);
+        : new Ownership(self, Planner.plan(lasting, copies(), table), lasting);
   }
 }

@@ -44,4 +44,7 @@ public interface RingAdmin {
 
   /** Who owns what, and is to own what once this is committed; null while there is no table. */
   @Nullable Ownership planned();
+
+  /** The keyspaces of the cluster. */
+  KeyspaceAdmin keyspaces();
 }

@@ -148,6 +148,23 @@ record ShardAssembly(
                 replica.ranges(shard.index())));
   }
 
+  List<KeyspaceWork> keyspaceWork(
+      List<CoordinatorShard> coordinators,
+      List<OwnershipShard> successions,
+      Transactions transactions) {
+    return each(
+        shard ->
+            new KeyspaceWork(
+                shard,
+                settings.partitions(),
+                new KeyspaceWork.Parts(
+                    coordinators.get(shard.index()),
+                    replica,
+                    successions.get(shard.index()),
+                    freshness.ofShard(shard.index()),
+                    transactions::hasOverdueRecords)));
+  }
+
   private DeadRows deadRows() {
     return new DeadRows(
         settings.limits().clockToleranceMillis(),

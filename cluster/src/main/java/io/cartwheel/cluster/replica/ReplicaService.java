@@ -100,7 +100,7 @@ public final class ReplicaService {
       SplittableRandom random) {
     HybridClock clock = of.get(0).hybrid();
     this.syncer = new Syncer(of.get(0).loop(), disk);
-    this.roots = new HashRoots(settings.partitions(), settings.keyspaces());
+    this.roots = new HashRoots(settings.partitions());
     ContextLimit contextLimit = new ContextLimit(settings.vectorLimit(), clock, disk.metrics());
     ByteBudget elementBudget = settings.limitsPerShard().fetched();
     for (Shard shard : of) {
@@ -121,7 +121,7 @@ public final class ReplicaService {
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);
       rows.listen(hints);
       rows.maintain(hints.table().changes());
-      HashTrees trees = new HashTrees(shard, settings.partitions(), roots);
+      HashTrees trees = new HashTrees(shard, settings.partitions(), roots, survey);
       rows.listen(trees);
       RowLimits limits = settings.limitsPerShard();
       ElementShard elements =
@@ -222,6 +222,16 @@ public final class ReplicaService {
               loop.execute(() -> done.accept(sum.get()));
             }
           });
+    }
+  }
+
+  /** Other keyspaces are in effect; on the shard's loop. */
+  public void onKeyspaces(int shard, Keyspaces before, Keyspaces after) {
+    ShardRows parts = shards.get(shard);
+    parts.rows.onKeyspaces(after);
+    parts.trees.onKeyspaces(after);
+    if (before.anyKey(after, (old, next) -> old.conflicts() != next.conflicts())) {
+      parts.conflicts.surveyAgain();
     }
   }
 

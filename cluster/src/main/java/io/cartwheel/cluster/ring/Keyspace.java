@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.ring;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * How the keys with one prefix are kept; the same on all nodes, except for {@code fsync}.
+ * How the keys with one prefix are kept.
  *
  * @param database in which it applies, or {@link Database#ALL}
  * @param prefix of the keys, empty for the default keyspace
@@ -11,6 +13,7 @@ package io.cartwheel.cluster.ring;
  * @param conflicts what readers see of concurrent writes
  * @param defaultTtlMillis time to live of a value that is set without one, 0 for none
  * @param fsync when a write is on the disk
+ * @param joint the two keyspaces that its quorums satisfy during a change; else null
  */
 public record Keyspace(
     int database,
@@ -20,13 +23,33 @@ public record Keyspace(
     int w,
     Conflicts conflicts,
     long defaultTtlMillis,
-    Fsync fsync) {
+    Fsync fsync,
+    @Nullable Joint joint) {
+
+  /** The most copies that a keyspace may keep. */
+  public static final int MAX_N = 32;
+
+  /** The settings of the same keys before and after a change. */
+  public record Joint(Keyspace from, Keyspace to) {}
 
   public Keyspace {
     if (n < 1 || r < 1 || r > n || w < 1 || w > n || defaultTtlMillis < 0) {
       throw new IllegalArgumentException(
           "keyspace '" + prefix + "': n " + n + ", r " + r + ", w " + w + ", " + defaultTtlMillis);
     }
+  }
+
+  /** One that is not changing. */
+  public Keyspace(
+      int database,
+      String prefix,
+      int n,
+      int r,
+      int w,
+      Conflicts conflicts,
+      long defaultTtlMillis,
+      Fsync fsync) {
+    this(database, prefix, n, r, w, conflicts, defaultTtlMillis, fsync, null);
   }
 
   /** One that applies in all databases. */
@@ -49,7 +72,7 @@ public record Keyspace(
     return database == Database.ALL ? "" : "db" + database + ".";
   }
 
-  /** What readers see of concurrent writes. */
+  /** What readers see of concurrent writes. Ordinals are stored and sent. */
   public enum Conflicts {
     /** All of them, with a token to resolve them. */
     SIBLINGS,
@@ -57,7 +80,7 @@ public record Keyspace(
     NEWEST
   }
 
-  /** When a write is on the disk, in Redis's words. */
+  /** When a write is on the disk, in Redis's words. Ordinals are stored and sent. */
   public enum Fsync {
     /** On every disk that counts, before it is acknowledged. */
     ALWAYS,
@@ -71,11 +94,50 @@ public record Keyspace(
 
   /** Whether all that all nodes must agree on is the same, except for the prefix. */
   boolean isAlike(Keyspace that) {
-    return n == that.n && r == that.r && w == that.w && conflicts == that.conflicts;
+    return hasQuorumsOf(that) && conflicts == that.conflicts;
+  }
+
+  boolean hasQuorumsOf(Keyspace that) {
+    return n == that.n && r == that.r && w == that.w;
+  }
+
+  /** The same settings for other keys. */
+  Keyspace forKeys(int otherDatabase, String otherPrefix) {
+    return new Keyspace(
+        otherDatabase, otherPrefix, n, r, w, conflicts, defaultTtlMillis, fsync, joint);
+  }
+
+  /** This keyspace with what each node may decide for itself taken from another. */
+  Keyspace withLocalSettingsOf(Keyspace local) {
+    return new Keyspace(database, prefix, n, r, w, conflicts, local.defaultTtlMillis, local.fsync);
+  }
+
+  /**
+   * What applies while the keys change from this keyspace to that: its settings, with the quorums
+   * of both.
+   */
+  Keyspace joint(Keyspace to) {
+    if (hasQuorumsOf(to)) {
+      return to;
+    }
+    QuorumPolicy both = quorums(MAX_N).joint(to.quorums(MAX_N));
+    return new Keyspace(
+        to.database,
+        to.prefix,
+        both.n(),
+        both.r(),
+        both.w(),
+        to.conflicts,
+        to.defaultTtlMillis,
+        to.fsync,
+        new Joint(this, to));
   }
 
   /** What these numbers come to in a partition that has only so many committed owners. */
   public QuorumPolicy quorums(int owners) {
+    if (joint != null) {
+      return joint.from.quorums(owners).joint(joint.to.quorums(owners));
+    }
     int copies = Math.min(n, owners);
     return new QuorumPolicy(copies, Math.min(r, copies), Math.min(w, copies));
   }

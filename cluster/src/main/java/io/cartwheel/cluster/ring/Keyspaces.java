@@ -4,7 +4,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keyspaces of a cluster; a key belongs to the one with the longest matching prefix. Of two
@@ -26,11 +34,21 @@ public final class Keyspaces {
   /** Of the keys of the system database, to which no setting of a keyspace applies. */
   private final Keyspace system;
 
+  private final long fingerprint;
+  private final long clusterWideFingerprint;
+
   /**
    * @param keyspaces including the default one, whose prefix is empty; no prefix twice for one
    *     database
    */
   public Keyspaces(List<Keyspace> keyspaces) {
+    this(keyspaces, null);
+  }
+
+  /**
+   * @param system null to derive it from the others
+   */
+  private Keyspaces(List<Keyspace> keyspaces, @Nullable Keyspace system) {
     for (Keyspace keyspace : keyspaces) {
       longestFirst.add(new Prefixed(keyspace.prefix().getBytes(StandardCharsets.UTF_8), keyspace));
     }
@@ -47,14 +65,42 @@ public final class Keyspaces {
     this.other = longestFirst.get(longestFirst.size() - 1).keyspace;
     int majority = greatestN() / 2 + 1;
     this.system =
-        new Keyspace(
-            "",
-            greatestN(),
-            majority,
-            majority,
-            Keyspace.Conflicts.SIBLINGS,
-            0,
-            Keyspace.Fsync.ALWAYS);
+        system != null
+            ? system
+            : new Keyspace(
+                "",
+                greatestN(),
+                majority,
+                majority,
+                Keyspace.Conflicts.SIBLINGS,
+                0,
+                Keyspace.Fsync.ALWAYS);
+    this.fingerprint = hash(all(), k -> " " + k.defaultTtlMillis() + " " + k.fsync());
+    this.clusterWideFingerprint = hash(clusterWide(), k -> "");
+  }
+
+  private static long hash(List<Keyspace> keyspaces, Function<Keyspace, String> more) {
+    String text =
+        keyspaces.stream()
+            .map(k -> k.path() + List.of(k.n(), k.r(), k.w()) + k.conflicts() + more.apply(k))
+            .sorted()
+            .collect(Collectors.joining("\n"));
+    return Position.of(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** A hash of all settings, in whatever order they were given. */
+  long fingerprint() {
+    return fingerprint;
+  }
+
+  /** A hash of n, r, w and conflicts of the {@link #clusterWide} keyspaces. */
+  public long clusterWideFingerprint() {
+    return clusterWideFingerprint;
+  }
+
+  /** Whether every key has the same n, r, w and conflicts in both. */
+  boolean isAlike(Keyspaces that) {
+    return clusterWideFingerprint == that.clusterWideFingerprint;
   }
 
   public Keyspace of(EntryId entry) {
@@ -86,7 +132,7 @@ public final class Keyspaces {
    * Those that every node must know: they differ in more than what each node decides for itself
    * from the keyspace that their keys would belong to without them.
    */
-  public List<Keyspace> clusterWide() {
+  List<Keyspace> clusterWide() {
     return IntStream.range(0, longestFirst.size())
         .filter(i -> i == longestFirst.size() - 1 || differsFromOuter(i))
         .mapToObj(i -> longestFirst.get(i).keyspace)
@@ -106,6 +152,88 @@ public final class Keyspaces {
   /** The greatest n: this many owners are written down for each partition. */
   public int greatestN() {
     return longestFirst.stream().mapToInt(p -> p.keyspace.n()).max().orElseThrow();
+  }
+
+  /** The settings that apply to the keys with this prefix, as a keyspace of their own. */
+  public Keyspace at(int database, String prefix) {
+    return firstFrom(0, database, prefix.getBytes(StandardCharsets.UTF_8))
+        .forKeys(database, prefix);
+  }
+
+  /** These keyspaces without the one of this database and prefix, if there is one. */
+  public Keyspaces without(int database, String prefix) {
+    return new Keyspaces(others(database, prefix));
+  }
+
+  /** These keyspaces with one more, or with it in place of that of its database and prefix. */
+  public Keyspaces with(Keyspace keyspace) {
+    List<Keyspace> all = others(keyspace.database(), keyspace.prefix());
+    all.add(keyspace);
+    return new Keyspaces(all);
+  }
+
+  private List<Keyspace> others(int database, String prefix) {
+    List<Keyspace> others = new ArrayList<>(all());
+    others.removeIf(k -> k.database() == database && k.prefix().equals(prefix));
+    return others;
+  }
+
+  /** Whether the settings of any key, here and there, meet a condition. */
+  public boolean anyKey(Keyspaces there, BiPredicate<Keyspace, Keyspace> such) {
+    return such.test(system, there.system)
+        || regions(there).stream().anyMatch(both -> such.test(both.from(), both.to()));
+  }
+
+  /** The keyspaces in which each key has a combination of its settings here and there. */
+  Keyspaces combine(Keyspaces there, BinaryOperator<Keyspace> combined) {
+    return new Keyspaces(
+        regions(there).stream().map(both -> combined.apply(both.from(), both.to())).toList(),
+        combined.apply(system, there.system));
+  }
+
+  /**
+   * The sets of keys that have one keyspace here and one there. A prefix of one side can cut a
+   * database's keyspace of the other, so each prefix is looked up in each database that is named.
+   */
+  private List<Keyspace.Joint> regions(Keyspaces there) {
+    SortedSet<String> prefixes = new TreeSet<>();
+    SortedSet<Integer> databases = new TreeSet<>();
+    for (Keyspace keyspace : Stream.concat(all().stream(), there.all().stream()).toList()) {
+      prefixes.add(keyspace.prefix());
+      databases.add(keyspace.database());
+    }
+    List<Keyspace.Joint> regions = new ArrayList<>();
+    for (String prefix : prefixes) {
+      for (int database : databases) {
+        if (database == Database.ALL
+            || overrides(database, prefix)
+            || there.overrides(database, prefix)) {
+          regions.add(new Keyspace.Joint(at(database, prefix), there.at(database, prefix)));
+        }
+      }
+    }
+    return regions;
+  }
+
+  /** Whether the keys with this prefix belong to a keyspace of this one database. */
+  private boolean overrides(int database, String prefix) {
+    return firstFrom(0, database, prefix.getBytes(StandardCharsets.UTF_8)).database()
+        != Database.ALL;
+  }
+
+  @Override
+  public boolean equals(Object object) {
+    return object instanceof Keyspaces that && fingerprint == that.fingerprint;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(fingerprint);
+  }
+
+  @Override
+  public String toString() {
+    return all().toString();
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {

@@ -81,6 +81,15 @@ public final class Planner {
     return true;
   }
 
+  /** How many partitions have, or are to have, fewer owners than this. */
+  public static int lackingOwners(PartitionTable table, int owners) {
+    int count = 0;
+    for (PartitionTable.Entry entry : table.entries()) {
+      count += Math.min(entry.committed().size(), entry.placing().wanted().size()) < owners ? 1 : 0;
+    }
+    return count;
+  }
+
   /** The first {@code n} of the preference list of each partition. */
   private static List<List<NodeName>> owners(List<NodeName> holders, List<Member> members, int n) {
     int copies = Math.min(n, members.size());

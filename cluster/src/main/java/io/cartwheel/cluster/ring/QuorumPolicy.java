@@ -7,8 +7,29 @@ package io.cartwheel.cluster.ring;
  * @param n how many copies there are
  * @param r how many replicas a read asks
  * @param w how many replicas have stored a write when it is acknowledged
+ * @param leastW how many replicas have stored any acknowledged write; less than w during a change
+ * @param surplus how many of the replicas own the keys only before or only after a change
  */
-public record QuorumPolicy(int n, int r, int w) {
+public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
+  /** Of a keyspace that is not changing. */
+  public QuorumPolicy(int n, int r, int w) {
+    this(n, r, w, w, 0);
+  }
+
+  /**
+   * The policy whose quorums contain those of both. The shorter list of owners is the start of the
+   * longer one, so a quorum must be larger by the owners that lie beyond it.
+   */
+  QuorumPolicy joint(QuorumPolicy other) {
+    int all = Math.max(n, other.n);
+    return new QuorumPolicy(
+        all,
+        all - Math.min(n - r, other.n - other.r),
+        all - Math.min(n - w, other.n - other.w),
+        Math.min(w, other.w),
+        all - Math.min(n, other.n));
+  }
+
   /** The keyspace's read quorum. */
   public Quorum read() {
     return new Quorum(r);
@@ -20,7 +41,7 @@ public record QuorumPolicy(int n, int r, int w) {
    * @param asked its client's R, 0 to leave it to the keyspace
    */
   public Quorum read(int asked) {
-    return new Quorum(asked == 0 ? r : Math.min(asked, n));
+    return new Quorum(asked == 0 ? r : Math.min(asked, n - surplus) + surplus);
   }
 
   /**
@@ -29,12 +50,12 @@ public record QuorumPolicy(int n, int r, int w) {
    * @param asked its client's W, 0 to leave it to the keyspace
    */
   public Quorum write(int asked) {
-    return new Quorum(asked == 0 ? w : Math.min(asked, n));
+    return new Quorum(asked == 0 ? w : Math.min(asked, n - surplus) + surplus);
   }
 
   /** Replicas that intersect every write quorum: at most N - W have missed a write. */
   public Quorum overlap() {
-    return new Quorum(n - w + 1);
+    return new Quorum(n - leastW + 1);
   }
 
   /** A read quorum that misses no acknowledged write, even if R + W is not more than N. */

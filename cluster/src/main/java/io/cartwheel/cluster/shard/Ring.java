@@ -2,6 +2,7 @@ package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -18,7 +19,11 @@ public interface Ring {
   /** This node. */
   NodeName self();
 
+  /** The keyspaces in effect; the same object until they change. */
   Keyspaces keyspaces();
+
+  /** Their latest change. */
+  KeyspaceChange keyspaceChange();
 
   /** The current table, or null if this node has none yet. */
   @Nullable PartitionTable table();

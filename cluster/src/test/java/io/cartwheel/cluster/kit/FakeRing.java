@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
@@ -57,6 +58,11 @@ public class FakeRing implements Ring {
   @Override
   public final Keyspaces keyspaces() {
     return keyspaces;
+  }
+
+  @Override
+  public KeyspaceChange keyspaceChange() {
+    return KeyspaceChange.initial(keyspaces);
   }
 
   @Override

@@ -57,7 +57,8 @@ class GossipTest {
     MemberState newcomer = MemberState.of(member(NODES), MemberState.Status.WAITING);
     seats.add(newcomer);
     RingDigest digest = RingDigest.of(seats, table, RingDigest.NONE);
-    PersistedRingState known = new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table);
+    PersistedRingState known =
+        new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table, null);
     members.forEach(member -> nodes.put(member.name(), new Node(member, known, digest)));
     names.addAll(nodes.keySet());
 
@@ -133,7 +134,7 @@ class GossipTest {
 
     Node(Member self, PersistedRingState known, RingDigest digest) {
       this.self = self;
-      this.formation = new ClusterBootstrap(self, List.of(), PARTITIONS, COPIES);
+      this.formation = new ClusterBootstrap(self, List.of(), PARTITIONS, SimulatedMember.KEYSPACES);
       formation.recall(known, 0);
       this.view = view(digest);
       this.gossip =
@@ -159,7 +160,9 @@ class GossipTest {
           null,
           NodeNames.NONE,
           Long.MIN_VALUE,
-          true);
+          true,
+          formation.keyspaces(),
+          SimulatedMember.KEYSPACES);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cartwheel.cluster.message.RingCodec;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
@@ -34,7 +35,8 @@ class PersistedRingStateTest {
         new TreeMap<>(java.util.Map.of("h:17001", A)),
         7,
         List.of(MemberState.of(member, MemberState.Status.LEAVING)),
-        TABLE);
+        TABLE,
+        KeyspaceChange.initial(SimulatedMember.KEYSPACES));
   }
 
   @Test
@@ -84,6 +86,6 @@ class PersistedRingStateTest {
 
   @Test
   void directoryOfALaterFormat_isRefused() {
-    assertThrows(StartRefusedException.class, () -> PersistedRingState.decode(new byte[] {5}));
+    assertThrows(StartRefusedException.class, () -> PersistedRingState.decode(new byte[] {6}));
   }
 }

@@ -6,6 +6,8 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -22,6 +24,10 @@ import java.util.TreeMap;
 final class SimulatedMember {
   static final int PARTITIONS = 16;
   static final int COPIES = 3;
+  static final Keyspaces KEYSPACES =
+      new Keyspaces(
+          List.of(
+              new Keyspace("", COPIES, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.NO)));
   static final long GRACE_MILLIS = 60_000;
 
   /** A disk. */
@@ -88,7 +94,7 @@ final class SimulatedMember {
             nodeName, restore.dataId(memory.dataId), address, address + "0", address + "1", "", 1);
     Membership started =
         new Membership(
-            new Membership.Settings(seeds, PARTITIONS, COPIES, 200, 1_000, 5_000),
+            new Membership.Settings(seeds, PARTITIONS, KEYSPACES, 200, 1_000, 5_000),
             self,
             memory,
             restore,

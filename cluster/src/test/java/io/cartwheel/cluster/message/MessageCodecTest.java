@@ -148,7 +148,7 @@ class MessageCodecTest {
   @Test
   void smallMessages_areSmall() {
     assertEquals(
-        81,
+        82,
         encode(
                 new Heartbeat(
                     new NodeName("n1"),
@@ -160,7 +160,8 @@ class MessageCodecTest {
                     0,
                     new ClockReading(0, 0, 0, 0),
                     Load.NONE,
-                    new byte[0]))
+                    new byte[0],
+                    null))
             .length);
     assertEquals(
         1 + 8 + 2 + 1 + 2 + 1 + 1,
@@ -174,7 +175,7 @@ class MessageCodecTest {
     for (int i = 0; i < 256; i++) {
       entries.add(new PartitionTable.Entry(1, name, List.of(name), List.of(name)));
     }
-    byte[] bytes = encode(new Control.TellTable(1, List.of(), new PartitionTable(entries)));
+    byte[] bytes = encode(new Control.TellTable(1, List.of(), new PartitionTable(entries), null));
     assertTrue(bytes.length < 256 * 9 + 100, bytes.length + " bytes");
   }
 }

@@ -4,6 +4,9 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -96,6 +99,24 @@ final class RandomMessages {
     }
   }
 
+  private Keyspaces keyspaces() {
+    return new Keyspaces(
+        List.of(keyspace(Database.ALL, ""), keyspace(random.nextInt(16), "pr\u00e4fix")));
+  }
+
+  private Keyspace keyspace(int database, String prefix) {
+    int n = 1 + random.nextInt(Keyspace.MAX_N);
+    return new Keyspace(
+        database,
+        prefix,
+        n,
+        1 + random.nextInt(n),
+        1 + random.nextInt(n),
+        (Keyspace.Conflicts) value(Keyspace.Conflicts.class, "conflicts"),
+        random.nextInt(1 << 30),
+        (Keyspace.Fsync) value(Keyspace.Fsync.class, "fsync"));
+  }
+
   private Object value(Type type, String name) {
     if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
       List<Object> values = new ArrayList<>();
@@ -164,6 +185,14 @@ final class RandomMessages {
       return name.equals("hintFor") && random.nextBoolean() ? null : name();
     } else if (type == RequestId.class) {
       return new RequestId(random.nextLong(), random.nextLong() >>> 1);
+    } else if (type == KeyspaceChange.class) {
+      return new KeyspaceChange(
+          random.nextInt(1000),
+          keyspaces(),
+          keyspaces(),
+          (KeyspaceChange.Step) value(KeyspaceChange.Step.class, "step"),
+          random.nextBoolean(),
+          random.nextBoolean());
     } else if (type == PartitionTable.class) {
       return random.nextInt(4) == 0 ? null : table();
     } else if (type == PartitionTable.Entry.class) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
@@ -57,5 +58,10 @@ public final class NodeProbe {
       }
     }
     return null;
+  }
+
+  /** The latest change of the keyspaces that a node knows. */
+  public static KeyspaceChange keyspaceChange(Node node) {
+    return ((NodeAdmin) node.ring().admin()).membership().view().keyspaceChange();
   }
 }

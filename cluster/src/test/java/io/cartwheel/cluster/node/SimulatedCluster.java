@@ -57,13 +57,14 @@ final class SimulatedCluster implements AutoCloseable {
   NodeSettings.Limits limits = NodeSettings.Limits.DEFAULTS;
 
   NodeSettings.Repair repair = NodeSettings.Repair.DEFAULTS;
+  Keyspaces keyspaces;
 
   private final Path directory;
   private final long seed;
   final SimulatedTime time;
   final VirtualNetwork network;
   private final int shards;
-  private final Keyspaces keyspaces;
+
   private final List<Machine> machines = new ArrayList<>();
 
   /** Of all nodes that start from now on. */

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Row;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -184,9 +185,26 @@ final class Copies {
 
   /** This many nodes are to hold it. */
   int wanted(Write write) {
-    Keyspace keyspace = history.keyspaceOf(write.key);
-    int copies = Math.min(keyspace.n(), disks.nodes());
-    return Math.min(write.request.w == 0 ? keyspace.w() : write.request.w, copies);
+    int wanted = disks.nodes();
+    for (Keyspace keyspace : history.keyspaces.since(write.key, write.request.begunNanos)) {
+      wanted =
+          Math.min(
+              wanted,
+              Math.min(write.request.w == 0 ? keyspace.w() : write.request.w, keyspace.n()));
+    }
+    return wanted;
+  }
+
+  /** Whether w of the owners by these settings hold the write. */
+  boolean isOnQuorum(Write write, Keyspace keyspace) {
+    List<Integer> owners = disks.ownersOf(write.key, keyspace.n());
+    return owners.stream().filter(owner -> holds(owner, write)).count()
+        >= Math.min(keyspace.w(), owners.size());
+  }
+
+  /** Whether any node has lost rows since then. */
+  boolean hasAnyLost(long sinceNanos) {
+    return Arrays.stream(lostNanos).anyMatch(nanos -> nanos >= sinceNanos);
   }
 
   /** Nodes whose disks hold it, or something that saw it, as safe as its keyspace wants it. */

@@ -24,4 +24,7 @@ interface Disks {
 
   /** By the cluster's clock, which is the latest of the nodes'. */
   long nowMillis();
+
+  /** The owners of a key if it had so many copies. */
+  List<Integer> ownersOf(String key, int copies);
 }

@@ -151,6 +151,9 @@ final class ElementOracle {
   /** Whether any R owners include one that has known a fact ever since the request began. */
   private boolean meets(Visit visit, ElementCopies.Spread fact, List<Integer> owners) {
     ElementRequest.Begun begun = visit.request.begun;
+    if (run.oracle().history().keyspaces.hasChanged(visit.key, begun.nanos())) {
+      return false;
+    }
     int knowing =
         Math.min(fact.among(owners, begun.nanos()), fact.among(begun.owners(), begun.nanos()));
     return knowing > 0 && knowing + keyspaceOf(visit.key).r() > keyspaceOf(visit.key).n();

@@ -1,9 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
-import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
@@ -37,7 +35,7 @@ final class History {
       String key, long time, RequestId request, byte[] value, boolean tombstone, Decision by) {}
 
   private final SimulatedTime time;
-  private final Keyspaces keyspaces;
+  final PromisedKeyspaces keyspaces;
 
   /** After it a plain write's attempt may be a retry, which covers less than it sees. */
   private final long firstRetryNanos;
@@ -59,7 +57,7 @@ final class History {
 
   History(SimulatedTime time, Plan plan) {
     this.time = time;
-    this.keyspaces = plan.keyspaces();
+    this.keyspaces = new PromisedKeyspaces(time, plan.keyspaces());
     // Clocks run at rates of their own.
     this.firstRetryNanos = plan.timeouts().attempt() * 1_000_000L * 5 / 6;
   }
@@ -82,7 +80,7 @@ final class History {
   }
 
   Keyspace keyspaceOf(String key) {
-    return keyspaces.of(new Key(bytes(key)));
+    return keyspaces.of(key);
   }
 
   boolean isNewest(String key) {

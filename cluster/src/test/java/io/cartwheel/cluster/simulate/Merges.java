@@ -70,7 +70,9 @@ final class Merges implements VirtualNetwork.Observer {
         from.value().equals("n" + decision.node)
             && time.monotonicNanos() - decision.atNanos < AT_ONCE_NANOS;
     List<String> keys = rows.stream().map(row -> History.text(row.entry().key())).toList();
-    if (isFirstHand && !keys.containsAll(decision.write.request.keys)) {
+    if (isFirstHand
+        && !keys.containsAll(decision.write.request.keys)
+        && !history.keyspaces.haveBeenSplit(decision.write.request.keys)) {
       throw new Violation(decision + " is sent without the rest of " + decision.write.request.keys);
     }
   }

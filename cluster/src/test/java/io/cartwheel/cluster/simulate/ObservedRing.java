@@ -1,7 +1,10 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -121,13 +124,22 @@ final class ObservedRing {
     List<MemberState> seats = machine.node.ring().admin().seats();
     Ownership ownership = machine.node.ring().ownership();
     return seats.stream().noneMatch(state -> state.status() == MemberState.Status.LEAVING)
-        && Shares.areFair(ownership, seats, plan.keyspaces().greatestN())
+        && hasFinalKeyspaces(machine)
+        && Shares.areFair(ownership, seats, machine.node.ring().admin().copies())
         && ownership
             .all()
             .allMatch(
                 owners ->
                     owners.committed().equals(owners.wanted())
                         && owners.epoch() == latestOwners(owners.partition()).epoch());
+  }
+
+  private boolean hasFinalKeyspaces(Machine machine) {
+    KeyspaceChange own = NodeProbe.keyspaceChange(machine.node);
+    return !own.isUnderWay()
+        && members().stream()
+            .allMatch(
+                other -> other.isRunning() && own.equals(NodeProbe.keyspaceChange(other.node)));
   }
 
   /** The machines whose nodes are in the ring by the latest word that any node knows. */
@@ -181,6 +193,8 @@ final class ObservedRing {
                     .filter(RingView.Peer::reachable)
                     .map(peer -> peer.member().name())
                     .toList());
+        KeyspaceAdmin.Status keyspaces = ring.admin().keyspaces().status();
+        text.append(keyspaces.change().isUnderWay() ? " and awaits " + keyspaces.members() : "");
       } else {
         text.append(" does not run");
       }

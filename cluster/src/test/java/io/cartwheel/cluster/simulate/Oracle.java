@@ -176,6 +176,9 @@ final class Oracle {
       if (!write.isTraceless() && !forgotten.covers(write)) {
         copies.onAcknowledged(write);
         write.ownersAtAcknowledgement = copies.owners(write);
+        write.wasOnQuorum =
+            history.keyspaces.ofWrites(write.key).stream()
+                .allMatch(keyspace -> copies.isOnQuorum(write, keyspace));
         if (copies.holders(write) > write.ownersAtAcknowledgement.cardinality()) {
           counts.add(Fault.SLOPPY);
         }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.NodeProbe;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.Table;
@@ -173,10 +174,15 @@ final class Run implements Disks {
    * @param log told what happens, line by line
    */
   static Report of(Plan plan, String engine, Consumer<String> log) {
+    return of(plan, false, engine, log);
+  }
+
+  /** The same, perhaps with a {@link KeyspaceChanger}. */
+  static Report of(Plan plan, boolean changesKeyspaces, String engine, Consumer<String> log) {
     Run run = new Run(plan, engine, Convergence.BY_ITSELF, log);
     String failure = null;
     try {
-      run.run();
+      run.run(changesKeyspaces);
     } catch (Violation violation) {
       failure = run.at() + violation.getMessage();
     } catch (RuntimeException | AssertionError | StackOverflowError broken) {
@@ -220,7 +226,7 @@ final class Run implements Disks {
     return text.toString().lines().limit(12).reduce("", (a, b) -> a + "\n    " + b.strip());
   }
 
-  private void run() {
+  private void run(boolean changesKeyspaces) {
     Remains remains = new Remains(this);
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
@@ -228,9 +234,15 @@ final class Run implements Disks {
     machines.subList(plan.nodes(), nodes()).forEach(Machine::start);
     workload.begin(plan.steps());
     faults.begin();
+    KeyspaceChanger changer = new KeyspaceChanger(plan, time, machines, oracle.history(), log);
+    if (changesKeyspaces) {
+      oracle.history().keyspaces.follow(changer::latest);
+      changer.begin();
+    }
     if (!time.runUntil(workload::isDone, LIMIT_MILLIS)) {
       throw new Violation("clients wait for ever");
     }
+    changer.end();
     faults.end();
     await(() -> ring.members().stream().allMatch(Machine::takesRequests), "restart of all");
     await(ring::allSeeEachOther, "connections between all after healing");
@@ -371,7 +383,18 @@ final class Run implements Disks {
   }
 
   @Override
+  public List<Integer> ownersOf(String key, int copies) {
+    return ring.ownersOf(key, copies);
+  }
+
+  @Override
   public boolean isOwner(int node, String key, int giver) {
+    if (oracle.history().keyspaces.areChanging()) {
+      // A node that is a step behind may not know yet that the other one is an owner.
+      int known =
+          machines.get(giver).node.coordinator().keyspaceOf(new Key(History.bytes(key))).n();
+      return ring.isOwner(node, key, Math.min(known, copiesOf(key)), giver);
+    }
     return !plan.has(Fault.MOVED) || ring.isOwner(node, key, copiesOf(key), giver);
   }
 

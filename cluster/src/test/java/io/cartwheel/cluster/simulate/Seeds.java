@@ -19,8 +19,18 @@ import org.slf4j.LoggerFactory;
  * @param engine as in {@link Backing#of}
  * @param twice whether each is run again, to see that it does the same
  * @param log told what happens in the first run of each
+ * @param changesKeyspaces whether a {@link KeyspaceChanger} is at work besides the faults
  */
-record Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> log) {
+record Seeds(
+    Plan.Given given,
+    String engine,
+    boolean twice,
+    Consumer<String> log,
+    boolean changesKeyspaces) {
+  Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> log) {
+    this(given, engine, twice, log, false);
+  }
+
   private static final int AHEAD_PER_CORE = 4;
 
   /**
@@ -54,11 +64,11 @@ record Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> lo
   Report one(long seed) {
     Plan drawn = Plan.draw(seed, given);
     Plan plan = TransactionPlans.covers(seed, given) ? TransactionPlans.of(drawn, given) : drawn;
-    Report once = Run.of(plan, engine, log);
+    Report once = Run.of(plan, changesKeyspaces, engine, log);
     if (!twice) {
       return once;
     }
-    Report again = Run.of(plan, engine, Run.SILENT);
+    Report again = Run.of(plan, changesKeyspaces, engine, Run.SILENT);
     if (again.trace() == once.trace()) {
       return once;
     }

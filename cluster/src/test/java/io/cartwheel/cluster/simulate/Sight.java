@@ -51,7 +51,28 @@ final class Sight {
     for (String key : request.keys) {
       for (Write write : acknowledged(key)) {
         request.known.add(new Known(write, copies.owners(write)));
+        checkIsOnQuorum(write, request);
       }
+    }
+  }
+
+  /** A write that its owners have acknowledged is on w owners under all later keyspaces too. */
+  private void checkIsOnQuorum(Write write, Request now) {
+    long begunNanos = write.request.begunNanos;
+    Keyspace keyspace = history.keyspaceOf(write.key);
+    if (write.wasOnQuorum
+        && history.keyspaces.hasChanged(write.key, begunNanos)
+        && !copies.hasAnyLost(begunNanos)
+        && !copies.isOnQuorum(write, keyspace)
+        && !write.isIn(forgotten.seenOrMortal(write.key))) {
+      throw new Violation(
+          write
+              + " is on "
+              + copies.owners(write)
+              + " when "
+              + now
+              + " begins, which is no write quorum of "
+              + keyspace);
     }
   }
 
@@ -74,11 +95,14 @@ final class Sight {
    * since the request began.
    */
   private boolean meet(Request request, Known known, int asked) {
+    if (history.keyspaces.hasChanged(known.write.key, request.begunNanos)) {
+      return false;
+    }
     int copiesOfAll = copiesOf(known.write.key);
     BitSet owners = copies.unharmed(known.owners, request.begunNanos);
     // Where partitions move, others may own it by now.
     return owners.cardinality() + asked > copiesOfAll
-        && (!plan.has(Fault.MOVED)
+        && (!(plan.has(Fault.MOVED) || history.keyspaces.areChanging())
             || copies.owners(known.write).cardinality() + asked > copiesOfAll);
   }
 

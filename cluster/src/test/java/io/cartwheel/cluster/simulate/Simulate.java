@@ -18,7 +18,7 @@ public final class Simulate {
   private static final String USAGE =
       """
       usage: deploy/bin/simulate [--seed S | --seeds FROM..TO] [--nodes N] [--steps M] [--moves] \
-      [--collections] [--transactions] [--faults F,...] [--once] [--first] [--engine E] [--log]
+      [--collections] [--transactions] [--keyspaces] [--faults F,...] [--once] [--first] [--engine E] [--log]
              deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
              deploy/bin/simulate claim""";
 
@@ -34,7 +34,8 @@ public final class Simulate {
         --collections     clients work on collections in all runs, else in one of five; with seeds
                           that end in 3 they always work on counters
         --transactions    clients run transactions across slots in all runs, else in one of five
-        --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
+        --keyspaces       n, r and w change, and keyspaces come and go, besides the faults
+            --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
         --engine E        storage engine behind the logs of the machines, with real files; else all
                           is in memory
         --once            runs each once, else twice, to see that it does the same
@@ -62,6 +63,7 @@ public final class Simulate {
   private boolean moves;
   private boolean collections;
   private boolean transactions;
+  private boolean keyspaces;
   private boolean records;
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
@@ -110,6 +112,7 @@ public final class Simulate {
         case "--moves" -> moves = true;
         case "--collections" -> collections = true;
         case "--transactions" -> transactions = true;
+        case "--keyspaces" -> keyspaces = true;
         case "--record" -> records = true;
         case "--seed", "--seeds", "--nodes", "--steps", "--engine", "--faults" -> {
           i++;
@@ -211,7 +214,8 @@ public final class Simulate {
             new Plan.Given(nodes, steps, moves, collections, transactions, faults),
             engine,
             !once,
-            logs ? System.out::println : Run.SILENT);
+            logs ? System.out::println : Run.SILENT,
+            keyspaces);
     seeds.run(
         from,
         to,
@@ -238,6 +242,7 @@ public final class Simulate {
         + (nodes == 0 ? "" : " --nodes " + nodes)
         + (steps == 0 ? "" : " --steps " + steps)
         + (moves ? " --moves" : "")
+        + (keyspaces ? " --keyspaces" : "")
         + (collections ? " --collections" : "")
         + (transactions ? " --transactions" : "")
         + (faults.isEmpty() ? "" : " --faults " + labels(faults))

@@ -73,6 +73,21 @@ class SimulationTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  void changesOfKeyspaces_keepAllPromises() throws InterruptedException {
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, true)
+        .run(
+            0,
+            LONG ? 199 : 9,
+            report -> {
+              assertNull(
+                  report.failure(),
+                  "repeat by deploy/bin/simulate --keyspaces --seed " + report.plan().seed());
+              return true;
+            });
+  }
+
   /** So few plain seeds remove a node that any change could leave the quick tier without one. */
   @Test
   void removalOfADeadNode_keepsAllPromises() {

@@ -100,4 +100,9 @@ final class Write {
   public String toString() {
     return request + " " + key;
   }
+
+  /**
+   * Whether the owners themselves held it in the quorums of its keyspace when it was acknowledged.
+   */
+  boolean wasOnQuorum;
 }

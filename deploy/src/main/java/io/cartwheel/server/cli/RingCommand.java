@@ -41,14 +41,15 @@ final class RingCommand implements Callable<Integer> {
 
   @Option(
       names = "--wait",
-      description = "Return once all partitions have moved, and show the progress.")
+      description =
+          "Return once all partitions have moved and the keyspaces have changed, and show the progress.")
   private boolean waits;
 
   @Parameters(
       paramLabel = "WORD",
       description =
           "status, for a table of the nodes and transfers; or a subcommand of RING, such as nodes,"
-              + " partitions, where KEY, join NODE, plan, commit, transfers or help.")
+              + " partitions, where KEY, join NODE, plan, commit, transfers, keyspace list or help.")
   private List<String> words = new ArrayList<>();
 
   private CommandSpec spec = CommandSpec.create();
@@ -73,6 +74,9 @@ final class RingCommand implements Callable<Integer> {
     try (NodeClient client = node.connect()) {
       System.out.println(answer(client));
       if (waits) {
+        if (words.get(0).equalsIgnoreCase("keyspace")) {
+          awaitKeyspaces(client);
+        }
         awaitMoves(client);
       }
     } catch (IOException e) {
@@ -124,8 +128,32 @@ final class RingCommand implements Callable<Integer> {
 
   /** What is left to move, as {@code RING TRANSFERS} sums it up. */
   private static String left(NodeClient client) throws IOException {
-    String answer = client.text("RING", "TRANSFERS");
+    return lastLine(client.text("RING", "TRANSFERS"));
+  }
+
+  private static String lastLine(String answer) {
     return answer.substring(answer.lastIndexOf('\n') + 1);
+  }
+
+  private static void awaitKeyspaces(NodeClient client) throws IOException {
+    String before = "";
+    while (true) {
+      Map<String, String> status =
+          Replies.pairs(lastLine(client.text("RING", "KEYSPACE", "STATUS"))).get(0);
+      if ("done".equals(status.get("step"))) {
+        System.err.println("the keyspaces are in effect on all nodes");
+        return;
+      }
+      String news =
+          "step %s: %s copies of partitions left; waiting for %s"
+              .formatted(
+                  status.get("step"), status.get("partitions-left"), status.get("waiting-for"));
+      if (!news.equals(before)) {
+        System.err.println(news);
+      }
+      before = news;
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   private static void awaitMoves(NodeClient client) throws IOException {

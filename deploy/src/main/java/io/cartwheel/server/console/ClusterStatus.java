@@ -46,6 +46,7 @@ final class ClusterStatus {
       List<ClusterNode> nodes,
       List<HintBacklog> hints,
       RingAdmin.Progress moves,
+      @Nullable KeyspaceProgress keyspaces,
       List<TrafficHistory.Sample> samples) {}
 
   /**
@@ -95,6 +96,7 @@ final class ClusterStatus {
         nodes,
         List.copyOf(backlogs.values()),
         ring.admin().progress(),
+        KeyspaceProgress.of(ring),
         history.samples());
   }
 

@@ -36,6 +36,16 @@ public final class StateGauges {
                   "ring.copies.moving", "copies of partitions that are yet to move to new owners"),
               node -> node.ring().admin().progress().left()),
           new Computed(
+              gauge(
+                  "ring.keyspaces.changing",
+                  "1 while a change of the keyspaces is under way, else 0"),
+              node -> node.ring().admin().keyspaces().status().change().isUnderWay() ? 1 : 0),
+          new Computed(
+              gauge(
+                  "ring.keyspaces.partitions.left",
+                  "copies of partitions, on all nodes, with work left in the present step of that change"),
+              node -> node.ring().admin().keyspaces().status().partitionsLeft()),
+          new Computed(
               gauge("keys", "live keys of which this node keeps a copy"),
               node -> ownLoad(node.ring()).keys()),
           new Computed(

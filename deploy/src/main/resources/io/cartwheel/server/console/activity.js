@@ -1,4 +1,4 @@
-// The background work of the cluster, with its progress: hints, repairs, moves and imports.
+// The background work of the cluster, with its progress: hints, repairs, moves, keyspace changes and imports.
 
 import { h } from "./dom.js";
 import { count, duration, plural, size, sum } from "./format.js";
@@ -9,6 +9,17 @@ import { badge, bar, card, muted } from "./widgets.js";
 
 /** Further tasks of one kind are only counted. */
 const MAX_TASKS = 4;
+
+/** @type {Record<string, string>} */
+const KEYSPACE_STEPS = {
+  prepare: "Adding owners",
+  joint: "Switching to joint quorums",
+  drain: "Ending older requests",
+  deliver: "Delivering hints",
+  copy: "Copying rows",
+  commit: "Committing",
+  release: "Switching to the new settings",
+};
 
 /** @param {Cluster} cluster */
 export function activityCard(cluster) {
@@ -27,6 +38,7 @@ export function activityCard(cluster) {
         `No copy waits for repair. ${plural(repaired, "row")} repaired.`,
       ),
       activity("Moves", moveTasks(cluster), "Every partition is where it belongs."),
+      activity("Keyspaces", keyspaceTasks(cluster), "No keyspace is changing."),
       activity("Imports", cluster.nodes.flatMap(importTasks), "No import has been started."),
     ),
   );
@@ -79,6 +91,19 @@ function moveTasks({ moves: { moved, left, millis } }) {
   const text = `${count(moved)} of ${plural(moved + left, "copy", "copies")} moved`;
   const detail = moved > 0 ? `about ${duration((millis * left) / moved)} left` : "starting";
   return [{ text, detail, done: moved, total: moved + left }];
+}
+
+/** @type {(cluster: Cluster) => Task[]} */
+function keyspaceTasks({ keyspaces, nodes }) {
+  if (!keyspaces) {
+    return [];
+  }
+  const { step, left, total, waitingFor } = keyspaces;
+  const down = waitingFor.filter((name) => !nodes.some((node) => node.name === name && node.reachable));
+  const task = { text: KEYSPACE_STEPS[step] ?? step, done: total - left, total };
+  return down.length > 0
+    ? [{ ...task, detail: `waiting for ${down.join(", ")}`, tone: "warning" }]
+    : [{ ...task, detail: `${count(total - left)} of ${plural(total, "copy", "copies")} done` }];
 }
 
 /** @type {(node: ClusterNode) => Task[]} */

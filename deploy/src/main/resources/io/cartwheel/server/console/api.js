@@ -56,6 +56,7 @@
  * @property {ClusterNode[]} nodes
  * @property {HintBacklog[]} hints
  * @property {{moved: number, left: number, millis: number}} moves
+ * @property {{step: string, left: number, total: number, waitingFor: string[]} | null} keyspaces
  * @property {Sample[]} samples
  */
 

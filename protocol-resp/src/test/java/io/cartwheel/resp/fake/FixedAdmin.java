@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
@@ -19,6 +20,7 @@ public final class FixedAdmin implements RingAdmin {
   public final List<MemberState> said = new ArrayList<>();
 
   public int commits;
+  private final KeyspaceAdmin keyspaces = new FixedKeyspaces();
 
   FixedAdmin(Supplier<List<Member>> members, Supplier<PartitionTable> table) {
     this.members = members;
@@ -66,5 +68,10 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public Progress progress() {
     return new Progress(0, 0, 0);
+  }
+
+  @Override
+  public KeyspaceAdmin keyspaces() {
+    return keyspaces;
   }
 }

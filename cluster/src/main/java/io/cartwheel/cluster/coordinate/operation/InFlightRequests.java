@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,19 @@ public final class InFlightRequests {
     return running.size();
   }
 
+  /** Returns what tells whether all operations that are under way now have ended. */
+  public BooleanSupplier watchAll() {
+    List<Running> left = new ArrayList<>(running);
+    return () -> {
+      left.removeIf(one -> !isUnderWay(one));
+      return left.isEmpty();
+    };
+  }
+
+  private boolean isUnderWay(Running one) {
+    return one.place < running.size() && running.get(one.place) == one;
+  }
+
   void onBegun(Running begun) {
     begun.place = running.size();
     running.add(begun);
@@ -80,8 +94,7 @@ public final class InFlightRequests {
 
   void onReachable(NodeName peer) {
     for (Running waiting : List.copyOf(running)) {
-      boolean isUnderWay = waiting.place < running.size() && running.get(waiting.place) == waiting;
-      if (isUnderWay) {
+      if (isUnderWay(waiting)) {
         waiting.onReachable(peer);
       }
     }

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, QuorumPolicy policy) {
   /** Looks a key up in the present table. */
   public static KeyReplicas of(Ring ring, EntryId entry) {
-    Keyspace keyspace = ring.keyspaces().of(entry);
+    return of(ring, entry, ring.keyspaces().of(entry));
+  }
+
+  /** The same for a key whose keyspace was looked up earlier. */
+  public static KeyReplicas of(Ring ring, EntryId entry, Keyspace keyspace) {
     Owners owners = ring.owners(ring.requireTable().partitionOf(entry), keyspace.n());
     return new KeyReplicas(entry, keyspace, owners, keyspace.quorums(owners.copies()));
   }

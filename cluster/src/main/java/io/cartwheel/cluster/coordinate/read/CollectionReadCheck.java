@@ -4,8 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.Quorum;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class CollectionReadCheck extends ReadCheck {
 
   private final PinnedKeys held;
   private final long deadlineNanos;
-  private final @Nullable Attempt locker;
+  private final @Nullable Lock locker;
   private boolean isLocked;
   private @Nullable AttemptResult unread;
   private boolean hasPulled;
@@ -43,7 +43,7 @@ public final class CollectionReadCheck extends ReadCheck {
       PinnedKeys held,
       Purpose purpose,
       long deadlineNanos,
-      @Nullable Attempt locker,
+      @Nullable Lock locker,
       Listener listener) {
     super(shard, held.replicas(), purpose, listener);
     this.locker = locker;

@@ -3,9 +3,8 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.TransactionMessages;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
@@ -26,7 +25,7 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   private final Owners owners;
   private final ReadTracker tracker;
   private final long deadlineNanos;
-  private final @Nullable Attempt locker;
+  private final @Nullable Lock locker;
   private final Consumer<CollectionReadRepair> done;
 
   /** Those who have answered that they know more, and have not been pulled from to the end. */
@@ -49,7 +48,7 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
       LocalElements.Held key,
       Quorum quorum,
       long deadlineNanos,
-      @Nullable Attempt locker,
+      @Nullable Lock locker,
       Consumer<CollectionReadRepair> done) {
     super(shard);
     this.locker = locker;
@@ -153,8 +152,14 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   private Message question(long id) {
     return locker == null
         ? new Message.CheckElements(id, owners.partition(), owners.epoch(), key.key())
-        : new TransactionMessages.Lock(
-            id, owners.partition(), owners.epoch(), key.key(), locker, true);
+        : new Lock(
+            id,
+            owners.partition(),
+            owners.epoch(),
+            key.key(),
+            locker.attempt(),
+            locker.copies(),
+            true);
   }
 
   private long silenceNanos() {

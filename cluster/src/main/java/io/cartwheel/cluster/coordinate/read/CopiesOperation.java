@@ -141,7 +141,9 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   }
 
   private boolean isMeant(KeyedRow row) {
-    return shard.ring().keyspaces().of(row.entry()).n() == span.n();
+    int n = shard.ring().keyspaces().of(row.entry()).n();
+    // A key that was written with the span's n has the joint one during a change.
+    return n == span.n() || (n > span.n() && shard.ring().keyspaceChange().isJoint());
   }
 
   private void onPage(NodeName from, List<KeyedRow> page) {

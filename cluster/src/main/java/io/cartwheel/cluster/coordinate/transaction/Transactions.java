@@ -81,21 +81,22 @@ public final class Transactions {
    * @param chunks as they are stored, in order of their names
    */
   public void restore(List<byte[]> chunks, int partitions) {
-    Map<Key, Attempt> locks = new LinkedHashMap<>();
+    record Held(Attempt attempt, int copies) {}
+    Map<Key, Held> locks = new LinkedHashMap<>();
     List<StoredRecord> records = StoredRecord.load(chunks);
     for (StoredRecord record : records) {
       Attempt attempt = record.attempt();
       // It has committed alone, so no other node has a lock that hides a half-delivered record.
       if (record.isComplete() && attempt.witnesses().contains(attempt.executor())) {
-        record.keys().forEach(key -> locks.put(key, attempt));
+        record.forEachKey((key, copies) -> locks.put(key, new Held(attempt, copies)));
       }
     }
     locks.forEach(
-        (key, attempt) -> {
+        (key, held) -> {
           int partition = key.partition(partitions);
           onShard(
               Share.shardOf(partition, shards.size()),
-              shard -> shard.locks().restore(attempt, partition, key));
+              shard -> shard.locks().restore(held.attempt, partition, key, held.copies));
         });
     overdueRecords.addAndGet(records.size());
     for (StoredRecord record : records) {

@@ -155,6 +155,15 @@ public final class ConflictIndex implements RowStore.Listener, RowSurvey.Surveyo
     removeExpired();
   }
 
+  /** Which siblings readers see has changed, so no partition's entries can be trusted. */
+  public synchronized void surveyAgain() {
+    for (int place = 0; place < shard.share().size(partitions); place++) {
+      incomplete.set(shard.share().partitionAt(place));
+    }
+    hasSurveyOverflowed = true;
+    removeExpired();
+  }
+
   /** Also fills the memory that has become free. */
   private void removeExpired() {
     conflicts.removeExpired(nowMillis());

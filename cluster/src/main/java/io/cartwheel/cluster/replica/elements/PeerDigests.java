@@ -184,7 +184,10 @@ final class PeerDigests {
     }
     Frontier candidate = Frontier.of(ownWrite.actor(), time);
     Owners owners = shard.ring().ownersOf(open.key);
-    if (index.context().floor().covers(candidate) || owners.ownPlace() < 0 || !owners.isSettled()) {
+    if (index.context().floor().covers(candidate)
+        || owners.ownPlace() < 0
+        || !owners.isSettled()
+        || shard.ring().keyspaceChange().isUnderWay()) {
       return;
     }
     long digest = index.tree().digest();

@@ -13,18 +13,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hash trees of one shard's partitions. Built in a {@link RowSurvey}, and updated with every
- * staged change from then on. On the shard's loop only, except for {@link HashRoots}.
+ * staged change from then on. When the n of some keys changes, they are built again, one partition
+ * at a time, and the old ones serve meanwhile. On the shard's loop only, except for {@link
+ * HashRoots}.
  */
 public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
   private final Share share;
   private final int partitions;
-  private final Keyspaces keyspaces;
   private final HashRoots roots;
+  private final RowSurvey survey;
 
-  /** By place in the share, then by class; null until the partition's snapshot has been taken. */
-  private final HashTree[] @Nullable [] trees;
+  /** What the trees are to be built by; the same object until the n of some key changes. */
+  private Keyspaces keyspaces;
+
+  /** By place in the share; null until the partition's first survey has ended. */
+  private final @Nullable PartitionTrees[] trees;
+
+  /** By place in the share; null except from a survey's snapshot to its end. */
+  private final @Nullable PartitionTrees[] building;
 
   private int built;
+  private boolean isRebuilding;
 
   /** What {@link #onExpected} works with. */
   private final HashTree[] expectedTrees = new HashTree[RowStore.EXPECTED];
@@ -35,28 +44,27 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
   @SuppressWarnings("UnusedVariable")
   private long seen;
 
-  public HashTrees(Shard shard, int partitions, HashRoots roots) {
+  public HashTrees(Shard shard, int partitions, HashRoots roots, RowSurvey survey) {
     this.share = shard.share();
     this.partitions = partitions;
     this.keyspaces = shard.ring().keyspaces();
     this.roots = roots;
-    this.trees = new HashTree[share.size(partitions)][];
+    this.survey = survey;
+    this.trees = new PartitionTrees[share.size(partitions)];
+    this.building = new PartitionTrees[trees.length];
   }
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
-    int partition = id.partition(partitions);
-    HashTree[] ofPartition = trees[share.placeOf(partition)];
-    if (ofPartition == null) {
-      return;
-    }
+    int place = share.placeOf(id.partition(partitions));
     long change = HashTree.hash(id.hash(), before.row()) ^ HashTree.hash(id.hash(), after.row());
-    if (change != 0) {
-      int ofClass = roots.classOf(keyspaces.of(id).n());
-      ofPartition[ofClass].toggle(HashTree.leafOf(id.position(), partitions), change);
-      if (roots.isReady(partition)) {
-        roots.set(partition, ofClass, ofPartition[ofClass].root());
-      }
+    toggle(trees[place], id, change);
+    toggle(building[place], id, change);
+  }
+
+  private void toggle(@Nullable PartitionTrees ofPartition, EntryId id, long hash) {
+    if (ofPartition != null && hash != 0) {
+      ofPartition.toggle(id, HashTree.leafOf(id.position(), partitions), hash);
     }
   }
 
@@ -65,9 +73,9 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
     int count = 0;
     for (int i = from; i < to; i++) {
       EntryId id = ids.get(i);
-      HashTree[] ofPartition = trees[share.placeOf(id.partition(partitions))];
+      PartitionTrees ofPartition = trees[share.placeOf(id.partition(partitions))];
       if (ofPartition != null) {
-        expectedTrees[count] = ofPartition[roots.classOf(keyspaces.of(id).n())];
+        expectedTrees[count] = ofPartition.treeOf(id);
         expectedLeaves[count++] = HashTree.leafOf(id.position(), partitions);
       }
     }
@@ -87,47 +95,63 @@ public final class HashTrees implements RowStore.Listener, RowSurvey.Surveyor {
    * @param leastCopies as in {@link HashRoots#root}
    */
   public long[] leaves(int partition, int leastCopies) {
-    long[] leaves = new long[HashTree.LEAVES];
-    HashTree[] ofPartition = trees[share.placeOf(partition)];
-    for (int c = roots.firstClass(leastCopies); c < roots.classes(); c++) {
-      for (int leaf = 0; leaf < leaves.length; leaf++) {
-        leaves[leaf] ^= ofPartition[c].leaf(leaf);
-      }
-    }
-    return leaves;
+    PartitionTrees ofPartition = trees[share.placeOf(partition)];
+    return ofPartition == null ? new long[HashTree.LEAVES] : ofPartition.leaves(leastCopies);
   }
 
-  private HashTree[] emptyTrees() {
-    HashTree[] empty = new HashTree[roots.classes()];
-    for (int c = 0; c < empty.length; c++) {
-      empty[c] = new HashTree();
+  /** Other keyspaces are in effect. */
+  public void onKeyspaces(Keyspaces now) {
+    if (keyspaces.anyKey(now, (before, after) -> before.n() != after.n())) {
+      keyspaces = now;
+      rebuildNext();
     }
-    return empty;
+  }
+
+  /** How many partitions have no trees by the present keyspaces yet. */
+  public int outdated() {
+    int count = 0;
+    for (int place = 0; place < trees.length; place++) {
+      count += isOutdated(place) ? 1 : 0;
+    }
+    return count;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isOutdated(int place) {
+    PartitionTrees ofPartition = trees[place];
+    return ofPartition == null || ofPartition.keyspaces() != keyspaces;
+  }
+
+  private void rebuildNext() {
+    for (int place = 0; areReady() && !isRebuilding && place < trees.length; place++) {
+      if (isOutdated(place)) {
+        isRebuilding = true;
+        survey.show(share.partitionAt(place), List.of(this), () -> {});
+      }
+    }
   }
 
   @Override
   public RowSurvey.Summary begin(int partition) {
-    HashTree[] ofPartition = emptyTrees();
-    trees[share.placeOf(partition)] = ofPartition;
-    HashTree[] sum = emptyTrees();
+    int place = share.placeOf(partition);
+    PartitionTrees fresh = new PartitionTrees(keyspaces);
+    building[place] = fresh;
+    PartitionTrees sum = new PartitionTrees(keyspaces);
     return new RowSurvey.Summary() {
       @Override
       public void add(EntryId id, Row row) {
-        long hash = HashTree.hash(id.hash(), row);
-        if (hash != 0) {
-          int ofClass = roots.classOf(keyspaces.of(id).n());
-          sum[ofClass].toggle(HashTree.leafOf(id.position(), partitions), hash);
-        }
+        toggle(sum, id, HashTree.hash(id.hash(), row));
       }
 
       @Override
       public void complete() {
-        for (int c = 0; c < sum.length; c++) {
-          ofPartition[c].toggle(sum[c]);
-          roots.set(partition, c, ofPartition[c].root());
-        }
-        roots.setReady(partition);
-        built++;
+        fresh.toggle(sum);
+        built += trees[place] == null ? 1 : 0;
+        trees[place] = fresh;
+        building[place] = null;
+        roots.publish(partition, fresh.roots());
+        isRebuilding = false;
+        rebuildNext();
       }
     };
   }

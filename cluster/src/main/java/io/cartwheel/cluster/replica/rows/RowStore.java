@@ -89,7 +89,7 @@ public final class RowStore {
   }
 
   // Shared with the updates of peers.
-  final Keyspaces keyspaces;
+  Keyspaces keyspaces;
   final ColdRows cold;
   final GroupCommit commit;
   final ByteBudget merges;
@@ -472,5 +472,10 @@ public final class RowStore {
   private void onLoaded(EntryId id, StoredRow row) {
     table.keep(id, row);
     cold.onLoaded(id, row);
+  }
+
+  /** Other keyspaces are in effect, perhaps with other fsync modes. */
+  public void onKeyspaces(Keyspaces now) {
+    keyspaces = now;
   }
 }

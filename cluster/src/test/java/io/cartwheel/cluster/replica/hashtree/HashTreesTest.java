@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -39,11 +40,11 @@ class HashTreesTest {
   }
 
   @Test
-  void trees_followEveryChangeFromTheFirstSnapshotOn() {
+  void trees_followEveryChangeFromTheFirstSnapshotOn_alsoWhileTheyAreRebuilt() {
     for (long seed = 1; seed <= 30; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       OneShard shard = new OneShard(seed);
-      HashRoots roots = new HashRoots(PARTITIONS, KEYSPACES);
+      HashRoots roots = new HashRoots(PARTITIONS);
       HashTrees trees = trees(shard, roots);
       shard.rows.listen(trees);
       List<Key> keys = new ArrayList<>();
@@ -57,8 +58,12 @@ class HashTreesTest {
       RowSurvey survey =
           new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop);
       shard.loop.execute(() -> survey.start(List.of(trees)));
+      int rebuildAt = random.nextInt(200);
       for (int i = 0; i < 200; i++) {
         change(shard, keys.get(random.nextInt(keys.size())), random);
+        if (i == rebuildAt) {
+          shard.loop.execute(() -> trees.onKeyspaces(KEYSPACES));
+        }
         if (random.nextInt(4) == 0) {
           shard.time.advanceMillis(random.nextInt(3));
         }
@@ -66,6 +71,7 @@ class HashTreesTest {
       shard.time.advanceMillis(200);
 
       assertTrue(trees.areReady(), "seed " + seed);
+      assertEquals(0, trees.outdated(), "seed " + seed);
       for (int p = 0; p < PARTITIONS; p++) {
         for (int copies = 1; copies <= 3; copies++) {
           long[] expected = counted(shard, keys, p, copies);
@@ -81,8 +87,12 @@ class HashTreesTest {
   }
 
   private static HashTrees trees(OneShard shard, HashRoots roots) {
-    Ring ring = new FakeRing(new NodeName("self"), null, KEYSPACES);
-    return new HashTrees(shard.in(ring, (index, to, message) -> false), PARTITIONS, roots);
+    Ring ring = new FakeRing(new NodeName("self"), null, KEYSPACES.without(Database.ALL, "one:"));
+    return new HashTrees(
+        shard.in(ring, (index, to, message) -> false),
+        PARTITIONS,
+        roots,
+        new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop));
   }
 
   private static void change(OneShard shard, Key key, SplittableRandom random) {
@@ -164,7 +174,7 @@ class HashTreesTest {
   @Test
   void rootsOfTreesThatAreNotBuilt_areNotReady() {
     OneShard shard = new OneShard(1);
-    HashRoots roots = new HashRoots(PARTITIONS, KEYSPACES);
+    HashRoots roots = new HashRoots(PARTITIONS);
     HashTrees trees = trees(shard, roots);
 
     assertFalse(trees.areReady());

@@ -37,7 +37,7 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
-                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | HELP")
+                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -118,6 +118,7 @@ public final class RingCommands {
                             "Starts giving this node's unused disk space back.",
                             local(RingCommands::compact)),
                     ImportCommand.spec(),
+                    KeyspaceCommand.spec(),
                     ring("help", 2)
                         .build(
                             "Lists the subcommands.",
@@ -155,6 +156,15 @@ public final class RingCommands {
                                 "Drop all that is planned.",
                                 "TRANSFERS",
                                 "Show the partitions that are to get other owners.",
+                                "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"
+                                    + " [CONFLICTS siblings|newest] [DEFAULT-TTL <duration>]"
+                                    + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]",
+                                "Change or add a keyspace on all nodes, while they serve.",
+                                "KEYSPACE DEL <prefix> [DB <index>]",
+                                "Delete a keyspace; its keys stay, and get the settings of the enclosing one.",
+                                "KEYSPACE LIST|STATUS|FORCE",
+                                "Show the keyspaces; show how far their change is; or let it go on without"
+                                    + " members that are down.",
                                 "HINTS [PAUSE|RESUME|DROP <node> CONFIRM]",
                                 "Show for each node what this one keeps for it; deliver nothing,"
                                     + " deliver again, or drop what is kept for a node.",

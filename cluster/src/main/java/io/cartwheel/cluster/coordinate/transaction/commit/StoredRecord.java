@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 
 /** The chunks of one commit record that a witness has, in order. For one thread. */
 public final class StoredRecord {
@@ -54,14 +55,14 @@ public final class StoredRecord {
     return CommitRecord.decode(chunks.stream().map(StoredChunk::bytes).toList());
   }
 
-  /** The keys that a complete record changes. */
-  public List<Key> keys() {
-    return decode().shares().stream()
-        .flatMap(share -> share.slices().stream())
-        .flatMap(slice -> slice.rows().stream())
-        .map(KeyedRow::entry)
-        .filter(Key.class::isInstance)
-        .map(Key.class::cast)
-        .toList();
+  /** Passes each key that a complete record changes, with the copies of its share. */
+  public void forEachKey(ObjIntConsumer<Key> action) {
+    for (CommitRecord.Share share : decode().shares()) {
+      share.slices().stream()
+          .flatMap(slice -> slice.rows().stream())
+          .map(KeyedRow::entry)
+          .filter(Key.class::isInstance)
+          .forEach(key -> action.accept((Key) key, share.copies()));
+    }
   }
 }

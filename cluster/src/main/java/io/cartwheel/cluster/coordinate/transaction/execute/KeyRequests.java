@@ -13,6 +13,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -209,22 +210,27 @@ final class KeyRequests extends Operation {
   }
 
   private final class LockAsk extends Ask {
+    /** Looked up once: its n names the share of the commit record that ends the lock. */
+    private final Keyspace keyspace;
+
     private @Nullable KeyReplicas replicas;
 
     LockAsk(Key key) {
       super(key);
+      this.keyspace = shard.ring().keyspaces().of(key);
     }
 
     @Override
     LongFunction<Message> question() {
-      KeyReplicas now = KeyReplicas.of(shard.ring(), key);
+      KeyReplicas now = KeyReplicas.of(shard.ring(), key, keyspace);
       Owners owners = now.owners();
       if (replicas == null || replicas.owners().epoch() != owners.epoch()) {
         replicas = now;
         coordinator = coordinatorOf(owners);
         scope.onAsked.accept(now, coordinator);
       }
-      return id -> new Lock(id, owners.partition(), owners.epoch(), key, scope.attempt, false);
+      return id ->
+          new Lock(id, owners.partition(), owners.epoch(), key, scope.attempt, keyspace.n(), false);
     }
 
     /**

@@ -77,7 +77,7 @@ final class Grant {
             pinned,
             isReturning ? ReadCheck.Purpose.READ_ALL_OWNERS : ReadCheck.Purpose.READ,
             shard.time().nanos() + shard.settings().requestTimeoutNanos(),
-            asked.attempt(),
+            asked,
             refusal -> {
               pinned.release();
               boolean missesStandIn = isReturning && !check[0].hasHeardAllOwners();

@@ -31,9 +31,14 @@ final class Holders {
     private final Key key;
     private final KeyLocks.Lock lock;
     private final long bytes;
+
+    /** The key's n at the executor; during a change this node may know another. */
+    private final int copies;
+
     private @Nullable Grant grant;
 
-    private Held(Key key, KeyLocks.Lock lock, long bytes) {
+    private Held(Key key, KeyLocks.Lock lock, long bytes, int copies) {
+      this.copies = copies;
       this.key = key;
       this.lock = lock;
       this.bytes = bytes;
@@ -60,7 +65,7 @@ final class Holders {
   }
 
   /** Locks a free key; returns false if there is no memory for that. */
-  boolean tryLock(Attempt attempt, int partition, Key key, boolean isCoordinator) {
+  boolean tryLock(Attempt attempt, int partition, Key key, int copies, boolean isCoordinator) {
     long bytes = (long) LOCK_BYTES + key.bytes().length + (isCoordinator ? GRANT_BYTES : 0);
     if (!budget.take(bytes)) {
       return false;
@@ -70,7 +75,7 @@ final class Holders {
             attempt.id(), id -> new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id))))
         .byPartition
         .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
-        .put(key, new Held(key, shard.locks().lock(key, attempt), bytes));
+        .put(key, new Held(key, shard.locks().lock(key, attempt), bytes, copies));
     return true;
   }
 
@@ -112,7 +117,7 @@ final class Holders {
   /** The attempt's locks in a partition on keys with so many copies. */
   private List<Held> share(RequestId attempt, int partition, int copies) {
     List<Held> share = new ArrayList<>(heldIn(attempt, partition).values());
-    share.removeIf(held -> shard.ring().keyspaces().of(held.key).n() != copies);
+    share.removeIf(held -> held.copies != copies);
     return share;
   }
 

@@ -68,8 +68,8 @@ public final class LockManager {
   }
 
   /** Locks a key for an attempt whose record this node has found on its disk. */
-  public void restore(Attempt attempt, int partition, Key key) {
-    holders.tryLock(attempt, partition, key, false);
+  public void restore(Attempt attempt, int partition, Key key, int copies) {
+    holders.tryLock(attempt, partition, key, copies, false);
   }
 
   /** A free lock is taken between two writes of the key, after those that came before. */
@@ -90,7 +90,8 @@ public final class LockManager {
     } else if (lock != null && !lock.holder().id().equals(attempt.id())) {
       await(from, asked, lock.holder(), arrivalNanos);
     } else if (lock == null
-        && !holders.tryLock(attempt, asked.partition(), asked.key(), !asked.isForReplica())) {
+        && !holders.tryLock(
+            attempt, asked.partition(), asked.key(), asked.copies(), !asked.isForReplica())) {
       shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
     } else if (asked.isForReplica()) {
       replica.onMessage(

@@ -1,0 +1,100 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
+import org.jspecify.annotations.Nullable;
+
+/** The binary form of the cluster's keyspaces, for peers and for the disk. */
+// The enums say that their order is part of this format.
+@SuppressWarnings("EnumOrdinal")
+public final class KeyspaceCodec {
+  private KeyspaceCodec() {}
+
+  public static void write(ByteWriter out, KeyspaceChange change) {
+    out.writeVarint(change.epoch())
+        .writeList(change.from().all(), KeyspaceCodec::writeKeyspace)
+        .writeList(change.to().all(), KeyspaceCodec::writeKeyspace)
+        .writeByte(change.step().ordinal())
+        .writeBoolean(change.isForced())
+        .writeBoolean(change.followsFiles());
+  }
+
+  public static KeyspaceChange read(ByteReader in) {
+    try {
+      return new KeyspaceChange(
+          in.readVarint(),
+          new Keyspaces(in.readList(KeyspaceCodec::readKeyspace)),
+          new Keyspaces(in.readList(KeyspaceCodec::readKeyspace)),
+          readStep(in),
+          in.readBoolean(),
+          in.readBoolean());
+    } catch (IllegalArgumentException invalid) {
+      throw new MalformedException("keyspaces: " + invalid.getMessage());
+    }
+  }
+
+  public static void writeOptional(ByteWriter out, @Nullable KeyspaceChange change) {
+    out.writeBoolean(change != null);
+    if (change != null) {
+      write(out, change);
+    }
+  }
+
+  public static @Nullable KeyspaceChange readOptional(ByteReader in) {
+    return in.readBoolean() ? read(in) : null;
+  }
+
+  static void writeReport(ByteWriter out, Control.KeyspaceReport report) {
+    out.writeLong(report.change())
+        .writeByte(report.step().ordinal())
+        .writeBoolean(report.isForced())
+        .writeVarint(report.partitionsLeft())
+        .writeLong(report.finished())
+        .writeLong(report.configured());
+  }
+
+  static Control.KeyspaceReport readReport(ByteReader in) {
+    return new Control.KeyspaceReport(
+        in.readLong(),
+        readStep(in),
+        in.readBoolean(),
+        in.readVarint(Integer.MAX_VALUE),
+        in.readLong(),
+        in.readLong());
+  }
+
+  private static KeyspaceChange.Step readStep(ByteReader in) {
+    return oneOf(in, KeyspaceChange.Step.values());
+  }
+
+  private static void writeKeyspace(ByteWriter out, Keyspace keyspace) {
+    Fields.databaseOrAll(out, keyspace.database());
+    out.writeString(keyspace.prefix())
+        .writeVarint(keyspace.n())
+        .writeVarint(keyspace.r())
+        .writeVarint(keyspace.w())
+        .writeByte(keyspace.conflicts().ordinal())
+        .writeVarint(keyspace.defaultTtlMillis())
+        .writeByte(keyspace.fsync().ordinal());
+  }
+
+  private static Keyspace readKeyspace(ByteReader in) {
+    return new Keyspace(
+        Fields.databaseOrAll(in),
+        in.readString(),
+        in.readVarint(Keyspace.MAX_N),
+        in.readVarint(Keyspace.MAX_N),
+        in.readVarint(Keyspace.MAX_N),
+        oneOf(in, Keyspace.Conflicts.values()),
+        in.readVarint(),
+        oneOf(in, Keyspace.Fsync.values()));
+  }
+
+  private static <E> E oneOf(ByteReader in, E[] values) {
+    return values[in.readVarint(values.length - 1)];
+  }
+}

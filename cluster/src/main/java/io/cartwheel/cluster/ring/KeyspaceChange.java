@@ -1,0 +1,179 @@
+package io.cartwheel.cluster.ring;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Locale;
+
+/**
+ * The cluster's keyspaces: their latest change, and how far it has come. Immutable.
+ *
+ * <p>A step begins only when every member has finished the one before and has stored that, so no
+ * two members are more than one step apart. Between the old and the new quorums lie joint ones,
+ * which satisfy both, as in Raft's joint consensus (Ongaro and Ousterhout, 2014).
+ *
+ * @param epoch counts the changes; 0 for the keyspaces with which the cluster was founded
+ * @param isForced whether the steps go on without members that cannot be reached
+ * @param followsFiles whether the keyspaces come from the nodes' configuration files: no command
+ *     has changed them yet
+ */
+public record KeyspaceChange(
+    long epoch, Keyspaces from, Keyspaces to, Step step, boolean isForced, boolean followsFiles) {
+
+  private static final Comparator<KeyspaceChange> ORDER =
+      Comparator.comparingLong(KeyspaceChange::epoch).thenComparingLong(KeyspaceChange::id);
+
+  /** What the members do. Ordinals are stored and sent. */
+  public enum Step {
+    /** The old quorums apply, and each partition gets as many owners as the greatest n needs. */
+    PREPARE,
+    /** Requests begin to use joint quorums, and partitions stop moving. */
+    JOINT,
+    /** Requests that may still use the old quorums end. */
+    DRAIN,
+    /** Hints and commit records of those requests reach the old owners. */
+    DELIVER,
+    /** Every owner exchanges its rows with every other owner. */
+    COPY,
+    /** Every member agrees not to return to the old quorums. */
+    COMMIT,
+    /** The new quorums apply, and former owners hand their rows over. */
+    RELEASE,
+    /** Nothing is under way. */
+    DONE;
+
+    /** For people. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The keyspaces of a new cluster. */
+  public static KeyspaceChange initial(Keyspaces configured) {
+    return new KeyspaceChange(0, configured, configured, Step.DONE, false, true);
+  }
+
+  /** The same for all steps of one change, and different for concurrent changes. */
+  public long id() {
+    String text = epoch + " " + from.fingerprint() + " " + to.fingerprint() + " " + followsFiles;
+    return Position.of(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public boolean isUnderWay() {
+    return step != Step.DONE;
+  }
+
+  /** Whether requests use joint quorums. No partition moves meanwhile. */
+  public boolean isJoint() {
+    return step != Step.PREPARE && !hasSwitched();
+  }
+
+  private boolean hasSwitched() {
+    return step.compareTo(Step.RELEASE) >= 0;
+  }
+
+  /** How many owners each partition is to have. */
+  public int owners() {
+    return hasSwitched() ? to.greatestN() : Math.max(from.greatestN(), to.greatestN());
+  }
+
+  /** The keyspaces that a node's requests use. */
+  public Keyspaces inEffect(Keyspaces configured) {
+    return isJoint()
+        ? at(from, configured).combine(target(configured), Keyspace::joint)
+        : at(hasSwitched() ? to : from, configured);
+  }
+
+  /** The keyspaces that a node has once this change is done. */
+  public Keyspaces target(Keyspaces configured) {
+    return at(to, configured);
+  }
+
+  /** While the files are followed, each node takes default-ttl and fsync from its own. */
+  private Keyspaces at(Keyspaces shared, Keyspaces configured) {
+    if (!followsFiles) {
+      return shared;
+    }
+    return shared.isAlike(configured)
+        ? configured
+        : shared.combine(configured, Keyspace::withLocalSettingsOf);
+  }
+
+  /**
+   * Whether another change may take this one's place. In {@link Step#COMMIT} a member cannot know
+   * whether others have left the old quorums behind, or have returned to them.
+   */
+  public boolean isReplaceable() {
+    return step != Step.COMMIT;
+  }
+
+  /**
+   * The change that takes this one's place. If this one has not committed, it is given up: the next
+   * one starts from the old keyspaces, which joint quorums have satisfied all along.
+   *
+   * @param isFromFiles whether the new keyspaces are those of all members' configuration files
+   */
+  public KeyspaceChange replacedBy(Keyspaces wanted, boolean isFromFiles, Keyspaces configured) {
+    if (!isReplaceable()) {
+      throw new IllegalStateException("the change is committing");
+    }
+    Keyspaces present = at(hasSwitched() ? to : from, configured);
+    boolean changesQuorums = present.anyKey(wanted, (old, next) -> !old.hasQuorumsOf(next));
+    return new KeyspaceChange(
+        epoch + 1,
+        present,
+        wanted,
+        changesQuorums ? Step.PREPARE : Step.RELEASE,
+        false,
+        isFromFiles);
+  }
+
+  /** This change at its next step. */
+  public KeyspaceChange next() {
+    Step next =
+        switch (step) {
+          case PREPARE -> Step.JOINT;
+          case JOINT -> Step.DRAIN;
+          case DRAIN -> from.anyKey(to, KeyspaceChange::needsCopy) ? Step.DELIVER : Step.COMMIT;
+          case DELIVER -> Step.COPY;
+          case COPY -> Step.COMMIT;
+          case COMMIT -> Step.RELEASE;
+          case RELEASE, DONE -> Step.DONE;
+        };
+    return new KeyspaceChange(epoch, from, to, next, isForced, followsFiles);
+  }
+
+  /** This change, going on without the members that cannot be reached. */
+  public KeyspaceChange forced() {
+    return new KeyspaceChange(epoch, from, to, step, true, followsFiles);
+  }
+
+  /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */
+  private static boolean needsCopy(Keyspace old, Keyspace next) {
+    int dropped = Math.max(0, old.n() - next.n());
+    return next.n() > old.n() || old.w() - dropped < next.w();
+  }
+
+  /**
+   * Whether the owner at this place must fetch tombstones too, which hash trees leave out. It must
+   * if it can lack a row of which another owner has missed the deletion.
+   */
+  public boolean copiesTombstonesTo(int place) {
+    return from.anyKey(
+        to, (old, next) -> needsCopy(old, next) && (place >= old.n() || old.n() - old.w() > 1));
+  }
+
+  /** Whether some keys have fewer owners afterwards. */
+  public boolean dropsCopies() {
+    return from.anyKey(to, (old, next) -> next.n() < old.n());
+  }
+
+  /** The later of two nodes' views; of concurrent changes the same one wins at every node. */
+  public KeyspaceChange merge(KeyspaceChange other) {
+    int order = equals(other) ? 0 : ORDER.compare(this, other);
+    if (order != 0) {
+      return order > 0 ? this : other;
+    }
+    KeyspaceChange further = step.compareTo(other.step) >= 0 ? this : other;
+    return !further.isForced && (isForced || other.isForced) ? further.forced() : further;
+  }
+}

@@ -1,0 +1,89 @@
+package io.cartwheel.resp.command.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.resp.fake.Console;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyspaceCommandTest {
+  private static final String DEFAULT =
+      "keyspace=default db=all n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=everysec"
+          + " durable-replicas=all";
+
+  private final Console console = new Console();
+
+  private List<String> lines(String command) {
+    return console.line(command).lines().skip(1).filter(line -> !line.isEmpty()).toList();
+  }
+
+  private void ok(String words) {
+    assertEquals("+OK\r\n", console.line("RING KEYSPACE " + words));
+  }
+
+  @Test
+  void newKeyspace_keepsWhatItsKeysHad_butForWhatIsNamed() {
+    ok("SET a: conflicts NEWEST default-ttl 30m fsync always durable-replicas 1");
+    ok("set a:\\b DB 1 N 5 W 4");
+
+    assertEquals(
+        List.of(
+            DEFAULT,
+            "keyspace=a: db=all n=3 r=2 w=2 conflicts=newest default-ttl=1800000ms fsync=always"
+                + " durable-replicas=1",
+            "keyspace=a:\\x5cb db=1 n=5 r=2 w=4 conflicts=newest default-ttl=1800000ms fsync=always"
+                + " durable-replicas=1"),
+        lines("RING KEYSPACE LIST"));
+    ok("DEL a:");
+    ok("DEL a:\\b DB 1");
+    assertEquals(List.of(DEFAULT), lines("RING KEYSPACE LIST"));
+  }
+
+  @Test
+  void status_namesStepAndSource() {
+    assertEquals(
+        List.of(
+            "change=0 step=done partitions-left=0 waiting-for= forced=no source=files"
+                + " own-file=same"),
+        lines("RING KEYSPACE STATUS"));
+    ok("SET default W 3");
+    ok("FORCE");
+    assertEquals(
+        List.of(
+            "change=1 step=prepare partitions-left=0 waiting-for= forced=yes source=commands"
+                + " own-file=differs"),
+        lines("RING KEYSPACE STATUS"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SET a|no setting given",
+        "SET a N|syntax error",
+        "SET a COLOUR red|syntax error",
+        "SET a N 0|n must be from 1 to 32",
+        "SET a W 99999999999|w must be from 1 to 32",
+        "SET a N 1|r and w must not exceed n, but would be n=1 r=2 w=2",
+        "SET a DB 16 N 3|db must be from 0 to 15",
+        "SET a CONFLICTS maybe|conflicts must be one of: siblings, newest",
+        "SET a DEFAULT-TTL 30|default-ttl must be 0, or",
+        "SET a DEFAULT-TTL 9999999999999d|default-ttl must be 0, or",
+        "SET a DURABLE-REPLICAS 1|durable-replicas 1 needs fsync always",
+        "SET a ENGINE bdb|a keyspace's engine is set in",
+        "DEL default|the default keyspace cannot be deleted",
+        "DEL a|no such keyspace",
+        "DEL a N 3|syntax error",
+        "LIST a|syntax error",
+        "NOTHING|syntax error"
+      })
+  void badInput_isRefusedWithItsReason_andChangesNothing(String words, String reason) {
+    String reply = console.line("RING KEYSPACE " + words);
+
+    assertTrue(reply.startsWith("-ERR " + reason), reply);
+    assertEquals(List.of(DEFAULT), lines("RING KEYSPACE LIST"));
+  }
+}
