@@ -1,5 +1,7 @@
 package io.cartwheel.resp.acl;
 
+import org.jspecify.annotations.Nullable;
+
 /** Who one connection is. Changed on its loop; {@link #account} may be called from any thread. */
 public final class Login {
   private final AccessControl acl;
@@ -7,8 +9,13 @@ public final class Login {
   private volatile Account account;
   private boolean isAuthenticated;
 
-  /** Whether it was let in as the default user before the node knew that user's current rules. */
-  private boolean isProvisional;
+  /**
+   * The hash of the password with which it was let in before the node had loaded the users, empty
+   * for none; null once that is confirmed. The node may have missed a change of the password.
+   */
+  private @Nullable String unconfirmedHash;
+
+  private @Nullable User confirmedAgainst;
 
   public Login(AccessControl acl, Origin origin) {
     this.acl = acl;
@@ -23,47 +30,54 @@ public final class Login {
   }
 
   public boolean isAuthenticated() {
-    if (isProvisional) {
-      confirm();
+    if (unconfirmedHash != null) {
+      confirm(unconfirmedHash);
     }
     return isAuthenticated || acl.users().isOpen();
   }
 
-  private void confirm() {
+  private void confirm(String hash) {
     boolean isLoaded = acl.store().isLoaded();
     User user = account.user();
-    if (!user.isEnabled() || user.passwords().kind() == Passwords.Kind.LISTED) {
+    if (user != confirmedAgainst && !stillAdmits(user, hash)) {
+      become(acl.users().defaultAccount());
       isAuthenticated = false;
+    } else if (isLoaded) {
+      unconfirmedHash = null;
     }
-    isProvisional = isAuthenticated && !isLoaded;
+    confirmedAgainst = user;
+  }
+
+  /** A new {@code requirepass} is no news from other nodes, and leaves connections alone. */
+  private static boolean stillAdmits(User user, String hash) {
+    return user.isEnabled()
+        && (user.passwords().kind() == Passwords.Kind.OF_SETTING || user.passwords().accept(hash));
   }
 
   /** Logs in, and returns whether that has worked. If not, the connection stays who it was. */
   public boolean authenticate(String name, byte[] password) {
-    boolean areUsersKnown = acl.store().hasCopy();
+    boolean isLoaded = acl.store().isLoaded();
     Account found = acl.authenticate(name, password, origin);
     if (found != null) {
       become(found);
-      isProvisional =
-          !areUsersKnown
-              && found == acl.users().defaultAccount()
-              && found.user().passwords().kind() != Passwords.Kind.LISTED;
+      unconfirmedHash = isLoaded ? null : Passwords.hashOf(password);
     }
     return found != null;
   }
 
-  /** For a connection from within the process, whose user has been authenticated elsewhere. */
+  /** Also for a connection from within the process, whose user has been authenticated elsewhere. */
   public void become(Account other) {
     account = other;
     isAuthenticated = true;
-    isProvisional = false;
+    unconfirmedHash = null;
+    confirmedAgainst = null;
   }
 
   /** Makes the connection what a new one is. */
   public void reset() {
     boolean isLoaded = acl.store().isLoaded();
-    account = acl.users().defaultAccount();
+    become(acl.users().defaultAccount());
     isAuthenticated = acl.users().isOpen();
-    isProvisional = isAuthenticated && !isLoaded;
+    unconfirmedHash = isAuthenticated && !isLoaded ? "" : null;
   }
 }

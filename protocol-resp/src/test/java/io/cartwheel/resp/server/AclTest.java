@@ -237,6 +237,19 @@ class AclTest {
   }
 
   @Test
+  void subscriptionThatIsRevokedDuringItsExec_doesNotLast() throws IOException {
+    RawClient user = userWith("+@all ~* &a");
+    user.send("MULTI\r\nHOLDALL\r\nSUBSCRIBE a\r\nEXEC\r\n");
+    server.awaitHeld(1);
+
+    set("u resetchannels");
+    server.answer(0, "held");
+
+    user.socket.getInputStream().readAllBytes();
+    assertEquals(":0", ask(admin, "PUBLISH a secret"));
+  }
+
+  @Test
   void deletedUser_losesItsConnections_evenIfItsNameIsUsedAgain() throws IOException {
     RawClient user = userWith("+@all ~*");
     assertTrue(ask(admin, "CLIENT LIST").contains(" user=u "));

@@ -173,6 +173,23 @@ class UserDistributionTest {
   }
 
   @Test
+  void loginAtANodeRestartedAlone_endsIfThePasswordHadBeenReplaced() {
+    Client admin = at(0).expect("ACL SETUSER u on >old >kept +@all", "+OK");
+    admin.expect("ACL SETUSER default >pw", "+OK");
+    nodes.get(2).kill();
+    admin.expect("ACL SETUSER u <old", "+OK");
+    cutOff(2);
+    nodes.get(2).start();
+    Client stale = at(2).expect("AUTH u old", "+OK").expect("PING", "+PONG");
+    Client valid = at(2).expect("AUTH u kept", "+OK");
+
+    heal();
+
+    stale.expect("PING", "-NOAUTH");
+    valid.expect("PING", "+PONG");
+  }
+
+  @Test
   void nodeRestartedAlone_servesTheUsersOnItsDisk_orNone() {
     nodes.forEach(SimulatedNode::kill);
     nodes.get(2).start();

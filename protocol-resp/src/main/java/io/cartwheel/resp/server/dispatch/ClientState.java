@@ -161,11 +161,12 @@ public final class ClientState implements Client, Receiver {
   public boolean mayGoOnListening() {
     if (!isSubscribed() && !monitoring) {
       return true;
+    } else if (!login.isAuthenticated()) {
+      return false;
     }
     Permissions permissions = login.account().permissions();
     CommandSpec monitor = monitoring ? services.commands().find("monitor") : null;
-    return login.isAuthenticated()
-        && (monitor == null || Rights.check(permissions, monitor, new byte[1][0]) == null)
+    return (monitor == null || Rights.check(permissions, monitor, new byte[1][0]) == null)
         && subscriptions.allMatch(permissions::coverChannel);
   }
 

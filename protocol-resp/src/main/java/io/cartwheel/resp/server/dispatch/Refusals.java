@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a command is not carried out, in Redis's words. */
 public final class Refusals {
-  private static final Reply.Error NO_AUTH = new Reply.Error("NOAUTH Authentication required.");
+  static final Reply.Error NO_AUTH = new Reply.Error("NOAUTH Authentication required.");
   private static final Reply.Error NOT_IN_TRANSACTIONS =
       Reply.err("Command not allowed inside a transaction");
   static final Reply INTERNAL = Reply.err("internal error");

@@ -241,7 +241,10 @@ public final class SessionCommands {
   public void reviewBlocked() {
     PendingCall call = replies.first();
     if (client.blocking().isOn() && call != null && call.mayBlock()) {
-      Reply refusal = call.refusal(Authorization.Stage.ALONE);
+      Reply refusal =
+          client.login().isAuthenticated()
+              ? call.refusal(Authorization.Stage.ALONE)
+              : Refusals.NO_AUTH;
       if (refusal != null) {
         client.blocking().unblockWith(refusal);
       }
@@ -273,6 +276,10 @@ public final class SessionCommands {
   /** A command has been answered. */
   void onReply(PendingCall call, Reply reply) {
     take(call, reply);
+    if (client.isSubscribed() && call.spec().order() == Order.BLOCK) {
+      // A SUBSCRIBE in a transaction takes effect after the commit, long after its check.
+      connection.review();
+    }
     connection.onAnswered();
   }
 
