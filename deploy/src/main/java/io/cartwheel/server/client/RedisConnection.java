@@ -80,7 +80,7 @@ public final class RedisConnection implements Closeable {
   }
 
   /** Connects, and logs in if the URL has a password. */
-  static RedisConnection connect(ServerUrl url, int replyMillis) throws IOException {
+  public static RedisConnection connect(ServerUrl url, int replyMillis) throws IOException {
     if (url.inProcess() == null) {
       return dial(url, replyMillis).closedUnless(RedisConnection::logIn);
     }
@@ -210,10 +210,16 @@ public final class RedisConnection implements Closeable {
     return receive(MAX_STRING_BYTES);
   }
 
-  /** As {@link RespInput#read}. */
+  /** As {@link RespInput#read(int)}. */
   public Reply receive(int maxBytes) throws IOException {
     flush();
     return guarded(() -> in.read(maxBytes));
+  }
+
+  /** The next reply, as a builder makes it. */
+  public <T> T receive(ValueBuilder<T> builder) throws IOException {
+    flush();
+    return guarded(() -> in.read(builder));
   }
 
   /** The next message of a subscribed connection. */

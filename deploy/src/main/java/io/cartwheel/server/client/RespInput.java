@@ -22,16 +22,12 @@ public final class RespInput {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_LINE_BYTES = 64 << 10;
   private static final int MAX_DEPTH = 16;
-  private static final int ITEM_OVERHEAD_BYTES = 48;
 
   private final InputStream source;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private int position;
   private int limit;
   private long bufferOffset;
-
-  /** Of the current value so far, whether kept or not. */
-  private long valueBytes;
 
   public RespInput(InputStream source) {
     this.source = source;
@@ -111,57 +107,55 @@ public final class RespInput {
    * @throws TooLargeException if the value exceeds that; all of it has been consumed then
    */
   public Reply read(int maxBytes) throws IOException {
-    valueBytes = 0;
-    Reply reply = read(maxBytes, 0);
-    if (valueBytes > maxBytes) {
-      throw new TooLargeException(valueBytes, maxBytes);
-    }
+    WholeReply builder = new WholeReply(maxBytes);
+    Reply reply = read(builder);
+    builder.requireWhole();
     return reply;
   }
 
-  private Reply read(int maxBytes, int depth) throws IOException {
+  /** Reads one value, of which the builder keeps what it wants. */
+  public <T> T read(ValueBuilder<T> builder) throws IOException {
+    return read(builder, 0);
+  }
+
+  private <T> T read(ValueBuilder<T> builder, int depth) throws IOException {
     int type = next();
     require("+-:$*".indexOf(type) >= 0 && depth < MAX_DEPTH);
     if (type == '+' || type == '-') {
-      String text = line();
-      valueBytes += depth == 0 ? 0 : text.length();
-      return type == '+' ? new Reply.Simple(text) : new Reply.Error(text);
+      return builder.scalar(type == '+' ? new Reply.Simple(line()) : new Reply.Error(line()));
     }
     long number = number();
-    if (type == ':') {
-      return Reply.integer(number);
-    } else if (number < 0) {
-      return Reply.NULL;
+    if (type == ':' || number < 0) {
+      return builder.scalar(type == ':' ? Reply.integer(number) : Reply.NULL);
     } else if (type == '$') {
-      return string(number, maxBytes);
+      return builder.string(string(number, builder.bytesToKeep(number)), number);
     }
-    List<Reply> items = new ArrayList<>();
+    List<T> items = new ArrayList<>();
     for (long i = 0; i < number; i++) {
-      valueBytes += ITEM_OVERHEAD_BYTES;
-      Reply item = read(maxBytes, depth + 1);
-      if (valueBytes <= maxBytes) {
+      boolean isKept = builder.keepsItem();
+      T item = read(builder, depth + 1);
+      if (isKept) {
         items.add(item);
       }
     }
-    return new Reply.Array(items);
+    return builder.array(items);
   }
 
-  private Reply string(long length, int maxBytes) throws IOException {
-    boolean keeps = length <= maxBytes - valueBytes;
-    byte[] bytes = new byte[keeps ? (int) length : 0];
+  private byte[] string(long length, int keptBytes) throws IOException {
+    byte[] kept = new byte[keptBytes];
     for (long done = 0; done < length; ) {
       next();
       position--;
       int count = (int) Math.min(limit - position, length - done);
-      if (keeps) {
-        System.arraycopy(buffer, position, bytes, (int) done, count);
+      if (done < keptBytes) {
+        System.arraycopy(
+            buffer, position, kept, (int) done, Math.min(count, keptBytes - (int) done));
       }
       position += count;
       done += count;
     }
     require(next() == '\r' && next() == '\n');
-    valueBytes += length;
-    return new Reply.Bulk(bytes);
+    return kept;
   }
 
   private long number() throws IOException {

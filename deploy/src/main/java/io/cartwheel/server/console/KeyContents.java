@@ -3,6 +3,7 @@ package io.cartwheel.server.console;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.Request;
 import java.io.IOException;
 import java.time.Instant;
@@ -54,8 +55,8 @@ final class KeyContents {
         request,
         key.database(),
         client -> {
-          String type = client.call("TYPE", key.bytes()).text();
-          long ttl = client.call("PTTL", key.bytes()).number();
+          String type = Preview.whole(client, "TYPE", key.bytes()).text();
+          long ttl = Preview.whole(client, "PTTL", key.bytes()).number();
           if (type.equals("string")) {
             return string(client, key.bytes(), ttl);
           }
@@ -65,8 +66,9 @@ final class KeyContents {
         });
   }
 
-  private static Contents string(RespClient client, byte[] key, long ttl) throws IOException {
-    List<RespValue> reply = client.callKeeping(MAX_VALUE_BYTES, "GET", key, "CONTEXT").items();
+  private static Contents string(RedisConnection client, byte[] key, long ttl) throws IOException {
+    List<RespValue> reply =
+        new Preview(MAX_VALUE_BYTES).call(client, "GET", key, "CONTEXT").items();
     List<RespValue> values = reply.subList(1, reply.size());
     List<Long> times = values.size() > 1 ? writeTimes(client, key, values) : List.of();
     List<Sibling> siblings = new ArrayList<>();
@@ -79,10 +81,15 @@ final class KeyContents {
   }
 
   /** RING EXPLAIN lists the versions in the order of GET. Empty if they do not match the values. */
-  private static List<Long> writeTimes(RespClient client, byte[] key, List<RespValue> values)
+  private static List<Long> writeTimes(RedisConnection client, byte[] key, List<RespValue> values)
       throws IOException {
     List<Map<String, String>> versions =
-        client.call("RING", "EXPLAIN", key).text().lines().skip(1).map(Pairs::parse).toList();
+        Preview.whole(client, "RING", "EXPLAIN", key)
+            .text()
+            .lines()
+            .skip(1)
+            .map(Pairs::parse)
+            .toList();
     List<String> lengths = values.stream().map(value -> Integer.toString(value.length())).toList();
     if (!lengths.equals(versions.stream().map(version -> version.get("bytes")).toList())) {
       return List.of();
@@ -90,7 +97,7 @@ final class KeyContents {
     return versions.stream().map(one -> Instant.parse(one.get("time")).toEpochMilli()).toList();
   }
 
-  private static Page page(RespClient client, String type, byte[] key, Request request)
+  private static Page page(RedisConnection client, String type, byte[] key, Request request)
       throws IOException {
     String cursor = request.parameter("cursor", FIRST_PAGE);
     return switch (type) {
@@ -104,50 +111,50 @@ final class KeyContents {
   }
 
   private static Page scan(
-      RespClient client,
+      RedisConnection client,
       String countCommand,
       String scanCommand,
       byte[] key,
       String cursor,
       List<String> columns)
       throws IOException {
-    long size = client.call(countCommand, key).number();
+    long size = Preview.whole(client, countCommand, key).number();
     RespValue reply =
-        client.callKeeping(MAX_ELEMENT_BYTES, scanCommand, key, cursor, "COUNT", PAGE_ELEMENTS);
+        new Preview(MAX_ELEMENT_BYTES)
+            .call(client, scanCommand, key, cursor, "COUNT", PAGE_ELEMENTS);
     String next = reply.item(0).text();
     return new Page(
         size, columns, rows(reply.item(1), columns.size()), next.equals(FIRST_PAGE) ? null : next);
   }
 
-  private static Page list(RespClient client, byte[] key, long from) throws IOException {
-    long size = client.call("LLEN", key).number();
+  private static Page list(RedisConnection client, byte[] key, long from) throws IOException {
+    long size = Preview.whole(client, "LLEN", key).number();
     long to = from + PAGE_ELEMENTS;
     List<List<Bytes>> rows = new ArrayList<>();
     for (RespValue item :
-        client.callKeeping(MAX_ELEMENT_BYTES, "LRANGE", key, from, to - 1).items()) {
+        new Preview(MAX_ELEMENT_BYTES).call(client, "LRANGE", key, from, to - 1).items()) {
       byte[] index = Long.toString(from + rows.size()).getBytes(ISO_8859_1);
       rows.add(List.of(Bytes.of(index, index.length), item.bytes()));
     }
     return new Page(size, List.of("Index", "Item"), rows, to < size ? Long.toString(to) : null);
   }
 
-  private static Page sortedSet(RespClient client, byte[] key, long from) throws IOException {
-    long size = client.call("ZCARD", key).number();
+  private static Page sortedSet(RedisConnection client, byte[] key, long from) throws IOException {
+    long size = Preview.whole(client, "ZCARD", key).number();
     long to = from + PAGE_ELEMENTS;
     RespValue reply =
-        client.callKeeping(MAX_ELEMENT_BYTES, "ZRANGE", key, from, to - 1, "WITHSCORES");
+        new Preview(MAX_ELEMENT_BYTES).call(client, "ZRANGE", key, from, to - 1, "WITHSCORES");
     return new Page(
         size, List.of("Member", "Score"), rows(reply, 2), to < size ? Long.toString(to) : null);
   }
 
   /** One row for each field of each entry. */
-  private static Page stream(RespClient client, byte[] key, String cursor) throws IOException {
-    long size = client.call("XLEN", key).number();
+  private static Page stream(RedisConnection client, byte[] key, String cursor) throws IOException {
+    long size = Preview.whole(client, "XLEN", key).number();
     String from = cursor.equals(FIRST_PAGE) ? "-" : "(" + cursor;
+    Preview page = new Preview(MAX_ELEMENT_BYTES);
     List<RespValue> entries =
-        client
-            .callKeeping(MAX_ELEMENT_BYTES, "XRANGE", key, from, "+", "COUNT", PAGE_ELEMENTS)
-            .items();
+        page.call(client, "XRANGE", key, from, "+", "COUNT", PAGE_ELEMENTS).items();
     List<List<Bytes>> rows = new ArrayList<>();
     String last = null;
     for (RespValue entry : entries) {
@@ -159,7 +166,7 @@ final class KeyContents {
         }
       }
     }
-    boolean isAll = entries.size() < PAGE_ELEMENTS && !client.hasDroppedItems();
+    boolean isAll = entries.size() < PAGE_ELEMENTS && !page.hasDroppedItems();
     return new Page(size, List.of("ID", "Field", "Value"), rows, isAll ? null : last);
   }
 

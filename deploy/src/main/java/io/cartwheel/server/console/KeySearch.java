@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.ConflictPage;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.HttpException;
 import io.cartwheel.server.http.Request;
 import java.io.IOException;
@@ -62,13 +63,13 @@ final class KeySearch {
           if (cursor.equals("0")
               && !text.isEmpty()
               && permissions.coverKey(text.getBytes(ISO_8859_1))) {
-            String exact = client.call("TYPE", text).text();
+            String exact = Preview.whole(client, "TYPE", text).text();
             if (type.isEmpty() ? !exact.equals("none") : exact.equals(type)) {
               Bytes key = Bytes.cut(text.getBytes(ISO_8859_1), MAX_KEY_BYTES);
               keys.add(new ListedKey(database, key, exact));
             }
           }
-          RespValue page = client.callKeeping(MAX_KEY_BYTES, scan(cursor, text, type));
+          RespValue page = new Preview(MAX_KEY_BYTES).call(client, scan(cursor, text, type));
           List<RespValue> found =
               page.item(1).items().stream()
                   .filter(key -> permissions.coverKey(key.prefix()))
@@ -90,8 +91,8 @@ final class KeySearch {
   }
 
   /** TYPE reads a key's value, so it is asked of the first keys only. */
-  private static List<ListedKey> withTypes(RespClient client, int database, List<RespValue> keys)
-      throws IOException {
+  private static List<ListedKey> withTypes(
+      RedisConnection client, int database, List<RespValue> keys) throws IOException {
     List<RespValue> asked =
         keys.stream()
             .filter(key -> key.prefix().length == key.length())
@@ -102,7 +103,7 @@ final class KeySearch {
     }
     List<ListedKey> listed = new ArrayList<>();
     for (RespValue key : keys) {
-      String type = asked.contains(key) ? client.receive(TYPE_BYTES).text() : null;
+      String type = asked.contains(key) ? client.receive(new Preview(TYPE_BYTES)).text() : null;
       listed.add(new ListedKey(database, key.bytes(), type));
     }
     return listed;

@@ -1,8 +1,10 @@
 package io.cartwheel.server.console;
 
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.HttpException;
 import io.cartwheel.server.http.Request;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -51,21 +53,29 @@ final class Merge {
               order.keep != null
                   ? sibling(client, key, token, order.keep)
                   : decoded(String.valueOf(order.value));
-          long expiryMillis = client.call("PEXPIRETIME", key).number();
+          long expiryMillis = Preview.whole(client, "PEXPIRETIME", key).number();
           if (expiryMillis == -2) {
             throw new HttpException(409, "the key has expired or was deleted meanwhile");
           } else if (expiryMillis > 0) {
-            client.call("SET", key, value, "CONTEXT", token, "PXAT", expiryMillis);
+            Preview.whole(client, "SET", key, value, "CONTEXT", token, "PXAT", expiryMillis);
           } else {
-            client.call("SET", key, value, "CONTEXT", token);
+            Preview.whole(client, "SET", key, value, "CONTEXT", token);
           }
           return Map.of();
         });
   }
 
-  private static byte[] sibling(RespClient client, byte[] key, String token, int index)
+  private static byte[] sibling(RedisConnection client, byte[] key, String token, int index)
       throws IOException {
-    List<RespValue> read = client.callForFirstAnd(index + 1, "GET", key, "CONTEXT");
+    client.send("GET", key, "CONTEXT");
+    List<RespValue> read = new ArrayList<>();
+    for (long i = 0, count = client.receiveArrayLength(); i < count; i++) {
+      boolean isKept = i == 0 || i == index + 1L;
+      RespValue item = client.receive(new Preview(isKept ? Integer.MAX_VALUE : 0));
+      if (isKept) {
+        read.add(item);
+      }
+    }
     if (read.size() < 2 || !read.get(0).text().equals(token)) {
       throw new HttpException(409, "the key has changed since it was shown; reload it");
     }

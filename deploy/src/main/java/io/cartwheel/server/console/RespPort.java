@@ -1,8 +1,9 @@
 package io.cartwheel.server.console;
 
-import io.cartwheel.resp.server.LocalConnection;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.http.HttpException;
 import io.cartwheel.server.http.Request;
 import io.cartwheel.server.http.Visitor;
@@ -16,17 +17,20 @@ record RespPort(RespServer server) {
 
   /** What is done with a connection. */
   interface Work<T> {
-    T run(RespClient client) throws IOException;
+    T run(RedisConnection client) throws IOException;
   }
 
   /** Connects as the user of a request. Any error reply ends the request, and is shown. */
   <T> T use(Request request, int database, Work<T> work) {
     Visitor visitor = request.visitor();
-    try (LocalConnection connection =
-        server.connect(visitor.account(), "console", visitor.address(), TIMEOUT_MILLIS)) {
-      RespClient client = new RespClient(connection.input(), connection.output());
+    ServerUrl self =
+        ServerUrl.ofThisNode(
+            server.services().facts().respPort(),
+            timeoutMillis ->
+                server.connect(visitor.account(), "console", visitor.address(), timeoutMillis));
+    try (RedisConnection client = RedisConnection.connect(self, TIMEOUT_MILLIS)) {
       if (database != 0) {
-        client.call("SELECT", database);
+        Preview.whole(client, "SELECT", database);
       }
       return work.run(client);
     } catch (ErrorReplyException e) {
