@@ -24,10 +24,14 @@ final class RedisUnits {
 
   /**
    * Redis's tags for tests that use DEBUG, read the stream that it sends to its replicas, set
-   * maxmemory, or need a standalone server.
+   * maxmemory, or need a standalone server or a replica.
    */
   private static final String DENIED_TAGS =
-      "-needs:debug -needs:repl -needs:config-maxmemory -cluster:skip";
+      "-needs:debug -needs:repl -needs:config-maxmemory -cluster:skip -masterauth";
+
+  /** The first line of each block on users that needs no server of its own, around its tag. */
+  private static final Pattern BLOCK_ON_USERS =
+      Pattern.compile("(?m)^(start_server \\{tags \\{\"\\w+) external:skip(\".*)$");
 
   private final Path directory;
 
@@ -51,6 +55,22 @@ final class RedisUnits {
         directory.resolve("tests/support/redis.tcl"),
         resource("redis-units-prelude.tcl"),
         StandardOpenOption.APPEND);
+    for (String unit : List.of("acl", "acl-v2", "auth")) {
+      allowExternalServer(directory.resolve("tests/unit/" + unit + ".tcl"));
+    }
+  }
+
+  /**
+   * An external server gets its {@code requirepass} from a client that is already connected. RESET
+   * makes that client a stranger, as it is to a server that starts with the password. For MIGRATE,
+   * see the list of differences.
+   */
+  private static void allowExternalServer(Path unit) throws IOException {
+    String text =
+        BLOCK_ON_USERS
+            .matcher(Files.readString(unit, ISO_8859_1))
+            .replaceAll(block -> block.group(2).contains("requirepass") ? "$1$2\nr reset" : "$1$2");
+    Files.writeString(unit, text.replaceAll(".*ACL DRYRUN \\S+ MIGRATE .*", ""), ISO_8859_1);
   }
 
   /**

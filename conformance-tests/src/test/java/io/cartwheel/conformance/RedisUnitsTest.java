@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Redis 7.0's own tests of its types, keys and functions, against one node and against three. All
- * must pass but those of {@code redis-units-differences.txt}. What they print is in {@code
- * target/redis-units}; {@code -Dseed} gives them other random numbers, and {@code -Dunits} is a
- * pattern that chooses among them.
+ * Redis 7.0's own tests of its types, keys, functions and users, against one node and against
+ * three. All must pass but those of {@code redis-units-differences.txt}. What they print is in
+ * {@code target/redis-units}; {@code -Dseed} gives them other random numbers, and {@code -Dunits}
+ * is a pattern that chooses among them.
  */
 @ParameterizedClass(name = "{0} nodes")
 @ValueSource(ints = {3, 1})
@@ -76,7 +76,11 @@ class RedisUnitsTest {
     "type/zset, 303, 4, 5",
     "type/set, 94, 1, 5",
     "type/list-2, 2, 0, 0",
-    "type/list-3, 11, 0, 0"
+    "type/list-3, 11, 0, 0",
+    // Last, because they leave users and a password behind.
+    "acl, 71, 1, 7",
+    "acl-v2, 29, 0, 1",
+    "auth, 9, 0, 1"
   })
   void unit_passes_butForTheIntendedDifferences(String unit, int passed, int different, int leftOut)
       throws Exception {

@@ -33,6 +33,8 @@ final class NodeConfig implements ServerConfig {
   /** Settings of ours that {@link #set} takes. */
   private static final List<String> CHANGEABLE =
       withEncodingLimits(
+          "acl-pubsub-default",
+          "acllog-max-len",
           "busy-reply-threshold",
           "client-output-buffer-limit",
           "client-query-buffer-limit",
@@ -52,6 +54,7 @@ final class NodeConfig implements ServerConfig {
   /** Those of them that are numbers, and concern nothing here. */
   private static final List<String> NUMBERS =
       withEncodingLimits(
+          "acllog-max-len",
           "busy-reply-threshold",
           "client-query-buffer-limit",
           "latency-monitor-threshold",
@@ -85,7 +88,12 @@ final class NodeConfig implements ServerConfig {
 
   /** Never shown. */
   private static final List<String> SECRET =
-      List.of("cluster.secret", "masterauth", "requirepass", "sentinel.password");
+      List.of(
+          "acl-recovery-password",
+          "cluster.secret",
+          "masterauth",
+          "requirepass",
+          "sentinel.password");
 
   /** Redis's names for settings of ours that are read at the start. */
   private static final Map<String, String> READ_AT_START =
@@ -292,12 +300,16 @@ final class NodeConfig implements ServerConfig {
   }
 
   private AclSettings aclSettings() {
+    byte[] recovery = settings.text("acl-recovery-password").getBytes(StandardCharsets.UTF_8);
+    String aclFile = settings.text("aclfile");
     return new AclSettings(
         password.length == 0 ? Passwords.ANY : Passwords.of(password),
-        Passwords.NONE,
-        false,
-        AclSettings.DEFAULT.logLength(),
-        null);
+        recovery.length == 0 ? Passwords.NONE : Passwords.of(recovery),
+        changed
+            .getOrDefault("acl-pubsub-default", settings.text("acl-pubsub-default"))
+            .equals("allchannels"),
+        (int) number("acllog-max-len"),
+        aclFile.isEmpty() ? null : Path.of(aclFile));
   }
 
   @Override

@@ -67,6 +67,7 @@ final class SentinelPort {
     Settings own =
         settings
             .with("requirepass", password)
+            .with("acl-recovery-password", "")
             .with("protected-mode", hasDataPassword ? "no" : settings.text("protected-mode"))
             .with("clients.max-memory", CLIENT_MEMORY);
     SentinelServer server =

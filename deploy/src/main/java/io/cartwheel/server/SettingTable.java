@@ -303,6 +303,23 @@ final class SettingTable {
           secret(
               "requirepass",
               "client password; required to serve other machines, unless protected-mode is no"),
+          text(
+              "aclfile",
+              "",
+              "file of ACL LOAD and ACL SAVE; its users hold while the cluster has stored none"),
+          secret(
+              "acl-recovery-password",
+              "password that gives all rights at this node, for an operator who is locked out"),
+          new Setting(
+              "acl-pubsub-default",
+              CHOICE,
+              "resetchannels",
+              0,
+              0,
+              List.of("resetchannels", "allchannels"),
+              false,
+              "channels of a user that is created at this node"),
+          number("acllog-max-len", 128, 0, 10_000, "entries that ACL LOG keeps"),
           new Setting(
               "protected-mode",
               CHOICE,

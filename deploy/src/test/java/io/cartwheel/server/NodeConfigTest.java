@@ -157,6 +157,8 @@ class NodeConfigTest {
           List.of(
                       "latency-monitor-threshold",
                       "maxclients",
+                      "acl-pubsub-default",
+                      "acllog-max-len",
                       "notify-keyspace-events",
                       "proto-max-bulk-len",
                       "protected-mode",
