@@ -12,6 +12,7 @@ import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.IoThreads;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
@@ -25,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Node} in production: its engine, loops, sockets and threads. Owns them all; front ends
@@ -61,6 +63,7 @@ public final class NettyNode implements AutoCloseable {
   private final IoThreads io;
   private final IoThreads readers;
   private final StorageEngine engine;
+  private final NettyNetwork network;
   private final Node node;
   private boolean closed;
 
@@ -81,10 +84,11 @@ public final class NettyNode implements AutoCloseable {
     this.readers =
         new IoThreads("cartwheel-read", Math.max(1, engine.readThreads()), host.onBroken());
     try {
-      NettyNetwork network =
+      this.network =
           new NettyNetwork(
               loops,
               facts(settings),
+              settings.peering().security(),
               TransportSettings.of(
                   settings.peering().bindHosts(),
                   settings.peering().bindPort(),
@@ -140,6 +144,11 @@ public final class NettyNode implements AutoCloseable {
    */
   public void start() {
     node.start();
+  }
+
+  /** As {@link NettyNetwork#changeSecurity}; only after {@link #start}. */
+  public @Nullable String changeSecurity(PeerSecurity security) {
+    return network.changeSecurity(security);
   }
 
   /** Runs {@code action} on a loop once this node serves. */
@@ -216,13 +225,7 @@ public final class NettyNode implements AutoCloseable {
   }
 
   private static ClusterFacts facts(NodeSettings settings) {
-
-    String secret = settings.peering().secret();
-    return new ClusterFacts(
-        settings.clusterName(),
-        settings.partitions(),
-        List.of(),
-        secret == null || secret.isEmpty() ? null : secret);
+    return new ClusterFacts(settings.clusterName(), settings.partitions(), List.of());
   }
 
   /** As {@link Node#system}. */

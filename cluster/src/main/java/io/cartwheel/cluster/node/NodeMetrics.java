@@ -11,6 +11,7 @@ import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
+import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -46,7 +47,8 @@ public final class NodeMetrics {
               RepairMetrics.ALL,
               ReapMetrics.ALL,
               BusMetrics.ALL,
-              TransportMetrics.ALL)
+              TransportMetrics.ALL,
+              TlsMetrics.ALL)
           .flatMap(List::stream)
           .toList();
 

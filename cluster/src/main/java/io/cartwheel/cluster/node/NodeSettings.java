@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import java.util.List;
 
 /**
@@ -125,17 +126,18 @@ public record NodeSettings(
    * @param bindPort port there, 0 for any
    * @param seeds {@code host:port} of all members, in any order, with or without this node; empty
    *     for a cluster of one
-   * @param secret shared by all members; empty for none
+   * @param security with which the node starts
    */
-  public record Peering(List<String> bindHosts, int bindPort, List<String> seeds, String secret) {
+  public record Peering(
+      List<String> bindHosts, int bindPort, List<String> seeds, PeerSecurity security) {
     public Peering {
       bindHosts = List.copyOf(bindHosts);
       seeds = List.copyOf(seeds);
     }
 
-    @Override
-    public String toString() {
-      return "Peering[" + bindHosts + ":" + bindPort + ", seeds=" + seeds + "]";
+    /** With one secret, which is empty for none, and without TLS. */
+    public Peering(List<String> bindHosts, int bindPort, List<String> seeds, String secret) {
+      this(bindHosts, bindPort, seeds, PeerSecurity.of(secret));
     }
   }
 

@@ -51,6 +51,21 @@ public record Member(
     return new Member(name, 0, NO_ADDRESS, NO_ADDRESS, NO_ADDRESS, rack, weight);
   }
 
+  /** With the addresses that TLS clients are told; as in Redis, port 0 stands for none. */
+  public Member overTls() {
+    boolean hasTls = !tls.resp.isEmpty();
+    String none = respAddress.substring(0, respAddress.lastIndexOf(':') + 1) + 0;
+    return new Member(
+        name,
+        dataId,
+        peerAddress,
+        hasTls ? tls.resp : none,
+        hasTls ? tls.cluster : none,
+        rack,
+        weight,
+        tls);
+  }
+
   /** False for what {@link #withoutAddresses} returns. */
   public boolean hasAddresses() {
     return !peerAddress.equals(NO_ADDRESS);

@@ -16,6 +16,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of the connections of a link, after the handshake. It lives on one loop; what other loops
@@ -119,6 +120,7 @@ final class Lane implements PeerChannel.Conversation {
   private final Budgets budgets;
   private final LaneOutput output;
   private final Reassembly reassembly;
+  private final LaneTls tls;
   private boolean open;
   private boolean lost;
   private boolean draining;
@@ -133,13 +135,14 @@ final class Lane implements PeerChannel.Conversation {
    * #open}.
    */
   Lane(
-      PeerChannel channel,
+      LaneTls tls,
       Owner owner,
       HybridClock clock,
       TransportMetrics metrics,
       TransportSettings settings,
       Budgets budgets) {
-    this.channel = channel;
+    this.tls = tls;
+    this.channel = tls.channel();
     this.loop = channel.loop();
     this.owner = owner;
     this.clock = clock;
@@ -174,8 +177,40 @@ final class Lane implements PeerChannel.Conversation {
   void open() {
     if (!lost) {
       open = true;
+      encryptIfRequired();
       channel.resume();
       output.open();
+    }
+  }
+
+  /** Switches to TLS if this node requires that; only on the loop. */
+  void encryptIfRequired() {
+    if (open && !lost) {
+      tls.askIfRequired(() -> fail("it did not switch to TLS in time"));
+    }
+  }
+
+  /** From any thread. */
+  boolean isEncrypted() {
+    return channel.tls().isEncrypted();
+  }
+
+  @Override
+  public void onEncrypted() {
+    String problem = tls.onEncrypted();
+    // Even a lane that has ended would go on to accept merges.
+    draining &= problem == null;
+    failIf(problem);
+  }
+
+  @Override
+  public void onTlsFailed(String reason) {
+    fail("TLS has failed: " + reason);
+  }
+
+  private void failIf(@Nullable String problem) {
+    if (problem != null) {
+      fail(problem);
     }
   }
 
@@ -300,6 +335,10 @@ final class Lane implements PeerChannel.Conversation {
       if (whole != null) {
         readLong(whole);
       }
+      return;
+    }
+    if (type == Frames.START_TLS) {
+      failIf(tls.onStartTls());
       return;
     }
     int stream = new ByteReader(body).readInt();

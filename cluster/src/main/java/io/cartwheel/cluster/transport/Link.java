@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * All connections to one run of one peer. It is usable only while all of its lanes are up, so that
@@ -158,6 +159,18 @@ final class Link implements Lane.Owner {
     for (Lane lane : lanes) {
       lane.loop().execute(lane::open);
     }
+  }
+
+  /** Switches all lanes to TLS if this node requires that; only while the link is up. */
+  void encryptIfRequired() {
+    for (Lane lane : lanes) {
+      lane.loop().execute(lane::encryptIfRequired);
+    }
+  }
+
+  /** Whether all lanes use TLS; only while the link is up. */
+  boolean isEncrypted() {
+    return Stream.of(lanes).allMatch(Lane::isEncrypted);
   }
 
   /** Ends the link; what its lanes have received is still accepted. On the control loop. */

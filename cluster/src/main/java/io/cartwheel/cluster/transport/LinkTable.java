@@ -8,6 +8,7 @@ import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ final class LinkTable implements Link.Listener {
   /** The link to a peer, in any state, or null; from any thread. */
   @Nullable Link get(NodeName peer) {
     return links.get(peer);
+  }
+
+  /** The links that are up; from any thread. */
+  List<Link> up() {
+    return links.values().stream().filter(Link::isUp).toList();
   }
 
   /** Why a peer that has proved who it is may not connect now, or null. */

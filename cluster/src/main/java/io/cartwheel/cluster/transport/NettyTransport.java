@@ -11,17 +11,19 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
+import io.cartwheel.cluster.transport.frame.PeerTls;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.handshake.AcceptorHandshake;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.DialerHandshake;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsHandshakes;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -57,12 +59,14 @@ final class NettyTransport implements Network.Links {
    * What the transport runs on.
    *
    * @param facts what peers must agree on
+   * @param security with which it starts
    * @param settings limits, and where to listen
    * @param random for the jitter of back-off, and to tell this run of the process from others
    */
   record Environment(
       NettyLoops loops,
       ClusterFacts facts,
+      PeerSecurity security,
       TransportSettings settings,
       Addresses.Resolver resolver,
       Clock clock,
@@ -87,7 +91,8 @@ final class NettyTransport implements Network.Links {
   private final Lane.Budgets budgets;
   private final TransportMetrics metrics;
   private final RepeatedWarnings warnings;
-  private final Handshake handshake;
+  private final TlsHandshakes tls;
+  private final Connector connector;
   private final LinkTable table;
   private final Dialer dialer;
   private final Addresses addresses;
@@ -95,6 +100,7 @@ final class NettyTransport implements Network.Links {
       new DefaultChannelGroup("peers", GlobalEventExecutor.INSTANCE, true);
   private final AtomicInteger strangers = new AtomicInteger();
   private final ByteWriter[] writers;
+  private volatile Handshake handshake;
   private volatile boolean closed;
 
   NettyTransport(
@@ -117,17 +123,52 @@ final class NettyTransport implements Network.Links {
     this.metrics = new TransportMetrics(environment.metrics());
     this.warnings = new RepeatedWarnings(machine, settings.warnIntervalMillis(), LOG::warn);
     this.handshake =
-        new Handshake(environment.facts(), self, gate::identity, random.nextLong(), machine);
+        new Handshake(
+            environment.facts(),
+            environment.security(),
+            self,
+            gate::identity,
+            random.nextLong(),
+            machine);
     this.table =
         new LinkTable(loops, listener, gate, metrics, machine, settings.handshakeTimeoutMillis());
     this.dialer =
         new Dialer(
             loops, handshake, table, listener, new DialledSockets(), warnings, settings, random);
     table.watch(dialer);
+    // A thread of their own, so that the handshakes of many clients cannot keep the nodes apart.
+    this.tls = new TlsHandshakes("cartwheel-peer-tls", 1, environment.metrics());
+    this.connector = new Connector(loops, settings, clock, metrics, tls, channels);
+    registerGauges(environment.metrics());
     writers = new ByteWriter[loops.count() + 1];
     for (int i = 0; i < writers.length; i++) {
       writers[i] = new ByteWriter();
     }
+  }
+
+  private void registerGauges(MetricRegistry registry) {
+    registry.gauge(
+        TransportMetrics.PLAIN_PEERS,
+        () -> () -> table.up().stream().filter(link -> !link.isEncrypted()).count());
+    registry.gauge(
+        TransportMetrics.TLS_PEERS,
+        () -> () -> table.up().stream().filter(Link::isEncrypted).count());
+    registry.gauge(
+        TransportMetrics.OLD_SECRET, () -> () -> handshake.security().secrets().size() - 1L);
+  }
+
+  /** As {@link NettyNetwork#changeSecurity}. */
+  synchronized @Nullable String changeSecurity(PeerSecurity security) {
+    SecurityChange change = new SecurityChange(table, addresses, connector);
+    Handshake next = handshake.with(security);
+    String refusal = change.refusal(handshake, next);
+    if (refusal == null) {
+      handshake = next;
+      if (security.requiresTls()) {
+        change.encryptLinks();
+      }
+    }
+    return refusal;
   }
 
   /**
@@ -270,6 +311,7 @@ final class NettyTransport implements Network.Links {
     }
     channels.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
     addresses.close();
+    tls.close();
   }
 
   private void accept(Channel channel) {
@@ -278,7 +320,7 @@ final class NettyTransport implements Network.Links {
       channel.close();
       return;
     }
-    PeerChannel frames = new PeerChannel(loops, metrics);
+    PeerChannel frames = new PeerChannel(loops::of, metrics, new PeerTls(tls, false));
     AcceptorHandshake shake =
         new AcceptorHandshake(frames, handshake, clock, new AcceptedSockets());
     frames.converse(shake);
@@ -374,7 +416,14 @@ final class NettyTransport implements Network.Links {
 
   /** On the channel's loop. */
   private void attach(Link link, int index, PeerChannel channel) {
-    Lane lane = new Lane(channel, link, clock, metrics, settings, budgets);
+    LaneTls laneTls =
+        new LaneTls(
+            channel,
+            link.member(),
+            () -> handshake.security(),
+            clock,
+            settings.handshakeTimeoutMillis());
+    Lane lane = new Lane(laneTls, link, clock, metrics, settings, budgets);
     control.execute(() -> table.attach(link, index, lane));
   }
 
@@ -388,31 +437,7 @@ final class NettyTransport implements Network.Links {
     @Override
     public void dial(
         InetSocketAddress at, String address, Dialer.Call call, DialerHandshake.Caller caller) {
-      NettyEventLoop home = loops.home(call.lane() - 1);
-      PeerChannel frames = new PeerChannel(loops, metrics);
-      DialerHandshake shake = new DialerHandshake(frames, handshake, clock, address, caller);
-      frames.converse(shake);
-      new Bootstrap()
-          .group(home.netty())
-          .channel(loops.socketChannel())
-          .option(ChannelOption.TCP_NODELAY, true)
-          .option(ChannelOption.AUTO_CLOSE, false)
-          .option(ChannelOption.SO_KEEPALIVE, true)
-          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, settings.connectTimeoutMillis())
-          .handler(frames)
-          .connect(at)
-          .addListener(
-              (ChannelFuture dialled) ->
-                  home.run(
-                      () -> {
-                        if (!dialled.isSuccess()) {
-                          shake.onClosed();
-                          return;
-                        }
-                        channels.add(dialled.channel());
-                        frames.settleWithin(settings.handshakeTimeoutMillis(), () -> {});
-                        shake.begin(call.link(), call.lane(), call.lanes());
-                      }));
+      connector.dial(handshake, at, address, call, caller);
     }
 
     @Override

@@ -1,12 +1,14 @@
 /**
  * How messages travel between nodes, on Netty. Below this package are the event loops ({@code
- * loop}), connections as frames ({@code frame}), and how nodes meet ({@code handshake}).
+ * loop}), TLS ({@code tls}), connections as frames ({@code frame}), and how nodes meet ({@code
+ * handshake}).
  *
  * <p>{@code Transport} and {@code Network} are the ports that the floors above use. A {@code Link}
  * to a peer is made of {@code Lane}s, one connection for each loop; {@code LinkTable} makes and
  * ends links, {@code Dialer} keeps dialling. A lane takes frames from its {@code PeerChannel} and
  * sends what waits in its {@code Outbox}, once a turn. The first lane belongs to the control loop,
- * so that heartbeats never wait for a shard.
+ * so that heartbeats never wait for a shard. {@code SecurityChange} replaces secrets and
+ * certificates, and switches links to TLS, while they are in use.
  *
  * <p>The table shows where peers' bytes wait, and which {@code TransportSettings} bound them. Each
  * total is over all connections, and one outsized message may exceed it ({@link

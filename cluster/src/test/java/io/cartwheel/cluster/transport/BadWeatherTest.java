@@ -10,6 +10,7 @@ import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.ByteReader;
 import java.io.DataInputStream;
@@ -170,7 +171,8 @@ class BadWeatherTest {
               1);
       Handshake handshake =
           new Handshake(
-              new ClusterFacts("test", 16, List.of(), "s"),
+              new ClusterFacts("test", 16, List.of()),
+              PeerSecurity.of("s"),
               member,
               () -> ClusterIdentity.NONE,
               System.nanoTime(),

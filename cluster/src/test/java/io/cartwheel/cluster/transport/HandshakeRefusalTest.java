@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.Handshake;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -242,7 +243,8 @@ class HandshakeRefusalTest {
     SocketNode a = nodes.start("a");
     Handshake stranger =
         new Handshake(
-            new ClusterFacts("test", 16, List.of(), null),
+            new ClusterFacts("test", 16, List.of()),
+            PeerSecurity.of(""),
             a.self,
             () -> ClusterIdentity.NONE,
             99,
@@ -289,7 +291,8 @@ class HandshakeRefusalTest {
     SocketNode peer = nodes.start("b");
     Handshake genuine =
         new Handshake(
-            new ClusterFacts("test", 16, List.of(), null),
+            new ClusterFacts("test", 16, List.of()),
+            PeerSecurity.of(""),
             peer.self,
             () -> ClusterIdentity.NONE,
             7,

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NettyTransportTest {
   private static final int MEGABYTE = 1 << 20;
 
-  @RegisterExtension private final SocketNodes nodes = new SocketNodes();
+  @RegisterExtension final SocketNodes nodes = new SocketNodes();
 
   private static Merge merge(long id, int valueBytes) {
     byte[] value = new byte[valueBytes];

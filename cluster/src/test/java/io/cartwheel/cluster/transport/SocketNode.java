@@ -10,9 +10,11 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.Ios;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.HybridClock;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,7 +59,9 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
     private int port;
     private Addresses.Resolver resolver = InetAddress::getAllByName;
     private int loops = 1;
-    private String secret;
+    private String secret = "";
+    private TlsContext tls;
+    private boolean requiresTls;
     private String cluster = "test";
     private int partitions = 16;
     private List<ClusterFacts.Setting> clusterSettings = List.of();
@@ -103,6 +107,12 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
 
     Builder secret(String text) {
       secret = text;
+      return this;
+    }
+
+    Builder tls(TlsContext context, boolean isRequired) {
+      tls = context;
+      requiresTls = isRequired;
       return this;
     }
 
@@ -227,11 +237,8 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
             new NettyNetwork(
                     new NettyTransport.Environment(
                         loops,
-                        new ClusterFacts(
-                            config.cluster,
-                            config.partitions,
-                            config.clusterSettings,
-                            config.secret),
+                        new ClusterFacts(config.cluster, config.partitions, config.clusterSettings),
+                        new PeerSecurity(List.of(config.secret), config.tls, config.requiresTls),
                         settings,
                         config.resolver,
                         clock,

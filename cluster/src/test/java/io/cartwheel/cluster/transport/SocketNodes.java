@@ -2,6 +2,8 @@ package io.cartwheel.cluster.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.transport.tls.TestAuthority;
+import io.cartwheel.cluster.transport.tls.TlsContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -10,9 +12,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** The nodes of one test. Closes them after it, and fails it if a loop of theirs has broken. */
 final class SocketNodes implements AfterEachCallback {
   private final List<SocketNode> running = new ArrayList<>();
+  private TlsContext tls;
+
+  /** All that start from now on require TLS. */
+  void useTls() {
+    tls = TestAuthority.OURS.context(TestAuthority.OURS.forLoopback());
+  }
 
   SocketNode start(SocketNode.Builder config) {
-    SocketNode node = config.start();
+    SocketNode node = (tls == null ? config : config.tls(tls, true)).start();
     running.add(node);
     return node;
   }

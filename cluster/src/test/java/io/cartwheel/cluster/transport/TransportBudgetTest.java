@@ -33,7 +33,7 @@ class TransportBudgetTest {
 
   private static final Row LARGEST = row(LARGEST_VALUE);
 
-  @RegisterExtension private final SocketNodes nodes = new SocketNodes();
+  @RegisterExtension final SocketNodes nodes = new SocketNodes();
 
   private static Row row(int valueBytes) {
     return Row.EMPTY.with(

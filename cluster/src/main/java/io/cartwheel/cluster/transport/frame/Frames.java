@@ -25,6 +25,12 @@ public final class Frames {
   /** The sender refuses to talk to the receiver; the body says why. */
   public static final int REFUSED = 6;
 
+  /**
+   * The sender's last unencrypted frame. The receiver answers with the same; then the dialer begins
+   * a TLS handshake, and further frames travel inside TLS.
+   */
+  public static final int START_TLS = 7;
+
   /** Whole messages, each after its length (4 bytes): all that leaves in one turn, if it fits. */
   public static final int MESSAGE = 16;
 

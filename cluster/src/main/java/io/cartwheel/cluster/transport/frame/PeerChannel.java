@@ -1,18 +1,23 @@
 package io.cartwheel.cluster.transport.frame;
 
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
-import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsContext;
+import io.cartwheel.cluster.transport.tls.TlsErrors;
+import io.cartwheel.cluster.transport.tls.TlsHandler;
 import io.cartwheel.cluster.version.ByteReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,10 +60,23 @@ public final class PeerChannel extends ByteToMessageDecoder {
 
     /** There is room to write again. */
     default void onWritable() {}
+
+    /** A TLS handshake has begun where a frame was due: start TLS, or close. */
+    default void onTlsHello(PeerChannel channel) {
+      onGarbage("a TLS handshake");
+      channel.close();
+    }
+
+    /** The TLS handshake is done; the peer's name has not been checked. */
+    default void onEncrypted() {}
+
+    /** TLS has failed; the channel is being closed. */
+    default void onTlsFailed(String reason) {}
   }
 
-  private final NettyLoops loops;
+  private final Function<EventLoop, NettyEventLoop> loopOf;
   private final TransportMetrics metrics;
+  private final PeerTls tls;
 
   /** Set before anything arrives, like the next two fields. */
   @SuppressWarnings("NullAway.Init")
@@ -80,8 +98,13 @@ public final class PeerChannel extends ByteToMessageDecoder {
   private boolean closeTold;
   private volatile boolean settled;
 
-  public PeerChannel(NettyLoops loops, TransportMetrics metrics) {
-    this.loops = loops;
+  /**
+   * @param loopOf finds the node's loop for one of Netty's
+   */
+  public PeerChannel(
+      Function<EventLoop, NettyEventLoop> loopOf, TransportMetrics metrics, PeerTls tls) {
+    this.tls = tls;
+    this.loopOf = loopOf;
     this.metrics = metrics;
   }
 
@@ -119,11 +142,37 @@ public final class PeerChannel extends ByteToMessageDecoder {
     return context.channel();
   }
 
+  public PeerTls tls() {
+    return tls;
+  }
+
+  /** Sends {@link Frames#START_TLS}, unless it has been sent; further frames wait for TLS. */
+  public void askForTls(long hybridTime) {
+    if (tls.isPlain()) {
+      send(Frames.START_TLS, hybridTime, new byte[0]);
+      tls.onAsked(channel());
+    }
+  }
+
+  /** Begins the TLS handshake. Whatever has arrived after the last frame belongs to it. */
+  public void beginTls(TlsContext with) {
+    ByteBuf early = internalBuffer().readBytes(actualReadableBytes());
+    tls.begin(channel(), with, () -> loop.run(conversation::onEncrypted), this::onTlsFailed);
+    context.pipeline().fireChannelRead(early);
+  }
+
+  private void onTlsFailed(String reason) {
+    stopReading();
+    loop.run(() -> conversation.onTlsFailed(reason));
+  }
+
   /** Writes one frame and flushes it. */
   public void send(int type, long hybridTime, byte[] body) {
     ByteBuf frame = frame(type, hybridTime, body);
     metrics.sent(frame.readableBytes());
-    context.writeAndFlush(frame);
+    if (!tls.holds(frame)) {
+      context.writeAndFlush(frame);
+    }
   }
 
   /** Tells the peer why it is refused, and closes. */
@@ -148,6 +197,11 @@ public final class PeerChannel extends ByteToMessageDecoder {
   public static String reasonOf(byte[] body) {
     String text =
         new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), StandardCharsets.UTF_8);
+    return printable(text);
+  }
+
+  /** Names and addresses in a text may be a stranger's, who must not forge lines of the log. */
+  public static String printable(String text) {
     return text.replaceAll("\\p{Cntrl}", "?");
   }
 
@@ -161,7 +215,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
   }
 
   public void close() {
-    context.channel().close();
+    context.close();
   }
 
   /** Holds frames back from the conversation, and bytes in the socket. */
@@ -175,7 +229,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
     paused = false;
     context.channel().config().setAutoRead(true);
     // The decoder looks at what it holds only when something comes.
-    context.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
+    tls.passOn(channel(), Unpooled.EMPTY_BUFFER);
   }
 
   /** Moves the connection to another loop, and runs {@code then} there. */
@@ -224,13 +278,13 @@ public final class PeerChannel extends ByteToMessageDecoder {
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
     if (ctx.channel().isRegistered()) {
-      loop = loops.of(ctx.channel().eventLoop());
+      loop = loopOf.apply(ctx.channel().eventLoop());
     }
   }
 
   @Override
   public void channelRegistered(ChannelHandlerContext ctx) {
-    loop = loops.of(ctx.channel().eventLoop());
+    loop = loopOf.apply(ctx.channel().eventLoop());
     ctx.fireChannelRegistered();
   }
 
@@ -261,6 +315,11 @@ public final class PeerChannel extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
     while (!paused && !ended && in.readableBytes() >= Frames.LENGTH_BYTES) {
+      if (in.getByte(in.readerIndex()) == TlsHandler.HANDSHAKE_RECORD && tls.isPlain()) {
+        loop.run(() -> conversation.onTlsHello(this));
+        ended = !tls.hasBegun();
+        break;
+      }
       int length = in.getInt(in.readerIndex());
       if (length < Frames.HEADER_BYTES || length > maxFrameBytes) {
         ended = true;
@@ -321,6 +380,7 @@ public final class PeerChannel extends ByteToMessageDecoder {
   private void tellClosed() {
     if (!closeTold) {
       closeTold = true;
+      tls.onClosed();
       loop.run(conversation::onClosed);
     }
   }
@@ -334,6 +394,9 @@ public final class PeerChannel extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause instanceof SSLException) {
+      onTlsFailed(TlsErrors.describe(cause));
+    }
     if (cause instanceof IOException) {
       LOG.debug("{}: {}", ctx.channel(), cause.toString());
       ctx.close();

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport.frame;
 
 import static io.cartwheel.cluster.metric.Metric.Unit.BYTES;
 import static io.cartwheel.cluster.metric.Metric.counter;
+import static io.cartwheel.cluster.metric.Metric.gauge;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
@@ -10,6 +11,10 @@ import java.util.List;
 
 /** The counters of the transport. Safe for use by all threads. */
 public final class TransportMetrics {
+  public static final String PLAIN_PEERS = "transport.peers.plain";
+  public static final String TLS_PEERS = "transport.peers.tls";
+  public static final String OLD_SECRET = "transport.old-secret";
+
   public static final List<Metric> ALL =
       List.of(
           counter("transport.bytes.sent", "sent to other nodes").in(BYTES),
@@ -27,7 +32,10 @@ public final class TransportMetrics {
           counter(
               "transport.refused",
               "connections refused at the peer port, as those of another cluster or with a"
-                  + " wrong secret"));
+                  + " wrong secret or certificate"),
+          gauge(PLAIN_PEERS, "peers that are connected without TLS"),
+          gauge(TLS_PEERS, "peers that are connected with TLS"),
+          gauge(OLD_SECRET, "1 while the node also accepts the former cluster.secret, else 0"));
 
   private final Counter bytesSent;
   private final Counter bytesReceived;

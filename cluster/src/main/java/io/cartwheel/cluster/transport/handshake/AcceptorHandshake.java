@@ -5,6 +5,7 @@ import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
 import io.cartwheel.cluster.transport.loop.NettyEventLoop;
+import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
@@ -46,6 +47,7 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   private final Host host;
   private State state = State.AWAITS_HELLO;
   private boolean ended;
+  private boolean hasAskedForTls;
   private @Nullable Hello hello;
 
   /** Set before a proof is awaited, like the next field. */
@@ -73,7 +75,9 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
         onHello(hybridTime, body);
       } else if (type == Frames.PROOF && state == State.AWAITS_PROOF && hello != null) {
         onProof(hello, hybridTime, body);
-      } else if (type == Frames.REFUSED && state == State.AWAITS_PROOF) {
+      } else if (type == Frames.START_TLS && hasAskedForTls && !channel.tls().hasBegun()) {
+        onTlsHello(channel);
+      } else if (type == Frames.REFUSED && (state == State.AWAITS_PROOF || hasAskedForTls)) {
         state = State.DONE;
         host.onRefused("peer " + peer() + " refuses this node: " + PeerChannel.reasonOf(body));
         channel.close();
@@ -93,8 +97,15 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
       refuse(unreadable);
       return;
     }
+    if (handshake.security().requiresTls() && !channel.tls().isEncrypted()) {
+      // The dialer repeats its hello inside TLS.
+      hasAskedForTls = true;
+      channel.askForTls(clock.now());
+      return;
+    }
     hello = handshake.readHello(body);
-    String reason = handshake.refusal(hello.card(), hybridTime);
+    String reason = channel.tls().identityProblem(hello.card().member());
+    reason = reason != null ? reason : handshake.refusal(hello.card(), hybridTime);
     if (reason != null) {
       refuse(reason);
       return;
@@ -103,6 +114,25 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
     welcomeBytes = handshake.welcome();
     state = State.AWAITS_PROOF;
     channel.moveTo(host.homeOf(hello), this::welcome);
+  }
+
+  @Override
+  public void onTlsHello(PeerChannel same) {
+    TlsContext tls = handshake.security().tls();
+    if (state != State.AWAITS_HELLO) {
+      onGarbage("a TLS handshake");
+      channel.close();
+    } else if (tls == null) {
+      refuse(PeerSecurity.lacksCertificate(ownName()));
+    } else {
+      channel.beginTls(tls);
+    }
+  }
+
+  @Override
+  public void onTlsFailed(String reason) {
+    state = State.DONE;
+    host.onRefused("no TLS with peer " + peer() + ": " + reason);
   }
 
   private void welcome() {
@@ -114,9 +144,9 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   }
 
   private void onProof(Hello proved, long hybridTime, byte[] body) {
-    byte[] mac = Handshake.readMac(new ByteReader(body));
+    byte[] mac = Macs.read(new ByteReader(body));
     if (!handshake.isGenuine(mac, Role.DIALER, helloBytes, welcomeBytes)) {
-      refuse("cluster.secret of " + peer() + " differs from that of " + ownName());
+      refuse(handshake.secretReason(proved.card()));
       return;
     }
     if (!clock.observe(hybridTime)) {
@@ -128,7 +158,8 @@ public final class AcceptorHandshake implements PeerChannel.Conversation {
   }
 
   /** Refuses the peer, and tells both sides' logs why; on the channel's loop. */
-  public void refuse(String reason) {
+  public void refuse(String why) {
+    String reason = PeerChannel.printable(why);
     state = State.DONE;
     host.onRefused("refused peer " + peer() + ": " + reason);
     channel.refuse(clock.now(), reason);

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What all nodes of a cluster must agree on before they talk.
@@ -12,10 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName the cluster that the nodes belong to
  * @param partitions into which the ring is cut
  * @param settings cluster-wide settings, compared by name; sorted here
- * @param secret what members prove that they know, or null if the cluster has none
  */
-public record ClusterFacts(
-    String clusterName, int partitions, List<Setting> settings, @Nullable String secret) {
+public record ClusterFacts(String clusterName, int partitions, List<Setting> settings) {
 
   /** The most that the settings of all keyspaces may take up in a handshake frame. */
   static final int MAX_SETTINGS_BYTES = 8 * 1024;
@@ -40,17 +37,9 @@ public record ClusterFacts(
               + MAX_SETTINGS_BYTES
               + ", use fewer keyspaces");
     }
-    if (secret != null && secret.isEmpty()) {
-      throw new IllegalArgumentException("an empty cluster.secret: leave it out, or set one");
-    }
   }
 
   private static int utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
-  }
-
-  @Override
-  public String toString() {
-    return "ClusterFacts[" + clusterName + ", " + partitions + ", " + settings + "]";
   }
 }

@@ -4,9 +4,11 @@ import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
 import io.cartwheel.cluster.transport.handshake.Handshake.Card;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
+import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The dialer's part of {@link Handshake}, on one connection. */
@@ -75,7 +77,35 @@ public final class DialerHandshake implements PeerChannel.Conversation {
   /** Says hello on an open connection. */
   public void begin(long link, int lane, int lanes) {
     helloBytes = handshake.hello(link, lane, lanes);
+    if (handshake.security().requiresTls()) {
+      channel.beginTls(Objects.requireNonNull(handshake.security().tls()));
+    } else {
+      sayHello();
+    }
+  }
+
+  private void sayHello() {
     channel.send(Frames.HELLO, clock.now(), helloBytes);
+  }
+
+  private void onAskedForTls() {
+    TlsContext tls = handshake.security().tls();
+    if (tls == null) {
+      refuse(PeerSecurity.lacksCertificate(handshake.own().member().name()));
+    } else {
+      channel.askForTls(clock.now());
+      channel.beginTls(tls);
+    }
+  }
+
+  @Override
+  public void onEncrypted() {
+    sayHello();
+  }
+
+  @Override
+  public void onTlsFailed(String reason) {
+    fail("no TLS with peer " + peer() + ": " + reason);
   }
 
   @Override
@@ -86,6 +116,10 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     try {
       if (type == Frames.WELCOME && state == State.AWAITS_WELCOME) {
         onWelcome(hybridTime, body);
+      } else if (type == Frames.START_TLS
+          && state == State.AWAITS_WELCOME
+          && !channel.tls().hasBegun()) {
+        onAskedForTls();
       } else if (type == Frames.ACCEPTED && state == State.AWAITS_VERDICT) {
         state = State.DONE;
         caller.onAccepted(channel);
@@ -106,16 +140,13 @@ public final class DialerHandshake implements PeerChannel.Conversation {
   private void onWelcome(long hybridTime, byte[] body) {
     ByteReader in = new ByteReader(body);
     byte[] welcomeBytes = in.readBytes();
-    byte[] mac = Handshake.readMac(in);
+    byte[] mac = Macs.read(in);
     Card answer = handshake.readWelcome(welcomeBytes).card();
     card = answer;
-    String reason = handshake.refusal(answer, hybridTime);
+    String reason = channel.tls().identityProblem(answer.member());
+    reason = reason != null ? reason : handshake.refusal(answer, hybridTime);
     if (reason == null && !handshake.isGenuine(mac, Role.ACCEPTOR, helloBytes, welcomeBytes)) {
-      reason =
-          "cluster.secret of "
-              + answer.member().name()
-              + " differs from that of "
-              + handshake.own().member().name();
+      reason = handshake.secretReason(answer);
     }
     if (reason == null && !clock.observe(hybridTime)) {
       reason = handshake.clockReason(answer.member().name().value());
@@ -131,7 +162,8 @@ public final class DialerHandshake implements PeerChannel.Conversation {
   }
 
   /** Refuses the peer, and tells both sides' logs why. */
-  public void refuse(String reason) {
+  public void refuse(String why) {
+    String reason = PeerChannel.printable(why);
     channel.refuse(clock.now(), reason);
     state = State.DONE;
     caller.onFailed("refused peer " + peer() + ": " + reason);

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts.Setting;
@@ -12,15 +13,10 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,17 +33,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A mac is an HMAC-SHA256 under the cluster's secret. It covers the prover's role, the whole
  * hello and the whole welcome, and with them both nonces and both cards. Each side has chosen one
  * of the nonces at random, so a mac from another connection or of the other role is useless here.
- * What follows the handshake is not authenticated: anyone who can change packets on the way can
- * speak for a node, and must be kept out by the network.
+ *
+ * <p>Without TLS, what follows the handshake is not authenticated. With TLS, each side checks that
+ * the other's certificate names the host in its card. The mac covers that card, so the holder of
+ * another valid certificate cannot relay the handshake.
  */
 public final class Handshake {
   /** The first bytes of a dialer: "CWHL". */
   private static final int MAGIC = 0x4357484c;
 
-  private static final String MAC = "HmacSHA256";
-  private static final int MAC_BYTES = 32;
   private static final int NONCE_BYTES = 32;
-  private static final byte[] NO_MAC = {};
 
   /** The longest name or address in a card. */
   private static final int MAX_TEXT = 255;
@@ -87,7 +82,7 @@ public final class Handshake {
   private final Member self;
   private final Supplier<ClusterIdentity> identity;
   private final long process;
-  private final byte @Nullable [] secret;
+  private final PeerSecurity security;
   private final Clock clock;
   private final SecureRandom random = new SecureRandom();
 
@@ -96,6 +91,7 @@ public final class Handshake {
    */
   public Handshake(
       ClusterFacts facts,
+      PeerSecurity security,
       Member self,
       Supplier<ClusterIdentity> identity,
       long process,
@@ -104,7 +100,7 @@ public final class Handshake {
     this.self = self;
     this.identity = identity;
     this.process = process;
-    this.secret = facts.secret() == null ? null : facts.secret().getBytes(StandardCharsets.UTF_8);
+    this.security = security;
     this.clock = clock;
     int bytes = hello(0, 0, 1).length;
     if (bytes > Frames.MAX_HANDSHAKE_FRAME_BYTES / 2) {
@@ -112,9 +108,18 @@ public final class Handshake {
     }
   }
 
+  /** The same node with other secrets or certificates. */
+  public Handshake with(PeerSecurity other) {
+    return new Handshake(facts, other, self, identity, process, clock);
+  }
+
+  public PeerSecurity security() {
+    return security;
+  }
+
   public Card own() {
     return new Card(
-        facts.secret() != null,
+        !security.secrets().get(0).isEmpty(),
         facts.clusterName(),
         identity.get(),
         facts.partitions(),
@@ -195,34 +200,33 @@ public final class Handshake {
     return welcome;
   }
 
-  /** What proves that the speaker in this role knows the secret; empty if there is none. */
+  /** What proves that the speaker in this role knows the secrets: a mac under each of them. */
   public byte[] mac(Role role, byte[] hello, byte[] welcome) {
-    if (secret == null) {
-      return NO_MAC;
-    }
-    ByteWriter transcript = new ByteWriter(hello.length + welcome.length + 64);
-    transcript.writeString(role.name()).writeBytes(hello).writeBytes(welcome);
-    try {
-      Mac mac = Mac.getInstance(MAC);
-      mac.init(new SecretKeySpec(secret, MAC));
-      return mac.doFinal(transcript.toByteArray());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + MAC, e);
-    }
+    return Macs.of(security.secrets(), transcript(role, hello, welcome));
   }
 
-  /** Whether {@code mac} is what {@link #mac} gives; takes the same time whatever it is. */
+  /** Whether the other side's {@link #mac} shows a secret that this side has too. */
   boolean isGenuine(byte[] mac, Role role, byte[] hello, byte[] welcome) {
-    return MessageDigest.isEqual(mac, mac(role, hello, welcome));
+    return Macs.haveOneInCommon(mac, mac(role, hello, welcome));
   }
 
-  /** The mac in a frame's body. */
-  static byte[] readMac(ByteReader in) {
-    byte[] mac = in.readRaw(in.remaining());
-    if (mac.length != 0 && mac.length != MAC_BYTES) {
-      throw new MalformedException("a mac of " + mac.length + " bytes");
+  private static byte[] transcript(Role role, byte[] hello, byte[] welcome) {
+    return new ByteWriter()
+        .writeString(role.name())
+        .writeBytes(hello)
+        .writeBytes(welcome)
+        .toByteArray();
+  }
+
+  /** Why a peer is refused whose mac is not genuine. */
+  String secretReason(Card theirs) {
+    NodeName there = theirs.member().name();
+    if (own().hasSecret() == theirs.hasSecret()) {
+      return "cluster.secret of " + there + " differs from that of " + self.name();
     }
-    return mac;
+    return theirs.hasSecret()
+        ? "cluster.secret is set at " + there + " and not at " + self.name()
+        : "cluster.secret is set at " + self.name() + " and not at " + there;
   }
 
   /**
@@ -239,12 +243,6 @@ public final class Handshake {
     }
     if (!own.clusterName().equals(theirs.clusterName())) {
       return differs("cluster.name", own.clusterName(), theirs.clusterName(), there);
-    }
-    if (own.hasSecret() != theirs.hasSecret()) {
-      return "cluster.secret is set at "
-          + (own.hasSecret() ? here : there)
-          + " and not at "
-          + (own.hasSecret() ? there : here);
     }
     if (own.partitions() != theirs.partitions()) {
       return differs("cluster.partitions", own.partitions(), theirs.partitions(), there);

@@ -107,7 +107,8 @@ class PeerChannelTest {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    PeerChannel frames = new PeerChannel(loops, metrics);
+                    PeerChannel frames =
+                        new PeerChannel(loops::of, metrics, new PeerTls(null, false));
                     Taker taker = new Taker(frames, onFirstFrame);
                     frames.converse(taker);
                     channel.pipeline().addLast(frames);

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.transport.handshake;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class HandshakeTest {
   private final ClusterFacts facts =
-      new ClusterFacts("c", 16, List.of(new ClusterFacts.Setting("s", "1")), "secret");
+      new ClusterFacts("c", 16, List.of(new ClusterFacts.Setting("s", "1")));
   private final Handshake a = handshake("a", facts);
   private final Handshake b = handshake("b", facts);
 
@@ -33,7 +32,12 @@ class HandshakeTest {
         new Member(
             new NodeName(name), name.hashCode(), name + ":1", name + ":2", name + ":3", "r", 3);
     return new Handshake(
-        facts, member, () -> ClusterIdentity.NONE, name.hashCode() * 7L, new SystemClock());
+        facts,
+        PeerSecurity.of("secret"),
+        member,
+        () -> ClusterIdentity.NONE,
+        name.hashCode() * 7L,
+        new SystemClock());
   }
 
   @Test
@@ -86,7 +90,7 @@ class HandshakeTest {
 
   @Test
   void mac_needsTheSecret() {
-    Handshake other = handshake("b", new ClusterFacts("c", 16, List.of(), "guess"));
+    Handshake other = b.with(PeerSecurity.of("guess"));
     byte[] hello = a.hello(1, 0, 1);
     byte[] welcome = other.welcome();
     byte[] mac = other.mac(Role.ACCEPTOR, hello, welcome);
@@ -94,12 +98,18 @@ class HandshakeTest {
   }
 
   @Test
-  void withoutSecret_onlyTheEmptyMacIsGenuine() {
-    Handshake open = handshake("b", new ClusterFacts("c", 16, List.of(), null));
-    byte[] mac = open.mac(Role.DIALER, new byte[1], new byte[1]);
-    assertArrayEquals(new byte[0], mac);
-    assertTrue(open.isGenuine(mac, Role.DIALER, new byte[1], new byte[1]));
-    assertFalse(open.isGenuine(new byte[32], Role.DIALER, new byte[1], new byte[1]));
+  void duringARotation_oneSecretInCommonIsEnough() {
+    assertTrue(accepts(List.of("new", "old"), List.of("old")));
+    assertTrue(accepts(List.of("new"), List.of("new", "old")));
+    assertTrue(accepts(List.of("first", ""), List.of("")));
+    assertFalse(accepts(List.of("new"), List.of("old")));
+    assertFalse(accepts(List.of("new", "old"), List.of("other", "")));
+  }
+
+  private boolean accepts(List<String> own, List<String> theirs) {
+    byte[] text = {1};
+    byte[] mac = b.with(new PeerSecurity(theirs, null, false)).mac(Role.DIALER, text, text);
+    return a.with(new PeerSecurity(own, null, false)).isGenuine(mac, Role.DIALER, text, text);
   }
 
   @Test
@@ -144,11 +154,11 @@ class HandshakeTest {
     for (int i = 0; i < 1_000; i++) {
       many.add(new ClusterFacts.Setting("keyspaces." + i, "n=3,r=2,w=2,conflicts=siblings"));
     }
-    assertThrows(IllegalArgumentException.class, () -> new ClusterFacts("c", 16, many, null));
+    assertThrows(IllegalArgumentException.class, () -> new ClusterFacts("c", 16, many));
   }
 
   @Test
   void secret_isNotPrinted() {
-    assertFalse(facts.toString().contains("secret"));
+    assertFalse(PeerSecurity.of("hunter2").toString().contains("hunter2"));
   }
 }
