@@ -77,6 +77,29 @@ groups:
           summary: "{{ $labels.instance }} cannot reach its JDBC database"
           description: Restore the database before the write log fills.
 
+  - name: cartwheel-security
+    rules:
+      - alert: CartwheelCertificateExpiring
+        expr: (cartwheel_tls_certificate_expiry_seconds > 0) - time() < 21 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: Replace its files, or those of its CA. The node reloads them within seconds.
+      - alert: CartwheelCertificateNotReloaded
+        expr: cartwheel_tls_reload_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed TLS files"
+          description: Its log says why. It keeps the former certificates until it restarts.
+      - alert: CartwheelOldSecretAccepted
+        expr: cartwheel_transport_old_secret > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} still accepts the former cluster.secret"
+          description: End the rotation with CONFIG SET cluster.old-secret "" on each node.
+
   - name: cartwheel-replication
     rules:
       - alert: CartwheelRepairBehind

@@ -37,7 +37,7 @@ final class ConfigValues {
       case SIZE -> wrongSize(setting, value);
       case MEMORY, DURATION ->
           isParsed(setting, value) ? null : "argument must be " + setting.allowed();
-      case TEXT -> wrongText(setting, value);
+      case TEXT -> setting.name().startsWith("tls-") ? null : wrongText(setting, value);
       default -> null;
     };
   }

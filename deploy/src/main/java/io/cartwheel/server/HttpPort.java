@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.server.RespServer;
@@ -46,7 +47,12 @@ final class HttpPort implements AutoCloseable {
    * consoles.
    */
   static HttpPort open(
-      Settings settings, NettyNode node, RespServer resp, CommandTable commands, FileBudget files) {
+      Settings settings,
+      NettyNode node,
+      RespServer resp,
+      CommandTable commands,
+      FileBudget files,
+      TlsAcceptor tls) {
     Services services = resp.services();
     node.inspector().serve(new NodeReporter(services, commands, node.inspector()));
     Health health = new Health(loopsOf(node), node.ring()::unavailableReason, System::nanoTime);
@@ -64,7 +70,7 @@ final class HttpPort implements AutoCloseable {
     new Console(resp, node.inspector()).addTo(router);
     HttpServer server = new HttpServer(router, files.httpConnections(), CLIENT_TIMEOUT);
     for (String host : settings.hosts("http")) {
-      listen(server, new Address(host, settings.httpPort()));
+      listen(server, new Address(host, settings.httpPort()), settings.yes("http.tls") ? tls : null);
     }
     boolean isExposed =
         settings.hosts("http").stream().anyMatch(h -> !new BindAddress(h).isLoopback());
@@ -74,10 +80,10 @@ final class HttpPort implements AutoCloseable {
     return new HttpPort(health, server);
   }
 
-  private static void listen(HttpServer server, Address address) {
+  private static void listen(HttpServer server, Address address, @Nullable TlsAcceptor tls) {
     try {
-      server.listen(new InetSocketAddress(address.host(), address.port()));
-      log.info("console, metrics and health: http://{}/", address);
+      server.listen(new InetSocketAddress(address.host(), address.port()), tls);
+      log.info("console, metrics and health: {}://{}/", tls == null ? "http" : "https", address);
     } catch (IOException e) {
       log.warn(
           "running without console, metrics and health: cannot listen for HTTP on {}: {} with"

@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,10 +92,12 @@ final class NodeConfig implements ServerConfig {
   private static final List<String> SECRET =
       List.of(
           "acl-recovery-password",
+          "cluster.old-secret",
           "cluster.secret",
           "masterauth",
           "requirepass",
-          "sentinel.password");
+          "sentinel.password",
+          "tls-key-file-pass");
 
   /** Redis's names for settings of ours that are read at the start. */
   private static final Map<String, String> READ_AT_START =
@@ -126,6 +130,7 @@ final class NodeConfig implements ServerConfig {
           "");
 
   private final Settings settings;
+  private final NodeSecurity security;
   private final long maxValueSizeBytes;
   private final @Nullable Path file;
   private final int clientLimit;
@@ -157,11 +162,16 @@ final class NodeConfig implements ServerConfig {
     this(settings, null, Integer.MAX_VALUE);
   }
 
+  NodeConfig(Settings settings, @Nullable Path file, int clientLimit) {
+    this(settings, file, clientLimit, new NodeSecurity(settings, new MetricRegistry()));
+  }
+
   /**
    * @param file where CONFIG REWRITE writes; null if the settings come from no file
    * @param clientLimit the most clients that the limit on open files allows
    */
-  NodeConfig(Settings settings, @Nullable Path file, int clientLimit) {
+  NodeConfig(Settings settings, @Nullable Path file, int clientLimit, NodeSecurity security) {
+    this.security = security;
     this.clientLimit = clientLimit;
     this.settings = settings;
     this.file = file;
@@ -196,6 +206,7 @@ final class NodeConfig implements ServerConfig {
     all.put("clients.stall-timeout", stallTimeoutMillis + "ms");
     ALIASES.forEach((alias, name) -> all.put(alias, all.get(name)));
     all.put("notify-keyspace-events", keyspaceEvents.toString());
+    all.putAll(security.settings().changes());
     SECRET.forEach(all::remove);
     return all;
   }
@@ -208,7 +219,10 @@ final class NodeConfig implements ServerConfig {
   @Override
   public @Nullable String immutable(String name, String value) {
     boolean sameByNature = value.equals(BY_NATURE.get(name));
-    if (CHANGEABLE.contains(ownName(name)) || KEPT.contains(name) || sameByNature) {
+    if (CHANGEABLE.contains(ownName(name))
+        || isSlowToSet(name)
+        || KEPT.contains(name)
+        || sameByNature) {
       return null;
     }
     if (BY_NATURE.containsKey(name)) {
@@ -230,12 +244,19 @@ final class NodeConfig implements ServerConfig {
   }
 
   @Override
-  public synchronized @Nullable Refusal set(Map<String, String> values) {
+  public boolean isSlowToSet(String name) {
+    return SecuritySettings.NAMES.contains(name);
+  }
+
+  /** Takes no lock while it waits for files and peers, because the loops need it for CONFIG GET. */
+  @Override
+  public @Nullable Refusal set(Map<String, String> values) {
+    Map<String, String> ofSecurity = new LinkedHashMap<>();
     Map<String, String> plain = new HashMap<>();
     for (Map.Entry<String, String> entry : values.entrySet()) {
       String name = ownName(entry.getKey());
       String value = entry.getValue();
-      if (CHANGEABLE.contains(name)) {
+      if (CHANGEABLE.contains(name) || isSlowToSet(name)) {
         Setting setting = setting(name);
         value = ConfigValues.ownSpelling(setting, value);
         String wrong = ConfigValues.wrong(setting, value);
@@ -248,12 +269,25 @@ final class NodeConfig implements ServerConfig {
           return new Refusal(entry.getKey(), wrong);
         }
       }
-      plain.put(name, value);
+      if (isSlowToSet(name)) {
+        byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
+        ofSecurity.put(name, new String(bytes, StandardCharsets.UTF_8));
+      } else {
+        plain.put(name, value);
+      }
     }
+    String problem = ofSecurity.isEmpty() ? null : security.change(ofSecurity);
+    if (problem != null) {
+      return new Refusal(ofSecurity.keySet().iterator().next(), problem);
+    }
+    apply(plain);
+    return null;
+  }
+
+  private synchronized void apply(Map<String, String> plain) {
     plain.forEach(this::apply);
     acl = aclSettings();
     encodingLimits = EncodingLimits.of(this::number);
-    return null;
   }
 
   private void apply(String name, String value) {
@@ -419,6 +453,7 @@ final class NodeConfig implements ServerConfig {
     }
     Map<String, String> kept = new TreeMap<>(changed);
     kept.keySet().retainAll(CHANGEABLE);
+    kept.putAll(security.settings().changes());
     kept.computeIfPresent("client-output-buffer-limit", (name, value) -> outputLimits.toString());
     if (passwordChanged) {
       String text = new String(password, StandardCharsets.UTF_8);

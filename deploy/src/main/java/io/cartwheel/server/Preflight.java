@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
 final class Preflight {
   private static final Logger log = LoggerFactory.getLogger(Preflight.class);
 
-  /** In deploy/conf/cartwheel.conf, so everybody knows it. */
-  private static final String SAMPLE_SECRET = "change-me";
-
   private static final int CONNECT_MILLIS = 1_500;
 
   private Preflight() {}
@@ -47,16 +44,17 @@ final class Preflight {
       throw unavailable(e);
     }
     SentinelPort.check(settings);
+    ClientPorts.check(settings);
     List<InetSocketAddress> taken = new ArrayList<>();
     for (String host : settings.hosts("peer")) {
       probe("peers at", new InetSocketAddress(host, settings.peerPort()), "", taken);
     }
     for (String host : settings.hosts("resp")) {
-      probe("clients on", new InetSocketAddress(host, settings.number("resp.port")), "", taken);
-      if (settings.clusterPort() != 0) {
-        // Nobody may have set this port, so an error says where it comes from.
-        String advice = " with cartwheel.resp.cluster-port, 0 for none";
-        probe("clients on", new InetSocketAddress(host, settings.clusterPort()), advice, taken);
+      for (ClientPorts.Port port : ClientPorts.of(settings)) {
+        // Nobody may have set a port for cluster clients, so an error says where it comes from.
+        String advice =
+            port.isForCluster() ? " with cartwheel." + port.setting() + ", 0 for none" : "";
+        probe("clients on", new InetSocketAddress(host, port.number()), advice, taken);
       }
       if (settings.number("sentinel.port") != 0) {
         probe(
@@ -93,7 +91,8 @@ final class Preflight {
   }
 
   private static void checkSecret(Settings settings, Path data) {
-    if (settings.peersAreLocal() || !settings.text("cluster.secret").equals(SAMPLE_SECRET)) {
+    if (settings.peersAreLocal()
+        || !settings.text("cluster.secret").equals(SecuritySettings.SAMPLE_SECRET)) {
       return;
     }
     String problem =

@@ -35,6 +35,11 @@ final class SentinelPort {
       throw settings.wrong(
           "sentinel.port", "another port than resp.port, resp.cluster-port and peer.port");
     }
+    // Its clients use TLS either for both the Sentinel and the master, or for neither.
+    if (port != 0
+        && settings.number(settings.yes("sentinel.tls") ? "tls-port" : "resp.port") == 0) {
+      throw settings.wrong("sentinel.tls", "yes with a tls-port, or no with a resp.port");
+    }
     // Events separate the name from the addresses by spaces, and INFO by commas.
     if (!settings.text("sentinel.master-name").matches("[\\w.-]+")) {
       throw settings.wrong("sentinel.master-name", "letters, digits, and the characters . - _");
@@ -49,17 +54,18 @@ final class SentinelPort {
    * @return null if the port is turned off
    */
   static @Nullable SentinelServer open(
-      Settings settings, Backend node, Users users, NettyLoops loops, FileBudget files)
+      Settings settings,
+      Backend node,
+      Users users,
+      NettyLoops loops,
+      FileBudget files,
+      NodeSecurity security)
       throws IOException {
     int port = settings.number("sentinel.port");
     if (port == 0) {
       return null;
     }
-    String announce = settings.text("sentinel.announce");
-    if (announce.isEmpty()) {
-      String resp = settings.respAnnounce();
-      announce = resp.substring(0, resp.lastIndexOf(':') + 1) + port;
-    }
+    String announce = settings.announceBeside("sentinel.announce", settings.respAnnounce(), port);
     // Most clients send the data's password only to the master. So that password does not guard
     // this port, but it does show that clients on other machines are expected.
     String password = settings.text("sentinel.password");
@@ -73,13 +79,14 @@ final class SentinelPort {
     SentinelServer server =
         new SentinelServer(
             node,
-            new NodeConfig(own, null, FileBudget.sentinelClients(files.limit())),
+            new NodeConfig(own, null, FileBudget.sentinelClients(files.limit()), security),
             new SentinelSettings(
                 settings.text("sentinel.master-name"),
                 announce,
                 () ->
                     !password.isEmpty()
-                        || (users.isOpen() && users.defaultAccount().permissions().isAll())),
+                        || (users.isOpen() && users.defaultAccount().permissions().isAll()),
+                settings.yes("sentinel.tls") ? security.forClients() : null),
             loops,
             ServerLimits.of(settings.number("request-timeout")));
     for (String host : settings.hosts("resp")) {

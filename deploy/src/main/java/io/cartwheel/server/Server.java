@@ -50,6 +50,7 @@ final class Server implements AutoCloseable {
   private final @Nullable SentinelServer sentinel;
   private final HttpPort http;
   private final NodeMigrations migrations;
+  private final NodeSecurity security;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Server(
@@ -57,7 +58,9 @@ final class Server implements AutoCloseable {
       RespServer resp,
       @Nullable SentinelServer sentinel,
       HttpPort http,
-      NodeMigrations migrations) {
+      NodeMigrations migrations,
+      NodeSecurity security) {
+    this.security = security;
     this.node = node;
     this.migrations = migrations;
     this.resp = resp;
@@ -80,12 +83,13 @@ final class Server implements AutoCloseable {
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
+    HdrMetricRegistry metrics = new HdrMetricRegistry();
+    NodeSecurity security = new NodeSecurity(settings, metrics);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine =
         new OpeningEngine(
             settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
-    HdrMetricRegistry metrics = new HdrMetricRegistry();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
     NettyNode node;
     try {
@@ -93,7 +97,7 @@ final class Server implements AutoCloseable {
       node =
           NettyNode.open(
               settings
-                  .toNodeSettings(settings.waitingBytes(heapBytes))
+                  .toNodeSettings(settings.waitingBytes(heapBytes), security.forPeers())
                   .withRestore(
                       new Restore.Settings(checkpointMillis, settings.yes("cluster.rejoin"))),
               tables -> engine.get(),
@@ -121,12 +125,13 @@ final class Server implements AutoCloseable {
     try {
       CheckpointMark.remove(data);
       node.start();
+      security.start(node::changeSecurity);
       ServerFacts facts =
           new ServerFacts(
               Version.current(),
               Version.commit(),
               startMillis,
-              settings.number("resp.port"),
+              settings.mainPort(),
               runId(),
               data.toString(),
               settings.text("storage.engine"),
@@ -135,7 +140,7 @@ final class Server implements AutoCloseable {
               node.loops().io().text(),
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
-      NodeConfig config = config(settings, file, files);
+      NodeConfig config = config(settings, file, files, security);
       CompletableFuture<RespServer> ownServer = new CompletableFuture<>();
       NodeMigrations migrations =
           new NodeMigrations(
@@ -165,8 +170,9 @@ final class Server implements AutoCloseable {
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));
       ownServer.complete(resp);
-      HttpPort http = HttpPort.open(settings, node, resp, commands.table(), files);
-      listen(settings, resp);
+      HttpPort http =
+          HttpPort.open(settings, node, resp, commands.table(), files, security.forHttp());
+      ClientPorts.listen(settings, resp, security.forClients());
       log.info(
           "clients: {}, clients of Redis Cluster: {}, peers: {}",
           settings.respAnnounce(),
@@ -175,18 +181,24 @@ final class Server implements AutoCloseable {
       node.measure(() -> resp.services().frontMetrics().commandsPerSecond());
       SentinelServer sentinel =
           SentinelPort.open(
-              settings, resp.backend(), resp.services().acl().users(), node.loops(), files);
+              settings,
+              resp.backend(),
+              resp.services().acl().users(),
+              node.loops(),
+              files,
+              security);
       http.onStarted();
       migrations.start();
       node.whenReady(() -> log.info("serving"));
-      return new Server(node, resp, sentinel, http, migrations);
+      return new Server(node, resp, sentinel, http, migrations, security);
     } catch (IOException | IllegalStateException e) {
       node.close();
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     }
   }
 
-  private static NodeConfig config(Settings settings, String file, FileBudget files) {
+  private static NodeConfig config(
+      Settings settings, String file, FileBudget files, NodeSecurity security) {
     if (settings.number("maxclients") > files.maxClients()) {
       log.warn(
           "maxclients is lowered from {} to {}, because the limit on open files is {} and the node"
@@ -196,7 +208,8 @@ final class Server implements AutoCloseable {
           files.limit(),
           files.reserved());
     }
-    return new NodeConfig(settings, file.isEmpty() ? null : Path.of(file), files.maxClients());
+    return new NodeConfig(
+        settings, file.isEmpty() ? null : Path.of(file), files.maxClients(), security);
   }
 
   /** Migrations are clients of this node, and run as the node: a user needs all keys for one. */
@@ -208,22 +221,13 @@ final class Server implements AutoCloseable {
     InetSocketAddress client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     ServerUrl self =
         ServerUrl.ofThisNode(
-            settings.number("resp.port"),
+            settings.mainPort(),
             timeoutMillis -> server.join().connect(Account.NODE, "", client, timeoutMillis));
     return new ImportHost(
         () -> self,
         commands.table(),
         data.resolve("migration"),
         new DataDisk(data, settings.minFreeDisk())::hasRoomForFiles);
-  }
-
-  private static void listen(Settings settings, RespServer resp) throws IOException {
-    for (String host : settings.hosts("resp")) {
-      resp.listen(new InetSocketAddress(host, settings.number("resp.port")));
-      if (settings.clusterPort() != 0) {
-        resp.listenForClusterClients(new InetSocketAddress(host, settings.clusterPort()));
-      }
-    }
   }
 
   /** All that the process counts and measures. */
@@ -247,6 +251,7 @@ final class Server implements AutoCloseable {
       resp.close();
       node.close();
       http.close();
+      security.close();
       log.info("stopped");
     }
   }

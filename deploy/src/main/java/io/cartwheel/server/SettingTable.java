@@ -17,6 +17,7 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All settings except those of storage engines, which have names of their own. */
 final class SettingTable {
@@ -25,7 +26,7 @@ final class SettingTable {
 
   /** The settings of a node, in the order in which they are explained. */
   static final List<Setting> ALL =
-      List.of(
+      withTls(
           text(
               "node.name", "", "the node's name, fixed at the first start; resp.announce if empty"),
           text(
@@ -73,7 +74,12 @@ final class SettingTable {
               false,
               "socket I/O mechanism; auto is epoll where that works, otherwise nio"),
           bind("resp.bind", "addresses on which clients are served"),
-          number("resp.port", 6379, 1, 65535, "port on which clients are served"),
+          number(
+              "resp.port",
+              6379,
+              0,
+              65535,
+              "port on which clients are served without TLS; 0 for none, and the other ports then follow tls-port"),
           text(
               "resp.announce",
               "",
@@ -113,6 +119,7 @@ final class SettingTable {
           secret(
               "sentinel.password",
               "password of the Sentinel port, which requirepass does not guard"),
+          TlsSettingTable.SENTINEL,
           bind("peer.bind", "addresses on which the other nodes are served"),
           number("peer.port", 0, 0, 65535, "port for the other nodes; resp.port + 10000 if 0"),
           text(
@@ -133,6 +140,7 @@ final class SettingTable {
               "http.hosts",
               "",
               "further host names by which the HTTP port may be addressed, separated by commas"),
+          TlsSettingTable.HTTP,
           new Setting(
               "log.format",
               CHOICE,
@@ -152,6 +160,9 @@ final class SettingTable {
               "cluster.secret",
               "shared secret with which nodes authenticate each other; required if peer.bind"
                   + " is not loopback"),
+          secret(
+              "cluster.old-secret",
+              "a former cluster.secret that is still accepted, during a rotation"),
           new Setting(
               "cluster.seeds",
               LIST,
@@ -517,6 +528,10 @@ final class SettingTable {
       }
     }
     return found;
+  }
+
+  private static List<Setting> withTls(Setting... others) {
+    return Stream.concat(Stream.of(others), TlsSettingTable.ALL.stream()).toList();
   }
 
   private static Setting text(String name, String value, String description) {

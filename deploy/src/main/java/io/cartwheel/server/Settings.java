@@ -5,7 +5,9 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.support.Address;
@@ -106,9 +108,54 @@ final class Settings {
     return engines;
   }
 
+  /** The port for clients from which the other ports and the node's name follow by default. */
+  int mainPort() {
+    return hasPlainPort() ? number("resp.port") : number("tls-port");
+  }
+
+  boolean hasPlainPort() {
+    return number("resp.port") != 0;
+  }
+
+  /** The TLS port for clients of Redis Cluster; 0 if they have none of their own. */
+  int tlsClusterPort() {
+    return portBeside("tls-port", "tls-cluster-port");
+  }
+
+  private int portBeside(String main, String name) {
+    if (number(main) == 0) {
+      return 0;
+    }
+    return isSet(name) ? number(name) : number(main) + 1_000;
+  }
+
+  /** Without a plain port, {@code resp.announce} and {@code resp.cluster-announce} mean TLS. */
+  Member.TlsAddresses tlsAnnounce() {
+    if (number("tls-port") == 0) {
+      return Member.TlsAddresses.NONE;
+    }
+    String resp =
+        announceBeside("tls-announce", respAnnounce(), hasPlainPort() ? number("tls-port") : 0);
+    boolean isInherited = !hasPlainPort() && text("tls-cluster-announce").isEmpty();
+    return new Member.TlsAddresses(
+        resp,
+        announceBeside(
+            isInherited ? "resp.cluster-announce" : "tls-cluster-announce",
+            resp,
+            tlsClusterPort()));
+  }
+
+  /** The setting; if it is empty, the host of another address with this port, or its own for 0. */
+  String announceBeside(String name, String other, int port) {
+    if (!text(name).isEmpty()) {
+      return text(name);
+    }
+    return port == 0 ? other : other.substring(0, other.lastIndexOf(':') + 1) + port;
+  }
+
   int peerPort() {
     int port = number("peer.port");
-    return port != 0 ? port : number("resp.port") + 10_000;
+    return port != 0 ? port : mainPort() + 10_000;
   }
 
   /** Whether only this machine can reach the peer port. */
@@ -117,7 +164,7 @@ final class Settings {
   }
 
   String respAnnounce() {
-    return announce("resp", number("resp.port"));
+    return announce("resp", mainPort());
   }
 
   String peerAnnounce() {
@@ -126,18 +173,14 @@ final class Settings {
 
   /** The port for clients of Redis Cluster; 0 if they have none of their own. */
   int clusterPort() {
-    Long port = (Long) values.get("resp.cluster-port");
-    return port != null ? port.intValue() : number("resp.port") + 1_000;
+    return portBeside("resp.port", "resp.cluster-port");
   }
 
   /** What clients of Redis Cluster are told. */
   String clusterAnnounce() {
-    String announce = text("resp.cluster-announce");
-    if (!announce.isEmpty() || clusterPort() == 0) {
-      return announce.isEmpty() ? respAnnounce() : announce;
-    }
-    String resp = respAnnounce();
-    return resp.substring(0, resp.lastIndexOf(':') + 1) + clusterPort();
+    return hasPlainPort()
+        ? announceBeside("resp.cluster-announce", respAnnounce(), clusterPort())
+        : tlsAnnounce().cluster();
   }
 
   /** Whether a number that may be left empty has a value. */
@@ -150,8 +193,15 @@ final class Settings {
     if (isSet("http.port")) {
       return number("http.port");
     }
-    int port = number("resp.port") + 2_000;
-    boolean isOwn = List.of(peerPort(), clusterPort(), number("sentinel.port")).contains(port);
+    int port = mainPort() + 2_000;
+    boolean isOwn =
+        List.of(
+                peerPort(),
+                clusterPort(),
+                number("sentinel.port"),
+                number("tls-port"),
+                tlsClusterPort())
+            .contains(port);
     return port > 65535 || isOwn ? 0 : port;
   }
 
@@ -193,7 +243,7 @@ final class Settings {
   /**
    * @param waitingBytes how much peers and writes may make the node keep on its heap
    */
-  NodeSettings toNodeSettings(long waitingBytes) {
+  NodeSettings toNodeSettings(long waitingBytes, PeerSecurity security) {
     List<String> seeds = new ArrayList<>();
     list("cluster.seeds").forEach(seed -> seeds.add(String.valueOf(seed)));
     return new NodeSettings(
@@ -206,8 +256,9 @@ final class Settings {
             number("node.weight"),
             peerAnnounce(),
             respAnnounce(),
-            clusterAnnounce()),
-        new NodeSettings.Peering(hosts("peer"), peerPort(), seeds, text("cluster.secret")),
+            clusterAnnounce(),
+            tlsAnnounce()),
+        new NodeSettings.Peering(hosts("peer"), peerPort(), seeds, security),
         new NodeSettings.Timeouts(
             number("request-timeout"),
             number("replica-timeout"),
@@ -245,6 +296,9 @@ final class Settings {
     shown.put("resp.announce", respAnnounce());
     shown.put("resp.cluster-port", Integer.toString(clusterPort()));
     shown.put("resp.cluster-announce", clusterAnnounce());
+    shown.put("tls-announce", tlsAnnounce().resp());
+    shown.put("tls-cluster-port", Integer.toString(tlsClusterPort()));
+    shown.put("tls-cluster-announce", tlsAnnounce().cluster());
     shown.put("http.port", Integer.toString(httpPort()));
     shown.put("peer.announce", peerAnnounce());
     shown.put("peer.port", Integer.toString(peerPort()));
@@ -294,9 +348,12 @@ final class Settings {
     } catch (IllegalArgumentException e) {
       throw wrong("notify-keyspace-events", "letters of Ag$lshzxeKEtmdn, as in Redis");
     }
+    if (mainPort() == 0) {
+      throw wrong("resp.port", "a whole number from 1 to 65535, or 0 if tls-port is set");
+    }
     if (peerPort() > 65535) {
       throw wrong(
-          "resp.port",
+          hasPlainPort() ? "resp.port" : "tls-port",
           "up to 55535, or set cartwheel.peer.port, which is resp.port + 10000 otherwise");
     }
     if (peerPort() == number("resp.port")) {
@@ -307,12 +364,18 @@ final class Settings {
           "resp.port",
           "up to 64535, or set cartwheel.resp.cluster-port, which is resp.port + 1000 otherwise");
     }
-    if (clusterPort() == number("resp.port") || clusterPort() == peerPort()) {
+    if (hasPlainPort() && (clusterPort() == mainPort() || clusterPort() == peerPort())) {
       throw wrong(
           "resp.cluster-port",
           "another port than resp.port and peer.port; it is resp.port + 1000 where empty");
     }
-    for (String name : List.of("resp.announce", "resp.cluster-announce", "peer.announce")) {
+    for (String name :
+        List.of(
+            "resp.announce",
+            "resp.cluster-announce",
+            "peer.announce",
+            "tls-announce",
+            "tls-cluster-announce")) {
       if (!text(name).isEmpty() && !Address.isValid(text(name))) {
         throw wrong(name, "host:port");
       }

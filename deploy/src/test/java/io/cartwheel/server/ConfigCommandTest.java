@@ -121,8 +121,7 @@ class ConfigCommandTest {
         "port 1|: it is read at the start; change cartwheel.resp.port and restart the node",
         "request-timeout 1s|: it is read at the start; change cartwheel.request-timeout and restart"
             + " the node",
-        "cluster.secret x|: it is read at the start; change cartwheel.cluster.secret and restart"
-            + " the node",
+        "tls-port 1|: it is read at the start; change cartwheel.tls-port and restart" + " the node",
         "max-value-size 1MB|: it must be the same on all nodes; change it in their settings and"
             + " restart them",
         "keyspaces.default n=1|: change it with RING KEYSPACE SET",

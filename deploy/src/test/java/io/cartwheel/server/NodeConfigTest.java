@@ -170,6 +170,7 @@ class NodeConfigTest {
                       "timeout")
                   .contains(setting.name())
               || EncodingLimits.NAMES.contains(setting.name())
+              || SecuritySettings.NAMES.contains(setting.name())
               || setting.name().startsWith("client");
       assertEquals(changeable, config.immutable(setting.name(), "1") == null, setting.name());
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,9 @@ class SettingsTest {
     assertEquals(
         new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC),
         keyspace);
-    assertEquals(16 << 20, settings.toNodeSettings(1 << 20).limits().maxValueSizeBytes());
+    assertEquals(
+        16 << 20,
+        settings.toNodeSettings(1 << 20, PeerSecurity.of("")).limits().maxValueSizeBytes());
   }
 
   @Test
@@ -42,7 +45,8 @@ class SettingsTest {
     assertEquals("127.0.0.1:9", overrides("resp.cluster-port=9").clusterAnnounce());
     Settings announced = overrides("resp.announce=db:1", "resp.port=7001");
     assertEquals("db:8001", announced.clusterAnnounce());
-    assertEquals("db:8001", announced.toNodeSettings(1 << 20).self().clusterAnnounce());
+    assertEquals(
+        "db:8001", announced.toNodeSettings(1 << 20, PeerSecurity.of("")).self().clusterAnnounce());
     assertEquals("8001", announced.shown().get("resp.cluster-port"));
     assertEquals("c:2", overrides("resp.cluster-announce=c:2").clusterAnnounce());
     Settings none = overrides("resp.cluster-port=0", "resp.announce=db:1");
@@ -60,7 +64,8 @@ class SettingsTest {
       Settings settings = new Settings(sources.texts());
       assertEquals(List.of("127.0.0.1", "::1"), settings.hosts("resp"));
       assertEquals(
-          List.of("127.0.0.1", "::1"), settings.toNodeSettings(1 << 20).peering().bindHosts());
+          List.of("127.0.0.1", "::1"),
+          settings.toNodeSettings(1 << 20, PeerSecurity.of("")).peering().bindHosts());
       assertEquals("127.0.0.1:6379", settings.respAnnounce());
     }
   }
@@ -169,7 +174,7 @@ class SettingsTest {
       delimiter = '|',
       value = {
         "resp.port=0|setting cartwheel.resp.port is '0'; allowed: a whole number from 1 to 65535",
-        "resp.port=many|setting cartwheel.resp.port is 'many'; allowed: a whole number from 1 to 65535",
+        "resp.port=many|setting cartwheel.resp.port is 'many'; allowed: a whole number from 0 to 65535",
         "resp.port=60000|setting cartwheel.resp.port is '60000'; allowed: up to 55535",
         "resp.cluster-port=6379|setting cartwheel.resp.cluster-port is '6379'; allowed: another port than resp.port",
         "peer.port=7379|setting cartwheel.resp.cluster-port is ''; allowed: another port than resp.port",
@@ -219,7 +224,8 @@ class SettingsTest {
   void versionCache_mustFitIntoHalfOfTheHeap_withTheRowCache() {
     Settings settings = overrides("row-cache-size=100", "version-cache-size=400");
     settings.checkFits(1_000);
-    assertEquals(400, settings.toNodeSettings(1 << 20).limits().versionCacheBytes());
+    assertEquals(
+        400, settings.toNodeSettings(1 << 20, PeerSecurity.of("")).limits().versionCacheBytes());
 
     UserError error = assertThrows(UserError.class, () -> settings.checkFits(998));
     assertTrue(

@@ -46,9 +46,18 @@ final class RedisBenchmark {
 
   private final Sandbox sandbox;
   private final Servers servers;
+  private final List<String> options;
   private final Map<Work, Double> perSecond = new HashMap<>();
 
   RedisBenchmark(Sandbox sandbox, Servers servers) {
+    this(sandbox, servers, List.of());
+  }
+
+  /**
+   * @param options further ones of every run
+   */
+  RedisBenchmark(Sandbox sandbox, Servers servers, List<String> options) {
+    this.options = options;
     this.sandbox = sandbox;
     this.servers = servers;
   }
@@ -91,6 +100,7 @@ final class RedisBenchmark {
                 Integer.toString(work.pipeline),
                 "-n",
                 Long.toString(requests)));
+    words.addAll(options);
     words.addAll(
         work.command.contains(" ")
             ? List.of(work.command.split(" "))

@@ -131,7 +131,7 @@ final class ExportCommand implements Callable<Integer> {
 
   private LiveCopy.Options what(Selection selection, @Nullable ServerUrl deletesExtra) {
     return new LiveCopy.Options(
-        MigrationOptions.urlOf(node, node.address()),
+        node.url(node.address()),
         new Shard.Options(
             selection, RedisConnection.MAX_STRING_BYTES, takesNewest, options.keysPerSecond(0)),
         options.onConflict(),

@@ -155,7 +155,7 @@ final class ImportCommand implements Callable<Integer> {
           ? UserError.usage("import: no such file; a URL begins with redis://")
           : new UserError(UserError.OTHER, path + ": no such file or directory");
     }
-    ServerUrl target = MigrationOptions.urlOf(node, node.address());
+    ServerUrl target = node.url(node.address());
     TargetLimits limits = limitsOf(target);
     Report report = output.newReport();
     FileImport.Options what =
@@ -295,7 +295,7 @@ final class ImportCommand implements Callable<Integer> {
         new Verification(
             new Verification.Options(
                 source,
-                MigrationOptions.urlOf(node, node.address()),
+                node.url(node.address()),
                 selection,
                 options.keysPerSecond(Verification.USUAL_KEYS_PER_SECOND)),
             report);

@@ -1,6 +1,8 @@
 package io.cartwheel.server.cli;
 
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.LocalAuthority;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -68,6 +72,11 @@ final class LocalCommand implements Callable<Integer> {
           "Also serve Redis Sentinel clients, at each node's port + 20000. Implies --standalone.")
   private boolean sentinel;
 
+  @Option(
+      names = "--tls",
+      description = "Use TLS on all ports, with certificates from a throw-away CA in DIR/tls.")
+  private boolean usesTls;
+
   private final Class<?> main;
   private final List<LocalNode> started = new ArrayList<>();
   private volatile boolean stopping;
@@ -100,6 +109,8 @@ final class LocalCommand implements Callable<Integer> {
     }
     directory = directory.toAbsolutePath().normalize();
     prepare();
+    ServerUrl first = new ServerUrl("127.0.0.1", port, null);
+    first = usesTls ? first.withTls(prepareTls()) : first;
     String console = consoleAddress();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     System.out.println(
@@ -110,7 +121,11 @@ final class LocalCommand implements Callable<Integer> {
             + directory);
     for (int i = 0; i < nodes; i++) {
       LocalNode node =
-          new LocalNode(i + 1, port + i, directory.resolve("node-" + (i + 1)), overrides(i));
+          new LocalNode(
+              i + 1,
+              first.at(first.host(), port + i),
+              directory.resolve("node-" + (i + 1)),
+              overrides(i));
       node.start(seeds(), main);
       started.add(node);
     }
@@ -171,6 +186,21 @@ final class LocalCommand implements Callable<Integer> {
     }
   }
 
+  private LocalAuthority certificates() {
+    return new LocalAuthority(directory.resolve("tls"));
+  }
+
+  private SSLSocketFactory prepareTls() {
+    try {
+      certificates().prepare();
+      return certificates().client();
+    } catch (IOException e) {
+      throw new UserError(
+          UserError.OTHER,
+          "no certificates in " + certificates().directory() + ": " + e.getMessage());
+    }
+  }
+
   private static void requireFree(int port) {
     if (!isFree(port)) {
       throw new UserError(
@@ -187,6 +217,19 @@ final class LocalCommand implements Callable<Integer> {
     }
     if (sentinel) {
       overrides.add("-Dcartwheel.sentinel.port=" + (port + node + SENTINEL_PORT_OFFSET));
+    }
+    if (usesTls) {
+      LocalAuthority files = certificates();
+      Stream.of(
+              "resp.port=0",
+              "tls-port=" + (port + node),
+              "tls-cluster=yes",
+              "sentinel.tls=yes",
+              "http.tls=yes",
+              "tls-cert-file=" + files.nodeCertificate(),
+              "tls-key-file=" + files.nodeKey(),
+              "tls-ca-cert-file=" + files.authority())
+          .forEach(setting -> overrides.add("-D" + setting));
     }
     return overrides;
   }
@@ -205,7 +248,7 @@ final class LocalCommand implements Callable<Integer> {
   private String consoleAddress() {
     for (int http = port + HTTP_PORT_OFFSET; http < port + HTTP_PORT_OFFSET + nodes; http++) {
       if (isFree(http)) {
-        return "http://127.0.0.1:" + http + "/";
+        return (usesTls ? "https" : "http") + "://127.0.0.1:" + http + "/";
       }
     }
     return "none, because port " + (port + HTTP_PORT_OFFSET) + " is in use";
@@ -228,12 +271,21 @@ final class LocalCommand implements Callable<Integer> {
       System.out.println("  again  " + node.commandLine());
     }
     System.out.println();
-    System.out.println("connect to any node:  redis-cli -p " + port);
+    String cli = "redis-cli";
+    for (String option : usesTls ? certificates().redisCliOptions() : List.<String>of()) {
+      cli += " " + LocalNode.shellWord(option);
+    }
+    System.out.println("connect to any node:  " + cli + " -p " + port);
     System.out.println(
-        "as a Redis Cluster:   redis-cli --cluster info 127.0.0.1:" + (port + CLUSTER_PORT_OFFSET));
+        "as a Redis Cluster:   "
+            + cli
+            + " --cluster info 127.0.0.1:"
+            + (port + CLUSTER_PORT_OFFSET));
     if (sentinel) {
       System.out.println(
-          "through Sentinel:     redis-cli -p "
+          "through Sentinel:     "
+              + cli
+              + " -p "
               + (port + SENTINEL_PORT_OFFSET)
               + " SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
     }

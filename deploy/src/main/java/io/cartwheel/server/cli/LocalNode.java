@@ -2,7 +2,7 @@ package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.server.client.NodeClient;
-import io.cartwheel.server.support.Address;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,17 +27,20 @@ final class LocalNode {
   private final int port;
   private final Path directory;
   private final List<String> overrides;
+  private final ServerUrl url;
 
   /** Set by {@link #start}. */
   @SuppressWarnings("NullAway.Init")
   private Process process;
 
   /**
+   * @param url at which it will serve
    * @param overrides options of {@code cartwheel server} that override the settings file
    */
-  LocalNode(int number, int port, Path directory, List<String> overrides) {
+  LocalNode(int number, ServerUrl url, Path directory, List<String> overrides) {
     this.number = number;
-    this.port = port;
+    this.url = url;
+    this.port = url.port();
     this.directory = directory;
     this.overrides = overrides;
   }
@@ -67,11 +70,11 @@ final class LocalNode {
     return shellWord(System.getProperty("cartwheel-launcher", "cartwheel"))
         + " server --config "
         + shellWord(settings().toString())
-        + overrides.stream().map(option -> " " + option).collect(Collectors.joining());
+        + overrides.stream().map(option -> " " + shellWord(option)).collect(Collectors.joining());
   }
 
-  private static String shellWord(String text) {
-    return text.matches("[\\w./+~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  static String shellWord(String text) {
+    return text.matches("[\\w./+~=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /**
@@ -171,7 +174,7 @@ final class LocalNode {
   }
 
   private boolean isServing() {
-    try (NodeClient client = NodeClient.connect(new Address("127.0.0.1", port), null)) {
+    try (NodeClient client = NodeClient.connect(url)) {
       return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals);
     } catch (IOException e) {
       return false;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
-import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.Console;
 import java.io.IOException;
@@ -91,10 +90,6 @@ final class MigrationOptions {
     }
   }
 
-  static ServerUrl urlOf(NodeOptions node, Address address) {
-    return new ServerUrl(address.host(), address.port(), node.password());
-  }
-
   /** What the options select; what they leave open is as in {@code defaults}. */
   Selection selection(Selection defaults) {
     if (match != null) {
@@ -148,7 +143,7 @@ final class MigrationOptions {
 
   /** Refuses an option that was given but would have no effect. */
   static void allowOnly(CommandSpec command, String usage, String... allowed) {
-    Set<String> names = new HashSet<>(List.of("--host", "--port"));
+    Set<String> names = new HashSet<>(NodeOptions.NAMES);
     names.addAll(List.of(allowed));
     for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
       if (!names.contains(option.longestName())) {

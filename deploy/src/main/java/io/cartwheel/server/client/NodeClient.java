@@ -23,7 +23,11 @@ public final class NodeClient implements Closeable {
 
   /** Connects, and authenticates if there is a password. */
   public static NodeClient connect(Address address, @Nullable String password) throws IOException {
-    ServerUrl url = new ServerUrl(address.host(), address.port(), password);
+    return connect(new ServerUrl(address.host(), address.port(), password));
+  }
+
+  /** The same with a user, or over TLS. */
+  public static NodeClient connect(ServerUrl url) throws IOException {
     try {
       return new NodeClient(RedisConnection.connect(url, REPLY_MILLIS));
     } catch (LinkException e) {

@@ -117,9 +117,10 @@ public final class RedisConnection implements Closeable {
     }
   }
 
-  /** Trusts what the JVM trusts, and checks the host's name. */
+  /** Checks the host's name. */
   private static Socket withTls(Socket plain, ServerUrl url) throws IOException {
-    SSLSocketFactory factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    SSLSocketFactory factory =
+        url.tls() != null ? url.tls() : (SSLSocketFactory) SSLSocketFactory.getDefault();
     SSLSocket socket = (SSLSocket) factory.createSocket(plain, url.host(), url.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");

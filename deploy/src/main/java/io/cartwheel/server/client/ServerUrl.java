@@ -9,6 +9,7 @@ import java.net.URLEncoder;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param database the one that the URL's path names, if any
  * @param inProcess if the server is this process; host and port then only name it
+ * @param tls the certificates of a URL that uses TLS; null to trust what the JVM trusts
  */
 public record ServerUrl(
     String host,
@@ -24,7 +26,8 @@ public record ServerUrl(
     @Nullable String user,
     @Nullable String password,
     @Nullable Integer database,
-    @Nullable InProcess inProcess) {
+    @Nullable InProcess inProcess,
+    @Nullable SSLSocketFactory tls) {
 
   /** Connects to the node of this process, without a socket or a password. */
   @FunctionalInterface
@@ -43,12 +46,12 @@ public record ServerUrl(
               + "(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
 
   public ServerUrl(String host, int port, @Nullable String password) {
-    this(host, port, false, null, password, null, null);
+    this(host, port, false, null, password, null, null, null);
   }
 
   /** The node of this process. */
   public static ServerUrl ofThisNode(int port, InProcess inProcess) {
-    return new ServerUrl("localhost", port, false, null, null, null, inProcess);
+    return new ServerUrl("localhost", port, false, null, null, null, inProcess, null);
   }
 
   /** Whether the text is meant as a URL, and not as a path. */
@@ -79,6 +82,7 @@ public record ServerUrl(
         decoded(url.group("user")),
         decoded(url.group("password")),
         url.group("database") == null ? null : number(url, "database"),
+        null,
         null);
   }
 
@@ -95,12 +99,21 @@ public record ServerUrl(
   }
 
   public ServerUrl withPassword(@Nullable String other) {
-    return new ServerUrl(host, port, usesTls, user, other, database, inProcess);
+    return new ServerUrl(host, port, usesTls, user, other, database, inProcess, tls);
+  }
+
+  public ServerUrl withUser(@Nullable String other) {
+    return new ServerUrl(host, port, usesTls, other, password, database, inProcess, tls);
+  }
+
+  /** Over TLS, with these certificates. */
+  public ServerUrl withTls(SSLSocketFactory factory) {
+    return new ServerUrl(host, port, true, user, password, database, inProcess, factory);
   }
 
   /** Another node of the same cluster. */
   public ServerUrl at(String otherHost, int otherPort) {
-    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null);
+    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null, tls);
   }
 
   @Override

@@ -31,7 +31,7 @@ final class ClusterChecks {
       Pattern.compile(
           "node\\..*|(.*[.-])?(bind|port|announce|hosts|dir)|cluster\\.(seeds|rejoin)"
               + "|storage\\..*\\..*|.*-cache-size|.*max-?memory.*|maxclients"
-              + "|.*ziplist.*|appendfsync");
+              + "|.*ziplist.*|appendfsync|tls-(cert|key|ca-cert)-file");
 
   private ClusterChecks() {}
 

@@ -3,6 +3,8 @@ package io.cartwheel.server.doctor;
 import static io.cartwheel.server.doctor.Finding.failure;
 import static io.cartwheel.server.doctor.Finding.warning;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +25,9 @@ final class NodeChecks {
 
   /** Hints for a node that is up are delivered within seconds. */
   private static final long STUCK_HINT_MILLIS = 60_000;
+
+  /** Less than the 30 days before the end at which most automatic renewals take place. */
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
   private NodeChecks() {}
 
@@ -154,6 +159,35 @@ final class NodeChecks {
               "%s has dropped %d hints, and repair has not finished"
                   .formatted(node.name(), dropped),
               "With all nodes up, run cartwheel ring repair and watch ring sync."));
+    }
+    return findings;
+  }
+
+  static List<Finding> security(NodeReport node) {
+    List<Finding> findings = new ArrayList<>();
+    long expiryMillis = node.info().number("tls_certificate_expiry");
+    long leftMillis = expiryMillis - node.info().number("server_time_usec") / 1000;
+    if (expiryMillis > 0 && leftMillis < EXPIRY_WARNING.toMillis()) {
+      String problem =
+          "the certificate of %s, or one of its issuers, %s %s"
+              .formatted(
+                  node.name(),
+                  leftMillis > 0 ? "expires at" : "has expired at",
+                  Instant.ofEpochMilli(expiryMillis));
+      String advice = "Replace its files; the node reloads them within seconds.";
+      findings.add(leftMillis > 0 ? warning(problem, advice) : failure(problem, advice));
+    }
+    if (node.info().number("tls_reload_failing") > 0) {
+      findings.add(
+          warning(
+              "the TLS files of " + node.name() + " have changed, and it cannot use them",
+              "Its log says why. Mend them before the node restarts."));
+    }
+    if (node.info().number("transport_old_secret") > 0) {
+      findings.add(
+          warning(
+              node.name() + " still accepts the former cluster.secret",
+              "Once all nodes have the new one, send each CONFIG SET cluster.old-secret \"\"."));
     }
     return findings;
   }

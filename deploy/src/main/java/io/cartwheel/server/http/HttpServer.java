@@ -1,5 +1,6 @@
 package io.cartwheel.server.http;
 
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -17,10 +18,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts a bounded number of HTTP connections, on one thread. */
 public final class HttpServer implements AutoCloseable {
   private static final int CLOSE_SECONDS = 1;
+  private static final String NOT_TLS =
+      "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nthis port requires https\n";
 
   private final EventLoopGroup thread =
       new MultiThreadIoEventLoopGroup(
@@ -43,6 +47,12 @@ public final class HttpServer implements AutoCloseable {
 
   /** Begins to accept connections; returns the address with the port that was chosen for 0. */
   public InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    return listen(address, null);
+  }
+
+  /** The same with TLS, unless that is null. */
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable TlsAcceptor tls)
+      throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(thread)
@@ -54,7 +64,7 @@ public final class HttpServer implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel);
+                    accept(channel, tls);
                   }
                 })
             .bind(address)
@@ -65,10 +75,14 @@ public final class HttpServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  private void accept(SocketChannel channel) {
+  private void accept(SocketChannel channel, @Nullable TlsAcceptor tls) {
     if (connections.size() >= maxConnections && !evictLongestIdle()) {
       channel.close();
       return;
+    }
+    // The connection counts from here on, so one that stalls in its handshake can be evicted.
+    if (tls != null) {
+      tls.accept(channel, NOT_TLS, () -> {});
     }
     HttpConnection connection = HttpConnection.open(channel, handler, timeout);
     connections.add(connection);

@@ -16,6 +16,11 @@ public interface ServerConfig {
   /** Whether there is a setting of this name, in lower case; {@link #all} may not show it. */
   boolean knows(String name);
 
+  /** Whether {@link #set} waits for files or peers with this setting, which a loop must not. */
+  default boolean isSlowToSet(String name) {
+    return false;
+  }
+
   /**
    * Why a known setting cannot be given this value while the node runs; null if it can, or if it
    * always has this value.

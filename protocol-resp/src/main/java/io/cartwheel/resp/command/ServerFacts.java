@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command;
 
+import io.cartwheel.cluster.ring.Member;
+
 /**
  * What INFO says of the process.
  *
@@ -15,6 +17,8 @@ package io.cartwheel.resp.command;
  * @param io how sockets are watched, such as epoll
  * @param startHeapBytes what objects took on the heap when it started
  * @param mode what the port {@code respPort} presents
+ * @param usesTls whether clients come to that port over TLS, and are told the TLS ports of all
+ *     nodes
  */
 public record ServerFacts(
     String cartwheelVersion,
@@ -28,12 +32,48 @@ public record ServerFacts(
     int loops,
     String io,
     long startHeapBytes,
-    ServerMode mode) {
+    ServerMode mode,
+    boolean usesTls) {
   /** What clients are told this server is: the Redis whose commands it speaks. */
   public static final String REDIS_VERSION = "7.4.0";
 
+  /** At a port without TLS. */
+  public ServerFacts(
+      String cartwheelVersion,
+      String cartwheelCommit,
+      long startMillis,
+      int respPort,
+      String runId,
+      String dataDirectory,
+      String storageEngine,
+      String configFile,
+      int loops,
+      String io,
+      long startHeapBytes,
+      ServerMode mode) {
+    this(
+        cartwheelVersion,
+        cartwheelCommit,
+        startMillis,
+        respPort,
+        runId,
+        dataDirectory,
+        storageEngine,
+        configFile,
+        loops,
+        io,
+        startHeapBytes,
+        mode,
+        false);
+  }
+
+  /** A member with the addresses that clients of this port can use. */
+  public Member told(Member member) {
+    return usesTls ? member.overTls() : member;
+  }
+
   /** The same process at another of its ports. */
-  public ServerFacts at(int port, ServerMode modeOfPort) {
+  public ServerFacts at(int port, ServerMode modeOfPort, boolean isTls) {
     return new ServerFacts(
         cartwheelVersion,
         cartwheelCommit,
@@ -46,6 +86,7 @@ public record ServerFacts(
         loops,
         io,
         startHeapBytes,
-        modeOfPort);
+        modeOfPort,
+        isTls);
   }
 }

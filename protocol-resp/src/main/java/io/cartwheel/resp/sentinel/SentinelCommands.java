@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The commands of the Sentinel port. None of them reaches a key. */
@@ -44,8 +45,13 @@ final class SentinelCommands {
 
   private final Sentinel sentinel;
   private final SentinelSettings settings;
+  private final UnaryOperator<Topology> told;
 
-  SentinelCommands(Sentinel sentinel, SentinelSettings settings) {
+  /**
+   * @param told turns the Sentinel's topology into that which its clients are told
+   */
+  SentinelCommands(Sentinel sentinel, SentinelSettings settings, UnaryOperator<Topology> told) {
+    this.told = told;
     this.sentinel = sentinel;
     this.settings = settings;
   }
@@ -131,7 +137,7 @@ final class SentinelCommands {
   }
 
   private SentinelReplies replies() {
-    return new SentinelReplies(settings.masterName(), sentinel.topology());
+    return new SentinelReplies(settings.masterName(), told.apply(sentinel.topology()));
   }
 
   private Reply role() {

@@ -2,7 +2,9 @@ package io.cartwheel.resp.sentinel;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.command.ServerMode;
@@ -11,6 +13,10 @@ import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's Sentinel. Like a Redis Sentinel process it has its own password, clients, channels and
@@ -23,6 +29,8 @@ public final class SentinelServer implements AutoCloseable {
   private final Sentinel sentinel;
   private final RespServer server;
   private final EventLoop loop;
+  private final int port;
+  private final @Nullable TlsAcceptor tls;
   private volatile boolean closed;
 
   /**
@@ -38,10 +46,17 @@ public final class SentinelServer implements AutoCloseable {
       NettyLoops loops,
       ServerLimits limits) {
     SentinelBus bus = new SentinelBus(settings.masterName());
+    tls = settings.tls();
+    UnaryOperator<Topology> told =
+        tls == null ? UnaryOperator.identity() : topology -> overTls(topology, node.ring());
     sentinel =
         new Sentinel(
-            node.ring(), node.clock(), node.facts().runId(), settings.announce(), bus::onUpdate);
-    int port = Integer.parseInt(Endpoint.of(settings.announce()).port());
+            node.ring(),
+            node.clock(),
+            node.facts().runId(),
+            settings.announce(),
+            (before, after) -> bus.onUpdate(told.apply(before), told.apply(after)));
+    port = Integer.parseInt(Endpoint.of(settings.announce()).port());
     Backend backend =
         new Backend(
             node.coordinator(),
@@ -49,19 +64,28 @@ public final class SentinelServer implements AutoCloseable {
             node.system(),
             node.ring(),
             config,
-            node.facts().at(port, ServerMode.SENTINEL),
+            node.facts().at(port, ServerMode.SENTINEL, false),
             node.process(),
             new MetricRegistry(),
             node.clock());
-    CommandTable commands = new CommandTable(new SentinelCommands(sentinel, settings)::specs);
+    CommandTable commands = new CommandTable(new SentinelCommands(sentinel, settings, told)::specs);
     server = new RespServer(backend, commands, loops, limits);
     loop = loops.all().get(0);
     loop.execute(this::update);
   }
 
+  /** Among themselves the Sentinels call a node by its plain address, with TLS or without. */
+  private static Topology overTls(Topology topology, RingView ring) {
+    Map<String, String> addresses = new HashMap<>();
+    for (RingView.Peer peer : ring.members()) {
+      addresses.put(peer.member().respAddress(), peer.member().overTls().respAddress());
+    }
+    return topology.withAddresses(plain -> addresses.getOrDefault(plain, plain));
+  }
+
   /** As {@link RespServer#listen}. */
   public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-    return server.listen(address);
+    return tls == null ? server.listen(address) : server.listenWithTls(address, false, port, tls);
   }
 
   private void update() {

@@ -2,6 +2,7 @@ package io.cartwheel.resp.sentinel;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What one Sentinel knows at one moment.
@@ -40,6 +41,18 @@ record Topology(Report own, List<Node> nodes) {
 
   List<Node> otherSentinels() {
     return nodes.stream().filter(node -> !node.isSelf).toList();
+  }
+
+  /** With other addresses for the nodes' ports for clients. */
+  Topology withAddresses(UnaryOperator<String> other) {
+    Master master = new Master(master().epoch(), other.apply(master().address()), master().beat());
+    return new Topology(
+        new Report(own.runId(), own.address(), own.isServing(), master, own.isMasterDown()),
+        nodes.stream()
+            .map(
+                node ->
+                    new Node(other.apply(node.address), node.isSelf, node.isReachable, node.report))
+            .toList());
   }
 
   /** The same at all Sentinels that reach the same nodes. */

@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.FunctionStore;
 import io.cartwheel.resp.command.Rights;
 import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
@@ -48,7 +49,6 @@ public final class FrontEnd {
   private final ServerLimits limits;
   private final SessionRegistry registry;
   private final NodeServices services;
-  private final NodeServices clusterServices;
   private final List<SessionScheduler> shares = new ArrayList<>();
   private volatile boolean closed;
 
@@ -89,7 +89,6 @@ public final class FrontEnd {
             new FunctionStore(backend.system()),
             accessControl(backend, commands),
             false);
-    this.clusterServices = services.asClusterFace();
     for (ChannelLoop loop : loops) {
       ConcurrencyLimiter window =
           new ConcurrencyLimiter(limits.window(), backend.clock().monotonicNanos());
@@ -131,12 +130,22 @@ public final class FrontEnd {
    * @return false, with the channel untouched, if {@code maxclients} is reached
    */
   public boolean open(Channel channel, int loop, boolean clusterFace) {
-    return start(channel, loop, clusterFace) != null;
+    return open(channel, loop, face(services.facts(), clusterFace));
+  }
+
+  /** As {@link #open(Channel, int, boolean)}, at a port that has this {@link #face}. */
+  boolean open(Channel channel, int loop, NodeServices face) {
+    return start(channel, loop, face) != null;
+  }
+
+  /** What the commands of one port use. */
+  NodeServices face(ServerFacts facts, boolean clusterFace) {
+    return services.at(facts, clusterFace);
   }
 
   /** The same for a connection from within the process, which is logged in from the start. */
   boolean openAs(Account account, String name, Channel channel, int loop) {
-    Session session = start(channel, loop, false);
+    Session session = start(channel, loop, services);
     if (session != null) {
       session.client().login().become(account);
       session.client().name(name);
@@ -144,7 +153,7 @@ public final class FrontEnd {
     return session != null;
   }
 
-  private @Nullable Session start(Channel channel, int loop, boolean clusterFace) {
+  private @Nullable Session start(Channel channel, int loop, NodeServices face) {
     if (!registry.enter(services.config().maxClients())) {
       return null;
     }
@@ -154,8 +163,7 @@ public final class FrontEnd {
             registry.nextId(),
             text((InetSocketAddress) channel.remoteAddress()),
             text((InetSocketAddress) channel.localAddress()));
-    Session session =
-        new Session(channel, scheduler, clusterFace ? clusterServices : services, limits, identity);
+    Session session = new Session(channel, scheduler, face, limits, identity);
     registry.add(session);
     scheduler.add(session);
     channel.pipeline().addLast(new SessionHandler(session, scheduler, registry));

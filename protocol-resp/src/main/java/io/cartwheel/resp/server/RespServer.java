@@ -2,10 +2,13 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.acl.Account;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.ServerConfig;
+import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.Refusals;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.netty.bootstrap.ServerBootstrap;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Listens for Redis clients. Their channels live on the loops of the node's shards, each on one of
@@ -39,6 +43,8 @@ public final class RespServer implements AutoCloseable {
 
   /** After so many without an answer a client is dead, in about as long as it was silent before. */
   private static final int KEEPALIVE_PROBES = 3;
+
+  private static final String NOT_TLS = "-ERR this port requires TLS\r\n";
 
   private final NettyLoops loops;
   private final Backend backend;
@@ -76,7 +82,7 @@ public final class RespServer implements AutoCloseable {
    * @throws IOException if it cannot listen on the address
    */
   public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-    return listen(address, false);
+    return listen(address, frontEnd.face(backend.facts(), false), null);
   }
 
   /**
@@ -84,11 +90,23 @@ public final class RespServer implements AutoCloseable {
    * slots that this node heads, so that a client that asks every node sees each key once.
    */
   public InetSocketAddress listenForClusterClients(InetSocketAddress address) throws IOException {
-    return listen(address, true);
+    return listen(address, frontEnd.face(backend.facts(), true), null);
   }
 
-  private InetSocketAddress listen(InetSocketAddress address, boolean clusterFace)
+  /**
+   * As {@link #listen} or {@link #listenForClusterClients}, with TLS.
+   *
+   * @param tlsPort what INFO calls the node's port; that for ordinary clients in either case
+   */
+  public InetSocketAddress listenWithTls(
+      InetSocketAddress address, boolean clusterFace, int tlsPort, TlsAcceptor tls)
       throws IOException {
+    ServerFacts facts = backend.facts().at(tlsPort, backend.facts().mode(), true);
+    return listen(address, frontEnd.face(facts, clusterFace), tls);
+  }
+
+  private InetSocketAddress listen(
+      InetSocketAddress address, NodeServices face, @Nullable TlsAcceptor tls) throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops.group())
@@ -104,7 +122,12 @@ public final class RespServer implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel, clusterFace);
+                    if (tls == null) {
+                      accept(channel, face);
+                    } else {
+                      // A refusal can be read only after the handshake.
+                      tls.accept(channel, NOT_TLS, () -> accept(channel, face));
+                    }
                   }
                 })
             .bind(address)
@@ -158,13 +181,13 @@ public final class RespServer implements AutoCloseable {
     return new LocalConnection(channel.requests, channel.replies, timeoutMillis);
   }
 
-  private void accept(SocketChannel channel, boolean clusterFace) {
+  private void accept(SocketChannel channel, NodeServices face) {
     services.frontMetrics().connectionsReceived.inc();
     if (closed) {
       Future<?> unused = channel.close();
     } else if (isStranger(channel.remoteAddress())) {
       refuse(channel, Refusals.PROTECTED);
-    } else if (frontEnd.open(channel, loops.of(channel.eventLoop()).index(), clusterFace)) {
+    } else if (frontEnd.open(channel, loops.of(channel.eventLoop()).index(), face)) {
       probeWhenSilent(channel, services.config().keepAliveSeconds());
     } else {
       refuse(channel, Refusals.MAX_CLIENTS);

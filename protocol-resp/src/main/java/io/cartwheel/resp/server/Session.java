@@ -456,6 +456,7 @@ final class Session implements Connection, SessionScheduler.Member {
     budget.count(
         input.queryBytes()
             + input.freeBytes()
+            + input.undecryptedBytes()
             + input.wordBytes()
             + intake.paused().bytes()
             + (hasClosed ? 0 : pushes.waitingBytes())
@@ -472,6 +473,10 @@ final class Session implements Connection, SessionScheduler.Member {
   @Override
   public void onSecond(long slowMillis) {
     commands.reportSlow(slowMillis);
+    // Part of a TLS record arrives without a call of onBytes.
+    if (input.undecryptedBytes() > 0) {
+      count();
+    }
     boolean hasCommands = replies.first() != null;
     String reason = watch.onSecond(hasCommands, client.isSubscribed());
     if (reason != null && !closing) {

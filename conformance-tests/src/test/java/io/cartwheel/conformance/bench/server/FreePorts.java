@@ -15,8 +15,11 @@ public final class FreePorts {
 
   private static final int RANGE = 10_000;
 
-  /** From a node's port to itself, and to those for Redis Cluster, HTTP, Sentinel and peers. */
-  private static final List<Integer> OFFSETS = List.of(0, 1_000, 2_000, 3_000, 10_000);
+  /**
+   * From a node's port to itself, and to those for Redis Cluster, HTTP, Sentinel, TLS and peers.
+   */
+  private static final List<Integer> OFFSETS =
+      List.of(0, 1_000, 2_000, 3_000, 4_000, 5_000, 10_000);
 
   private FreePorts() {}
 

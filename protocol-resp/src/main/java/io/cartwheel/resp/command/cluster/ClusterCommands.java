@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** CLUSTER, READONLY, READWRITE. */
 public final class ClusterCommands {
@@ -96,33 +97,35 @@ public final class ClusterCommands {
 
   private static List<CommandSpec> subcommands() {
     List<CommandSpec> all = new ArrayList<>();
-    RingReplies ring = new RingReplies();
+    RingReplies plain = new RingReplies(false);
+    RingReplies tls = new RingReplies(true);
+    Function<Call, RingReplies> ring = call -> call.services().facts().usesTls() ? tls : plain;
     all.add(
         cluster("slots", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns runs of slots with the member that heads each.",
-                local(call -> ring.slots(call.services().ring()))));
+                local(call -> ring.apply(call).slots(call.services().ring()))));
     all.add(
         cluster("shards", 2, "7.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns each member with the slots it heads.",
-                local(call -> ring.shards(call.services().ring()))));
+                local(call -> ring.apply(call).shards(call.services().ring()))));
     all.add(
         cluster("nodes", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
                 "Returns a line for each member.",
-                local(call -> ring.nodes(call.services().ring()))));
+                local(call -> ring.apply(call).nodes(call.services().ring()))));
     all.add(
         cluster("info", 2, "3.0.0")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
-            .build("Returns the state of the cluster as this node sees it.", local(ring::info)));
+            .build("Returns the state of the cluster as this node sees it.", local(plain::info)));
     all.add(
         cluster("myid", 2, "3.0.0")
             .build("Returns the id of this node.", local(ClusterCommands::myId)));

@@ -53,11 +53,13 @@ final class ClusterMap {
   /**
    * @param ownership null while there is no table
    * @param members in order of their names
+   * @param usesTls whether the clients that ask do
    */
-  ClusterMap(RingView ring, @Nullable Ownership ownership, List<RingView.Peer> members) {
+  ClusterMap(
+      RingView ring, @Nullable Ownership ownership, List<RingView.Peer> members, boolean usesTls) {
     partitions = ownership == null ? List.of() : ownership.all().toList();
     for (RingView.Peer peer : members) {
-      Member member = peer.member();
+      Member member = usesTls ? peer.member().overTls() : peer.member();
       nodes.put(
           member.name(),
           new Node(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What clients of Redis Cluster are told of the ring. It is worked out, and encoded in both
  * versions of the protocol, once for each table and each change among the members, because every
- * client asks again and again. All listeners announce the same addresses, and so share the replies.
+ * client asks again and again. The ports with TLS share one instance, and those without another.
  * Safe for use by all threads.
  */
 final class RingReplies {
@@ -28,7 +28,12 @@ final class RingReplies {
 
   private record Told(Basis basis, Reply slots, Reply shards, Reply nodes, String info) {}
 
+  private final boolean usesTls;
   private volatile @Nullable Told last;
+
+  RingReplies(boolean usesTls) {
+    this.usesTls = usesTls;
+  }
 
   Reply slots(RingView ring) {
     return told(ring).slots;
@@ -65,12 +70,12 @@ final class RingReplies {
     Basis now = new Basis(ring.self(), ownership, seen);
     Told told = last;
     if (told == null || !told.basis.equals(now)) {
-      ClusterMap map = new ClusterMap(ring, ownership, members);
+      ClusterMap map = new ClusterMap(ring, ownership, members, usesTls);
       told =
           new Told(
               now,
               RespEncoder.ahead(slots(map)),
-              RespEncoder.ahead(shards(map)),
+              RespEncoder.ahead(shards(map, usesTls)),
               RespEncoder.ahead(nodes(map)),
               info(map));
       last = told;
@@ -101,7 +106,7 @@ final class RingReplies {
                 new Reply.Map(List.of()))));
   }
 
-  private static Reply shards(ClusterMap map) {
+  private static Reply shards(ClusterMap map, boolean usesTls) {
     List<Reply> shards = new ArrayList<>();
     for (ClusterMap.Node node : map.nodes()) {
       List<Reply> slots = new ArrayList<>();
@@ -109,8 +114,8 @@ final class RingReplies {
         slots.add(Reply.integer(run.firstSlot()));
         slots.add(Reply.integer(run.lastSlot()));
       }
-      Reply description =
-          new Reply.Map(
+      List<Reply> description =
+          new ArrayList<>(
               List.of(
                   Reply.bulk("id"),
                   Reply.bulk(node.id()),
@@ -126,13 +131,17 @@ final class RingReplies {
                   Reply.ZERO,
                   Reply.bulk("health"),
                   Reply.bulk(node.reachable() ? "online" : "fail")));
+      // Beside "port", because some clients read only that one.
+      if (usesTls) {
+        description.addAll(List.of(Reply.bulk("tls-port"), Reply.integer(node.port())));
+      }
       shards.add(
           new Reply.Map(
               List.of(
                   Reply.bulk("slots"),
                   new Reply.Array(slots),
                   Reply.bulk("nodes"),
-                  new Reply.Array(List.of(description)))));
+                  new Reply.Array(List.of(new Reply.Map(description))))));
     }
     return new Reply.Array(shards);
   }

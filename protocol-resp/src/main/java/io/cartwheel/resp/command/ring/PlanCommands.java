@@ -55,7 +55,8 @@ public final class PlanCommands {
           state.name().value().equals(place)
               || state.member().peerAddress().equals(place)
               || state.member().respAddress().equals(place)
-              || state.member().clusterAddress().equals(place);
+              || state.member().clusterAddress().equals(place)
+              || state.member().overTls().respAddress().equals(place);
       if (isMeant && state.status() == Status.WAITING) {
         return state;
       }

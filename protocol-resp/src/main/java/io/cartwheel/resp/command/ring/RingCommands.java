@@ -204,7 +204,7 @@ public final class RingCommands {
     Ownership ownership = ring.ownership();
     StringBuilder text = new StringBuilder();
     for (RingView.Peer peer : ring.members()) {
-      Member member = peer.member();
+      Member member = call.services().facts().told(peer.member());
       NodeName name = member.name();
       Line line =
           new Line(text)
@@ -233,10 +233,11 @@ public final class RingCommands {
     }
     for (MemberState state : ring.admin().seats()) {
       if (state.status() == MemberState.Status.WAITING) {
+        Member member = call.services().facts().told(state.member());
         new Line(text)
             .pair("name", state.name())
-            .pair("resp", state.member().respAddress())
-            .pair("cluster", state.member().clusterAddress())
+            .pair("resp", member.respAddress())
+            .pair("cluster", member.clusterAddress())
             .pair("peer", state.member().peerAddress())
             .pair("rack", state.member().rack())
             .pair("weight", state.member().weight())

@@ -48,7 +48,7 @@ final class ConfigCommands {
                         .arguments("setting value [setting value ...]")
                         .build(
                             "Changes settings of this node until it stops, all of them or none.",
-                            call -> new Plan.Task(done -> set(call, done))),
+                            ConfigCommands::planSet),
                     config("resetstat", 2)
                         .build(
                             "Resets the statistics of INFO.",
@@ -105,6 +105,16 @@ final class ConfigCommands {
           }
         });
     return new Reply.Map(pairs);
+  }
+
+  private static Plan planSet(Call call) {
+    boolean isSlow =
+        IntStream.range(1, call.argc() / 2)
+            .anyMatch(i -> call.services().config().isSlowToSet(name(call, 2 * i)));
+    return new Plan.Task(
+        isSlow
+            ? done -> new Thread(() -> set(call, done), "config set").start()
+            : done -> set(call, done));
   }
 
   /** Other nodes must know which of their events are wanted here before the client goes on. */

@@ -60,8 +60,8 @@ public record NodeServices(
     return clusterFace ? ServerMode.CLUSTER : facts.mode();
   }
 
-  /** The same node as clients of Redis Cluster see it. */
-  public NodeServices asClusterFace() {
+  /** The same node as the clients of another port see it. */
+  public NodeServices at(ServerFacts factsOfPort, boolean isClusterPort) {
     return new NodeServices(
         coordinator,
         ring,
@@ -70,7 +70,7 @@ public record NodeServices(
         metrics,
         frontMetrics,
         commands,
-        facts,
+        factsOfPort,
         process,
         clock,
         pause,
@@ -79,6 +79,6 @@ public record NodeServices(
         scripts,
         functions,
         acl,
-        true);
+        isClusterPort);
   }
 }

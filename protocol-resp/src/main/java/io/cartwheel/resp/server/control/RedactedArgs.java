@@ -13,7 +13,13 @@ import java.util.stream.Stream;
 public final class RedactedArgs {
   private static final byte[] REDACTED = "(redacted)".getBytes(US_ASCII);
   private static final List<String> SECRET_SETTINGS =
-      List.of("acl-recovery-password", "requirepass", "masterauth");
+      List.of(
+          "acl-recovery-password",
+          "cluster.old-secret",
+          "cluster.secret",
+          "masterauth",
+          "requirepass",
+          "tls-key-file-pass");
 
   private static final Pattern HARMLESS_RULE =
       Pattern.compile(

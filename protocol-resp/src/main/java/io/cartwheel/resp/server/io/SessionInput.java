@@ -1,12 +1,14 @@
 package io.cartwheel.resp.server.io;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.transport.tls.TlsHandler;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespDecoder.Status;
 import io.cartwheel.resp.server.flow.ClientBudget;
 import io.cartwheel.resp.server.flow.SessionBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one client has sent, from the bytes of its socket to commands, which are parsed only when
@@ -21,6 +23,7 @@ public final class SessionInput implements ClientBudget.Taker {
   private static final int ENOUGH_BYTES_WHEN_SHORT = 1024;
 
   private final Channel channel;
+  private final @Nullable TlsHandler tls;
   private final EventLoop loop;
   private final RespDecoder decoder;
   private final SessionBudget budget;
@@ -45,6 +48,7 @@ public final class SessionInput implements ClientBudget.Taker {
       SessionBudget budget,
       Runnable onCapacity) {
     this.channel = channel;
+    this.tls = channel.pipeline().get(TlsHandler.class);
     this.loop = loop;
     this.decoder = decoder;
     this.budget = budget;
@@ -127,7 +131,10 @@ public final class SessionInput implements ClientBudget.Taker {
 
   /** Whether part of a command has arrived, and the rest is up to the client. */
   boolean isHalfACommand() {
-    return parsedAll && !paused && !ended && decoder.queryBytes() + decoder.wordBytes() > 0;
+    return parsedAll
+        && !paused
+        && !ended
+        && decoder.queryBytes() + decoder.wordBytes() + undecryptedBytes() > 0;
   }
 
   /** Whether so much waits to be parsed that more would only take memory. */
@@ -172,6 +179,11 @@ public final class SessionInput implements ClientBudget.Taker {
   /** How much room there is for more of them. */
   public long freeBytes() {
     return decoder.freeBytes() + backlog.freeBytes();
+  }
+
+  /** How much memory holds a TLS record that has not arrived whole; only on the loop. */
+  public long undecryptedBytes() {
+    return tls == null ? 0 : tls.bufferedBytes();
   }
 
   /** How much the words of an incomplete command take. */

@@ -137,7 +137,7 @@ class ClusterCommandsTest {
 
   @Test
   void topology_isEncodedOnce_untilTheRingChanges() {
-    RingReplies replies = new RingReplies();
+    RingReplies replies = new RingReplies(false);
     Reply first = replies.slots(console.ring);
     assertInstanceOf(Reply.Encoded.class, first);
     assertSame(first, replies.slots(console.ring));

@@ -1,0 +1,70 @@
+package io.cartwheel.server;
+
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
+import io.cartwheel.resp.server.RespServer;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's ports for Redis clients: ordinary and for Redis Cluster, each plain and with TLS. */
+final class ClientPorts {
+  private static final Logger log = LoggerFactory.getLogger(ClientPorts.class);
+
+  record Port(String setting, int number, boolean isForCluster, boolean usesTls) {}
+
+  private ClientPorts() {}
+
+  /** Those that are turned on. */
+  static List<Port> of(Settings settings) {
+    return Stream.of(
+            new Port("resp.port", settings.number("resp.port"), false, false),
+            new Port("resp.cluster-port", settings.clusterPort(), true, false),
+            new Port("tls-port", settings.number("tls-port"), false, true),
+            new Port("tls-cluster-port", settings.tlsClusterPort(), true, true))
+        .filter(port -> port.number != 0)
+        .toList();
+  }
+
+  /**
+   * @throws UserError if a TLS port is out of range, or is another port of the node
+   */
+  static void check(Settings settings) {
+    List<Integer> taken =
+        new ArrayList<>(
+            List.of(settings.peerPort(), settings.number("sentinel.port"), settings.httpPort()));
+    for (Port port : of(settings)) {
+      if (port.usesTls && (port.number > 65535 || taken.contains(port.number))) {
+        throw settings.wrong(
+            port.setting,
+            "a port up to 65535 that the node does not use otherwise; where they are empty, resp.cluster-port is resp.port + 1000, and tls-cluster-port is tls-port + 1000");
+      }
+      taken.add(port.number);
+    }
+  }
+
+  static void listen(Settings settings, RespServer resp, TlsAcceptor tls) throws IOException {
+    for (String host : settings.hosts("resp")) {
+      for (Port port : of(settings)) {
+        InetSocketAddress address = new InetSocketAddress(host, port.number);
+        if (port.usesTls) {
+          resp.listenWithTls(address, port.isForCluster, settings.number("tls-port"), tls);
+        } else if (port.isForCluster) {
+          resp.listenForClusterClients(address);
+        } else {
+          resp.listen(address);
+        }
+      }
+    }
+    if (settings.number("tls-port") != 0) {
+      log.info(
+          "TLS clients: {}, TLS clients of Redis Cluster: {}",
+          settings.tlsAnnounce().resp(),
+          settings.tlsAnnounce().cluster());
+    }
+  }
+}

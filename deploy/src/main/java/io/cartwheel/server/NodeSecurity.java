@@ -1,0 +1,210 @@
+package io.cartwheel.server;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.transport.handshake.PeerSecurity;
+import io.cartwheel.cluster.transport.tls.TlsAcceptor;
+import io.cartwheel.cluster.transport.tls.TlsContext;
+import io.cartwheel.cluster.transport.tls.TlsContext.ClientAuth;
+import io.cartwheel.cluster.transport.tls.TlsHandshakes;
+import io.cartwheel.cluster.transport.tls.TlsMetrics;
+import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.TlsFileException;
+import io.cartwheel.server.tls.TlsFiles;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's present certificates and secrets. They change by CONFIG SET, and when the files change.
+ * A change takes effect whole or not at all, and only for new connections, except that {@code
+ * tls-cluster} also switches the links that stand.
+ */
+final class NodeSecurity implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeSecurity.class);
+
+  private static final long POLL_SECONDS = 5;
+
+  /** Applies a change to the peer port; returns why it has not, or null. */
+  interface Peers {
+    @Nullable String change(PeerSecurity security);
+  }
+
+  /** The files and what was loaded from them are null if the node has no certificate. */
+  private record State(
+      SecuritySettings settings, @Nullable TlsFiles files, TlsFiles.@Nullable Loaded loaded) {
+    PeerSecurity forPeers() {
+      TlsContext tls =
+          loaded != null && loaded.context().hasAuthorities() ? loaded.context() : null;
+      return new PeerSecurity(settings.secrets(), tls, settings.requiresPeerTls());
+    }
+  }
+
+  private final TlsHandshakes handshakes;
+
+  /** Its thread starts with the first certificate. */
+  private final ScheduledExecutorService poller =
+      Executors.newSingleThreadScheduledExecutor(
+          new DefaultThreadFactory("cartwheel-certificates", true));
+
+  private volatile State state;
+  private volatile @Nullable String reloadProblem;
+  private Peers peers = security -> null;
+  private boolean isPolling;
+
+  /**
+   * @throws UserError if the settings or their files cannot be used
+   */
+  NodeSecurity(Settings settings, MetricRegistry metrics) {
+    try {
+      state = load(SecuritySettings.of(settings));
+    } catch (TlsFileException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+    // Half of the cores at most, so that a storm of handshakes leaves the loops the others.
+    handshakes = new TlsHandshakes("cartwheel-tls", Math.max(1, settings.loops() / 2), metrics);
+    metrics.gauge(TlsMetrics.EXPIRY, () -> this::expiryMillis);
+    metrics.gauge(TlsMetrics.RELOAD_FAILING, () -> () -> reloadProblem == null ? 0L : 1L);
+  }
+
+  private static State load(SecuritySettings settings) throws TlsFileException {
+    String conflict = settings.conflict();
+    if (conflict != null) {
+      throw new TlsFileException(conflict);
+    }
+    TlsFiles files = settings.readFiles();
+    if (files == null) {
+      return new State(settings, null, null);
+    }
+    TlsFiles.Loaded loaded = files.load(settings.text("tls-key-file-pass"), settings.protocols());
+    String problem =
+        settings.requiresPeerTls() ? loaded.context().problemAsNode(settings.peerAddress()) : null;
+    if (problem != null) {
+      throw new TlsFileException(
+          "other nodes would refuse " + files.certificates() + ": it " + problem);
+    }
+    return new State(settings, files, loaded);
+  }
+
+  /** The peer port is open, with what {@link #forPeers} has said; changes may begin. */
+  synchronized void start(Peers opened) {
+    peers = opened;
+    onLoaded();
+  }
+
+  SecuritySettings settings() {
+    return state.settings;
+  }
+
+  PeerSecurity forPeers() {
+    return state.forPeers();
+  }
+
+  /** For the ports of the Redis protocol. */
+  TlsAcceptor forClients() {
+    return acceptor(SecuritySettings::clientAuth);
+  }
+
+  /** Browsers and health probes have no certificates. */
+  TlsAcceptor forHttp() {
+    return acceptor(settings -> ClientAuth.NO);
+  }
+
+  private TlsAcceptor acceptor(Function<SecuritySettings, ClientAuth> auth) {
+    return (channel, plainReply, onEstablished) -> {
+      State now = state;
+      String client = ((InetSocketAddress) channel.remoteAddress()).getHostString();
+      handshakes.begin(
+          channel,
+          Objects.requireNonNull(now.loaded).context().serverEngine(auth.apply(now.settings)),
+          plainReply,
+          onEstablished,
+          reason -> log.warn("no TLS with client {}: {}", client, reason));
+    };
+  }
+
+  /**
+   * Changes settings, and reads the files again. Waits for the disk and for the peers.
+   *
+   * @return null, or why nothing was changed
+   */
+  synchronized @Nullable String change(Map<String, String> values) {
+    SecuritySettings next = state.settings.with(values);
+    String problem = values.containsKey(SecuritySettings.SECRET) ? next.weakSecret() : null;
+    if (problem != null) {
+      return problem;
+    }
+    boolean isOfTls = values.keySet().stream().anyMatch(name -> name.startsWith("tls-"));
+    try {
+      // A leaked secret must be replaceable while a certificate file is broken.
+      return adopt(isOfTls ? load(next) : new State(next, state.files, state.loaded));
+    } catch (TlsFileException e) {
+      return e.getMessage();
+    }
+  }
+
+  private @Nullable String adopt(State next) {
+    String refusal = peers.change(next.forPeers());
+    if (refusal == null) {
+      boolean isReloaded = next.loaded != state.loaded;
+      state = next;
+      if (isReloaded) {
+        onLoaded();
+      }
+    }
+    return refusal;
+  }
+
+  private void onLoaded() {
+    reloadProblem = null;
+    TlsFiles files = state.files;
+    if (files == null) {
+      return;
+    }
+    log.info(
+        "TLS: using {}, valid until {}",
+        files.certificates(),
+        Instant.ofEpochMilli(expiryMillis()));
+    if (!isPolling && !poller.isShutdown()) {
+      isPolling = true;
+      poller.scheduleWithFixedDelay(
+          this::reloadIfChanged, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Compares contents, because a renewal may keep a file's time or swap a symbolic link. */
+  synchronized void reloadIfChanged() {
+    String problem;
+    try {
+      problem =
+          Objects.equals(state.settings.readFiles(), state.files)
+              ? null
+              : adopt(load(state.settings));
+    } catch (TlsFileException e) {
+      problem = e.getMessage();
+    }
+    if (problem != null && !problem.equals(reloadProblem)) {
+      log.warn("TLS: the files have changed, but the former certificates stay in use: {}", problem);
+    }
+    reloadProblem = problem;
+  }
+
+  private long expiryMillis() {
+    TlsFiles.Loaded loaded = state.loaded;
+    return loaded == null ? 0 : loaded.expiryMillis();
+  }
+
+  @Override
+  public void close() {
+    poller.shutdownNow();
+    handshakes.close();
+  }
+}
