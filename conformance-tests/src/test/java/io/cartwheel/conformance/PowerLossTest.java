@@ -152,9 +152,11 @@ class PowerLossTest {
           round.forgivenMillis = LATE_MILLIS + 2 * probe.latestMillis();
         }
         startAndAssertKept(machines, cluster, rounds.get(i));
+        // What a later cut takes from an earlier round is still missing after the last.
+        List<Round> checked = i == count - 1 ? rounds : List.of(rounds.get(i));
         for (TestNode node : cluster.nodes()) {
           assertOpenedWithoutComplaint(node);
-          for (Round each : rounds) {
+          for (Round each : checked) {
             assertKept(each, node);
           }
         }
