@@ -46,6 +46,11 @@ enum Excuse {
       "While nodes fail, are suspended or lose contact, plain writes of one key can become"
           + " siblings, because they may not all pass through one coordinator."),
 
+  /** A series of brief cuts has kept a write from its key's first owner. */
+  LATE_HINT(
+      "If further brief cuts swallow the repetition, it learns of them from their hints, which can"
+          + " take some seconds."),
+
   /** Links are slow, and a plain write cannot hear of another one, or not in time. */
   SLOW_LINKS(
       "With W of at least 2, one slow link does not turn two writes into siblings if the"

@@ -15,6 +15,11 @@ final class Sight {
   /** What goes by a link that is not slow has come. */
   private static final long ARRIVES_NANOS = 2_000_000;
 
+  /** When a hint for a reachable node is sent at the earliest, and how long after a lost one. */
+  private static final long FIRST_HINT_NANOS = 1_000_000_000L;
+
+  private static final long HINT_REPEATED_NANOS = 3_500_000_000L;
+
   /** What a request must see: a write, and the owners that held it when the request began. */
   record Known(Write write, BitSet owners) {}
 
@@ -266,6 +271,9 @@ final class Sight {
       // Its retry may have passed over the first owner, which does not have it yet.
       return excuses.excuse(Excuse.SIBLINGS);
     }
+    if (mayAwaitItsHint(earlier.write.request, later)) {
+      return excuses.excuse(Excuse.LATE_HINT);
+    }
     if (calm.isSince(later.begunNanos)) {
       int w = Math.min(history.keyspaceOf(earlier.write.key).w(), copiesOf(earlier.write.key));
       boolean byFallbacks = earlier.write.ownersAtAcknowledgement.cardinality() < w;
@@ -278,6 +286,15 @@ final class Sight {
     boolean mustSee =
         isOnlyOne && pauseNanos >= ARRIVES_NANOS && meetWithoutOne(later, earlier, asked);
     return !mustSee && excuses.excuse(Excuse.SLOW_LINKS);
+  }
+
+  /** Whether cuts that nobody has noticed may have taken a write, its repetition and its hint. */
+  private boolean mayAwaitItsHint(Request earlier, Request later) {
+    return (plan.has(Fault.SILENCED) || plan.has(Fault.ONE_WAY))
+        && calm.isSince(later.begunNanos)
+        && calm.wereTogetherSince(earlier.begunNanos)
+        && !calm.isButForSlowLinksSince(earlier.endedNanos + FIRST_HINT_NANOS)
+        && !calm.isButForSlowLinksSince(later.begunNanos - HINT_REPEATED_NANOS);
   }
 
   /** Of two writes that each want to be the first only one is, while all see each other. */
