@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,6 +106,18 @@ class UsersTest {
       expect("-NOPERM", node, ADMIN, "GET k");
       expect("+OK", node, "AUTH rescue", "ACL LOAD");
       expect("$1 1", node, ADMIN, "GET k");
+    }
+  }
+
+  @Test
+  void localCluster_startsAgain_afterItsDefaultUserWasTurnedOff() throws Exception {
+    int port = TestCluster.freePorts(1).get(0);
+    List<String> options =
+        List.of("--nodes", "1", "--port", "" + port, "--dir", directory.toString());
+    for (String reply : List.of("+OK", "-NOAUTH")) {
+      try (LocalCluster local = new LocalCluster(options).awaitReady()) {
+        assertTrue(ask(port, "ACL SETUSER default off").startsWith(reply), local.output());
+      }
     }
   }
 }

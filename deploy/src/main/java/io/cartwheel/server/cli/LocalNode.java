@@ -1,6 +1,7 @@
 package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
@@ -176,6 +177,9 @@ final class LocalNode {
   private boolean isServing() {
     try (NodeClient client = NodeClient.connect(url)) {
       return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals);
+    } catch (ErrorReplyException e) {
+      // The users of an earlier run keep this client out, so the cluster is there.
+      return List.of("NOAUTH", "WRONGPASS", "NOPERM").contains(e.code());
     } catch (IOException e) {
       return false;
     }
