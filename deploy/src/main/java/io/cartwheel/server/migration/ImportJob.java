@@ -168,7 +168,13 @@ final class ImportJob {
     if (firstProblems.size() < SHOWN_PROBLEMS) {
       firstProblems.add(problem.withKeyUpTo(SHOWN_KEY_BYTES));
     }
-    Objects.requireNonNull(problemLog).append(problem.toJson());
+    LineLog lines = Objects.requireNonNull(problemLog);
+    String line = problem.toJson();
+    if (lines.hasRoomFor(line)) {
+      lines.append(line);
+    } else {
+      report.warn("the file of problems is full; further ones are only counted");
+    }
   }
 
   Status progress() {

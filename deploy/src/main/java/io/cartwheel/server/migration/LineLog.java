@@ -28,15 +28,19 @@ final class LineLog implements Closeable {
     this.chars = Files.size(path);
   }
 
+  boolean hasRoomFor(String line) {
+    return chars + line.length() < MAX_CHARS;
+  }
+
   /**
    * @throws UncheckedIOException if the line cannot be written, which ends the job
    */
   void append(String line) {
     try {
-      chars += line.length() + 1;
-      if (chars > MAX_CHARS) {
+      if (!hasRoomFor(line)) {
         throw new IOException("too many keys are affected to list them all");
       }
+      chars += line.length() + 1;
       out.append(line).append('\n').flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -64,7 +64,7 @@ final class Receiver implements Closeable {
   /** What has been received without a gap; null if a snapshot is needed. For the thread. */
   private @Nullable StreamOffset received;
 
-  private @Nullable Feed feed;
+  private volatile @Nullable Feed feed;
   private @Nullable Feed taken;
   private @Nullable RedisConnection connection;
   private @Nullable IOException failure;
@@ -100,8 +100,10 @@ final class Receiver implements Closeable {
 
   /** The source is told what is applied and not what is received, so that its WAIT is truthful. */
   synchronized void onApplied(Feed of, long offset) {
-    of.appliedOffset = offset;
-    notifyAll();
+    if (of.appliedOffset != offset) {
+      of.appliedOffset = offset;
+      notifyAll();
+    }
   }
 
   /** Whether the link is up, and past any snapshot. */
@@ -109,8 +111,9 @@ final class Receiver implements Closeable {
     return isStreaming;
   }
 
-  synchronized long spooledBytes() {
-    return feed == null ? 0 : feed.spool.backlogBytes();
+  long spooledBytes() {
+    Feed current = feed;
+    return current == null ? 0 : current.spool.backlogBytes();
   }
 
   /** Drops a link to any other server than the master, rather than wait for it to time out. */

@@ -163,6 +163,7 @@ public final class ReplicaImport {
           showCopying(masters);
           report.resumes(this);
           if (finishes && isComplete(masters)) {
+            showFollowing();
             return true;
           }
         } catch (LinkException | ErrorReplyException | SlotsUncoveredException e) {

@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.replica;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
@@ -55,8 +56,9 @@ public final class Source implements Closeable {
   }
 
   static String layoutOf(List<SlotOwner> masters) {
-    String slots = masters.stream().map(SlotOwner::slots).toList().toString();
-    return Long.toHexString(Hashing.xxh3_64().hashCharsToLong(slots));
+    HashStream64 hash = Hashing.xxh3_64().hashStream();
+    masters.forEach(master -> hash.putLongArray(master.slots().toLongArray()));
+    return Long.toHexString(hash.getAsLong());
   }
 
   private Status.Line position() {

@@ -33,8 +33,8 @@ final class Spool implements Closeable {
   private final SpoolSpace space;
   private final Runnable onFull;
   private final Deque<Segment> segments = new ArrayDeque<>();
-  private long written;
-  private long read;
+  private volatile long written;
+  private volatile long read;
   private long diskCheckedAt = -DISK_CHECK_BYTES;
   private long snapshotEnd = Long.MAX_VALUE;
   private @Nullable IOException failure;
@@ -63,13 +63,18 @@ final class Spool implements Closeable {
       segments.add(last);
     }
     for (ByteBuffer rest = ByteBuffer.wrap(bytes, 0, length); rest.hasRemaining(); ) {
-      written += last.file.write(rest, written - last.start);
+      long end = written;
+      written = end + last.file.write(rest, end - last.start);
     }
     notifyAll();
   }
 
+  /**
+   * One segment is set aside for what is read and not yet deleted. So the writer goes on as soon as
+   * the reader does, and the source's write does not time out while a whole segment is read.
+   */
   private boolean hasRoomFor(int length) {
-    if (written - segments.getFirst().start + length > space.maxBytes()) {
+    if (written - read + length > space.maxBytes() - space.maxBytes() / SEGMENTS) {
       return false;
     } else if (written - diskCheckedAt >= DISK_CHECK_BYTES) {
       if (!space.hasDiskSpace().getAsBoolean()) {
@@ -105,9 +110,10 @@ final class Spool implements Closeable {
     return new Reader(false);
   }
 
-  /** How many bytes wait to be read. */
-  synchronized long backlogBytes() {
-    return written - read;
+  /** How many bytes wait to be read. It does not wait for the disk, so an event loop may ask. */
+  long backlogBytes() {
+    long readBefore = read;
+    return written - readBefore;
   }
 
   /** Returns when there is something to read, or the time has passed. */
@@ -132,7 +138,8 @@ final class Spool implements Closeable {
     while ((count = segments.getFirst().file.read(into, read - segments.getFirst().start)) < 0) {
       segments.removeFirst().file.close();
     }
-    read += count;
+    long before = read;
+    read = before + count;
     notifyAll();
     return count;
   }

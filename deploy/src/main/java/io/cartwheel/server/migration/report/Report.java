@@ -105,16 +105,20 @@ public final class Report {
 
   public void add(Problem problem) {
     synchronized (this) {
-      if (isRepeated(problem)) {
+      boolean isRepeated = isRepeated(problem);
+      // Each failed command counts, but a key is listed once.
+      if (!isRepeated || problem.reason() == Problem.Reason.COMMAND) {
+        problems.merge(problem.reason(), 1L, Long::sum);
+      }
+      if (isRepeated) {
         return;
       }
-      problems.merge(problem.reason(), 1L, Long::sum);
     }
     onProblem.accept(problem);
   }
 
   private boolean isRepeated(Problem problem) {
-    if (problem.key() == null || problem.reason() == Problem.Reason.COMMAND) {
+    if (problem.key() == null) {
       return false;
     } else if (reported.size() == REMEMBERED_PROBLEMS) {
       reported.remove(reported.iterator().next());

@@ -24,7 +24,7 @@ class SpoolTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({"3200, true, 3200", "1000000, false, 100"})
+  @CsvSource({"3200, true, 3000", "1000000, false, 100"})
   void writer_waitsAtTheLimitOrOnAFullDisk_andLosesNothing(
       long maxBytes, boolean hasDiskSpace, long spooledWhenFull) throws Exception {
     byte[] bytes = new byte[10_000];

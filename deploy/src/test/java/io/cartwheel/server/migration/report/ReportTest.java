@@ -32,7 +32,7 @@ class ReportTest {
       report.add(new Problem(Problem.Reason.COMMAND, 0, BINARY, "X"));
     }
 
-    assertEquals(4, told.size());
+    assertEquals(2, told.size());
     assertEquals(4, report.problemCount());
   }
 
