@@ -38,12 +38,23 @@ class ImportGrowthTest {
 
     System.out.printf(
         "import of %d keys: %s%nof %d: %s%nas SETs: %s%n", KEYS / 10, small, KEYS, large, sets);
-    assertTrue(large.heapBytes < Math.max(small.heapBytes, sets.heapBytes) + HEAP_TOLERANCE_BYTES);
+    assertTrue(large.heapBytes < small.heapBytes + HEAP_TOLERANCE_BYTES);
     assertTrue(large.cpuMillis < 15 * small.cpuMillis);
   }
 
+  /** With a cache that even the small import fills, so that any further growth is a fault. */
+  private static TestCluster startNode() {
+    return TestCluster.start(
+        1,
+        "cartwheel.row-cache-size=4mb",
+        "cartwheel.request-timeout=20s",
+        "cartwheel.reap.floor=120s",
+        "cartwheel.replica-timeout=4s",
+        "cartwheel.attempt-timeout=8s");
+  }
+
   private Cost importOf(int keys) throws Exception {
-    try (TestCluster cluster = SharedCluster.start(1);
+    try (TestCluster cluster = startNode();
         RealRedis source =
             MigrationKit.redis(MigrationKit.DEBIAN, directory, "--repl-diskless-sync-delay", "0")) {
       TestNode node = cluster.node(0);
@@ -62,7 +73,7 @@ class ImportGrowthTest {
   }
 
   private static Cost setsOf(int keys) throws Exception {
-    try (TestCluster cluster = SharedCluster.start(1);
+    try (TestCluster cluster = startNode();
         RawClient client = new RawClient(cluster.node(0).port(), 60_000)) {
       Cost before = costOf(cluster.node(0), 0);
       for (int from = 0; from < keys; from += PIPELINE) {
