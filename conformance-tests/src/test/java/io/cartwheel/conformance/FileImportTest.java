@@ -129,7 +129,8 @@ class FileImportTest extends MigrationFixture {
       ask(source.port(), "SAVE");
 
       for (String command :
-          List.of("dump.rdb --dry-run", "dump.rdb", url(source) + " --once --on-conflict replace")) {
+          List.of(
+              "dump.rdb --dry-run", "dump.rdb", url(source) + " --once --on-conflict replace")) {
         String out = cartwheel("import " + command).expect(1).out();
 
         for (String line :

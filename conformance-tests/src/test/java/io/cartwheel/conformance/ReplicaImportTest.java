@@ -207,6 +207,30 @@ class ReplicaImportTest extends MigrationFixture {
   }
 
   @Test
+  void sourceWithTls_isImported_onlyIfItsCertificateIsTrusted() throws Exception {
+    String openssl =
+        "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=source"
+            + " -addext subjectAltName=IP:127.0.0.1";
+    ProcessBuilder certify = new ProcessBuilder(openssl.split(" ")).directory(directory.toFile());
+    assertEquals(0, certify.redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor());
+    int port = TestCluster.freePorts(1).get(0);
+    String options =
+        "--tls-port %d --tls-cert-file %2$s/cert.pem --tls-key-file %2$s/key.pem --tls-auth-clients no";
+    try (RealRedis source = source(DEBIAN, options.formatted(port, directory).split(" "))) {
+      ask(source.port(), "INCR n");
+      control.start("rediss://127.0.0.1:" + port);
+      assertEquals("failed", control.awaitEnd().summary().text("state"));
+
+      cartwheel("import --detach --redis-cacert cert.pem rediss://127.0.0.1:" + port).expect(0);
+      control.awaitFollowing();
+      ask(source.port(), "INCR n");
+      control.cutOver(0);
+
+      assertEquals("$1 2", here("GET n"));
+    }
+  }
+
+  @Test
   void fullSpool_isAnnounced_andLosesNothing() throws Exception {
     try (RealRedis source = source(DEBIAN, "--rdbcompression", "no")) {
       ask(source.port(), "DEBUG POPULATE 100 key 40000");

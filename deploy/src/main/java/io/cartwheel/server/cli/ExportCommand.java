@@ -110,7 +110,8 @@ final class ExportCommand implements Callable<Integer> {
         "--delete-extra",
         "--follow",
         "--password-file",
-        "--askpass");
+        "--askpass",
+        "--redis-cacert");
     ServerUrl redis = options.redis(target);
     if (redis.database() != null && redis.database() != 0) {
       throw UserError.usage(

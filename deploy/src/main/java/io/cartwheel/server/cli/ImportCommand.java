@@ -196,7 +196,8 @@ final class ImportCommand implements Callable<Integer> {
     }
     List<String> allowed =
         new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate", "--password-file"));
-    Collections.addAll(allowed, "--askpass", "--dry-run", "--mode", "--once", "--detach");
+    Collections.addAll(
+        allowed, "--askpass", "--dry-run", "--mode", "--once", "--detach", "--redis-cacert");
     allowed.addAll(
         mode.equals("scan")
             ? List.of("--delete-extra")
@@ -218,10 +219,11 @@ final class ImportCommand implements Callable<Integer> {
     return watch.summarize(watch.await());
   }
 
-  private List<String> startWords(ServerUrl source) {
+  private List<String> startWords(ServerUrl source) throws IOException {
     Selection selection = options.selection(Selection.of(source));
     List<String> start = new ArrayList<>(List.of("START", source.toString(), "MODE", mode));
     Collections.addAll(start, "MATCH", new String(selection.match(), UTF_8));
+    Collections.addAll(start, "CACERT", options.authorities());
     Collections.addAll(start, "RATE", Long.toString(options.keysPerSecond(0)));
     selection.databases().forEach(database -> Collections.addAll(start, "DB", database.toString()));
     start.addAll(source.password() == null ? List.of() : List.of("AUTH", source.password()));
@@ -280,7 +282,14 @@ final class ImportCommand implements Callable<Integer> {
 
   private int verify() throws IOException {
     MigrationOptions.allowOnly(
-        spec, "import verify", "--match", "--db", "--rate", "--password-file", "--askpass");
+        spec,
+        "import verify",
+        "--match",
+        "--db",
+        "--rate",
+        "--password-file",
+        "--askpass",
+        "--redis-cacert");
     Status.Line latest =
         words.size() == 2 ? null : new ImportWatch(node, output).status().summary();
     if (latest != null && !latest.has("source")) {

@@ -6,6 +6,7 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.server.tls.ClientTls;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +74,12 @@ final class MigrationOptions {
   @Option(names = "--askpass", description = "Prompt for the password of the Redis.")
   private boolean asksPassword;
 
+  @Option(
+      names = "--redis-cacert",
+      paramLabel = "FILE",
+      description = "CA certificates to trust for a rediss:// URL, beside those of the JVM.")
+  private @Nullable Path authoritiesFile;
+
   static final class Natural extends WholeNumber {
     Natural() {
       super(0, 999_999_999);
@@ -112,6 +119,11 @@ final class MigrationOptions {
     return keysPerSecond == null ? otherwise : keysPerSecond;
   }
 
+  /** The text of the file of CA certificates; empty if there is none. */
+  String authorities() throws IOException {
+    return authoritiesFile == null ? "" : new String(Files.readAllBytes(authoritiesFile), UTF_8);
+  }
+
   /** The Redis that a URL names, with its password from wherever the user has put it. */
   ServerUrl redis(String text) throws IOException {
     ServerUrl url;
@@ -119,6 +131,11 @@ final class MigrationOptions {
       url = ServerUrl.parse(text);
     } catch (IllegalArgumentException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));
+    }
+    if (authoritiesFile != null && !url.usesTls()) {
+      throw UserError.usage("option --redis-cacert needs a rediss:// URL");
+    } else if (authoritiesFile != null) {
+      url = url.withTls(ClientTls.trustingAlso(authorities()));
     }
     if (passwordFile != null) {
       return url.withPassword(Files.readString(passwordFile).replaceFirst("\\R\\z", ""));

@@ -55,7 +55,7 @@ final class ImportJob {
     this.problemFile = host.directory().resolve("problems-" + job.id() + ".jsonl");
     this.target = new ImportTarget(host.self(), job.id(), report);
     this.copy = new SourceCopy(job, host, target, () -> isDraining);
-    this.copying = new BackgroundTask("the import from " + job.source(), this::copy);
+    this.copying = new BackgroundTask("the import from " + job.sourceText(), this::copy);
     this.task = new BackgroundTask("this node's turn at import " + job.id(), this::run);
     this.isOpened = job.has(Fact.OPENED);
     if (isOpened) {

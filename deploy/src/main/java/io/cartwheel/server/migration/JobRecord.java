@@ -10,6 +10,8 @@ import io.cartwheel.resp.command.Migrations.ImportRequest;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.tls.ClientTls;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,8 @@ record JobRecord(String id, Contents contents) {
     REQUEST,
     /** The source's password and its name for PSYNC, until the job has ended. */
     SECRETS,
+    /** The CA certificates to trust beside those of the JVM. */
+    AUTHORITIES,
     /** The node and the process that run the job. */
     RUNNER,
     /** The runner's latest counts, warnings and problems. */
@@ -85,6 +89,7 @@ record JobRecord(String id, Contents contents) {
     contents.under(PREFIX).keySet().forEach(name -> changes.add(new Change.Evict(name)));
     changes.add(job.put(Fact.REQUEST, asked));
     changes.add(job.put(Fact.SECRETS, secrets));
+    changes.add(job.put(Fact.AUTHORITIES, request.authorities()));
     changes.add(job.put(Fact.RUNNER, runner));
     return changes;
   }
@@ -134,11 +139,23 @@ record JobRecord(String id, Contents contents) {
         .orElse(0);
   }
 
-  /** With its password, until the job has ended. */
-  ServerUrl source() {
+  /** The source's URL, for people. */
+  String sourceText() {
+    return line(Fact.REQUEST).text("source");
+  }
+
+  /**
+   * With its password, until the job has ended.
+   *
+   * @throws IOException if the CA certificates cannot be read
+   */
+  ServerUrl source() throws IOException {
     Status.Line secrets = line(Fact.SECRETS);
-    return ServerUrl.parse(line(Fact.REQUEST).text("source"))
-        .withPassword(secrets.has("password") ? secrets.text("password") : null);
+    ServerUrl url =
+        ServerUrl.parse(sourceText())
+            .withPassword(secrets.has("password") ? secrets.text("password") : null);
+    String authorities = text(Fact.AUTHORITIES);
+    return authorities.isEmpty() ? url : url.withTls(ClientTls.trustingAlso(authorities));
   }
 
   Selection selection() {
@@ -173,7 +190,7 @@ record JobRecord(String id, Contents contents) {
     }
     boolean scans = has(ImportFlag.SCAN) || has(ImportFlag.DRYRUN);
     return selection()
-        .describe(line.put("source", source()).put("mode", scans ? "scan" : "psync"))
+        .describe(line.put("source", sourceText()).put("mode", scans ? "scan" : "psync"))
         .put("dry-run", has(ImportFlag.DRYRUN) ? "yes" : "no")
         .put("job", id)
         .put("node", runnerNode());

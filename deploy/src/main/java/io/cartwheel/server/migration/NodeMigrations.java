@@ -91,6 +91,10 @@ public final class NodeMigrations implements Migrations {
       done.accept(Reply.err(String.valueOf(e.getMessage())));
       return;
     }
+    if (!url.usesTls() && !request.authorities().isEmpty()) {
+      done.accept(Reply.err("CACERT needs a rediss:// URL"));
+      return;
+    }
     ServerUrl source = request.password() == null ? url : url.withPassword(request.password());
     change(
         contents ->
@@ -174,7 +178,11 @@ public final class NodeMigrations implements Migrations {
     }
     // The last runner still knows the password of a job that has ended.
     ImportJob turn = scheduler.turnAt(job);
-    latestVerification = new VerifyJob(turn == null ? job : turn.record(), host);
+    try {
+      latestVerification = new VerifyJob(turn == null ? job : turn.record(), host);
+    } catch (IOException e) {
+      throw new ReplyException(Reply.err(FailureText.of(e)));
+    }
     latestVerification.task().start();
   }
 

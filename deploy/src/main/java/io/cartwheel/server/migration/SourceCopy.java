@@ -57,8 +57,9 @@ final class SourceCopy {
 
   /** Fails if the source cannot be imported. */
   void check() throws IOException {
-    LiveCopy.requireDistinct(host.self().get(), job.source());
-    try (RedisConnection connection = RedisConnection.open(job.source())) {
+    ServerUrl source = job.source();
+    LiveCopy.requireDistinct(host.self().get(), source);
+    try (RedisConnection connection = RedisConnection.open(source)) {
       ServerInfo info = new ServerInfo(connection);
       if (info.isRedisCluster()) {
         List<SlotOwner> unusedOfAllSlots = info.slotOwners();
@@ -74,9 +75,10 @@ final class SourceCopy {
 
   /** Runs on the caller's thread; an interrupt cancels it. */
   void run() throws IOException {
+    ServerUrl named = job.source();
     target.open();
     for (Backoff backoff = new Backoff(); ; backoff.pause()) {
-      try (Source source = new Source(job.source(), target)) {
+      try (Source source = new Source(named, target)) {
         TargetLimits limits = TargetLimits.of(host.self().get());
         ServerUrl master = source.masters().get(0).url();
         report.resumes(this);

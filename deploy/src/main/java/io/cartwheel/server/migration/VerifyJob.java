@@ -14,7 +14,7 @@ final class VerifyJob {
   private final Verification verification;
   private final BackgroundTask task;
 
-  VerifyJob(JobRecord imported, ImportHost host) {
+  VerifyJob(JobRecord imported, ImportHost host) throws IOException {
     this.jobId = imported.id();
     this.file = host.directory().resolve("differences.jsonl");
     this.verification =
@@ -25,7 +25,7 @@ final class VerifyJob {
                 imported.selection(),
                 Verification.USUAL_KEYS_PER_SECOND),
             report);
-    this.task = new BackgroundTask("the comparison with " + imported.source(), this::run);
+    this.task = new BackgroundTask("the comparison with " + imported.sourceText(), this::run);
   }
 
   private void run() throws IOException {

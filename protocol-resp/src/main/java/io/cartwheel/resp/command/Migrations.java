@@ -29,6 +29,7 @@ public interface Migrations {
    * What RING IMPORT START asks for.
    *
    * @param password in place of one in the URL
+   * @param authorities PEM text of CA certificates to trust for a URL with TLS; may be empty
    * @param databases empty for all
    * @param keysPerSecond 0 for no limit
    * @param psyncCommand the source's name for PSYNC
@@ -37,6 +38,7 @@ public interface Migrations {
   record ImportRequest(
       String url,
       @Nullable String password,
+      String authorities,
       byte[] match,
       Set<Integer> databases,
       Set<ImportFlag> flags,

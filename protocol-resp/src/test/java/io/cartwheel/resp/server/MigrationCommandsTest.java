@@ -56,7 +56,8 @@ class MigrationCommandsTest {
       assertTrue(console.line("RING IMPORT " + wrong).startsWith("-ERR"), wrong);
     }
 
-    console.line("RING IMPORT START u auth p db 3 db 1 replace once rate 7 spool 2 command xsync");
+    console.line(
+        "RING IMPORT START u auth p cacert c db 3 db 1 replace once rate 7 spool 2 command xsync");
     console.line("RING IMPORT STOP DRAIN");
 
     List<Object> calls = console.process.migrations.calls;
@@ -66,6 +67,7 @@ class MigrationCommandsTest {
             new Migrations.ImportRequest(
                 "u",
                 "p",
+                "c",
                 request.match(),
                 Set.of(1, 3),
                 Set.of(Migrations.ImportFlag.REPLACE, Migrations.ImportFlag.ONCE),

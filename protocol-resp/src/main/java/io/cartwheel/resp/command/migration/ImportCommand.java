@@ -34,7 +34,7 @@ public final class ImportCommand {
         .flags("admin", "noscript", "stale", "no_multi")
         .group("ring")
         .arguments(
-            "START url [MODE PSYNC|SCAN] [AUTH password] [MATCH pattern] [DB index] [REPLACE]"
+            "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [MATCH pattern] [DB index] [REPLACE]"
                 + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
                 + " | STATUS | STOP [DRAIN] | VERIFY")
         .complexity("O(1); the import goes on after")
@@ -100,6 +100,7 @@ public final class ImportCommand {
     Set<ImportFlag> flags = EnumSet.noneOf(ImportFlag.class);
     Set<Integer> databases = new TreeSet<>();
     String password = null;
+    String authorities = "";
     byte[] match = {'*'};
     long keysPerSecond = 0;
     String psyncCommand = "PSYNC";
@@ -109,6 +110,7 @@ public final class ImportCommand {
       switch (option) {
         case "REPLACE", "DELETEEXTRA", "ONCE", "DRYRUN" -> flags.add(ImportFlag.valueOf(option));
         case "AUTH" -> password = new String(valueOf(words), UTF_8);
+        case "CACERT" -> authorities = new String(valueOf(words), UTF_8);
         case "MATCH" -> match = valueOf(words);
         case "DB" -> databases.add(atLeast(0, valueOf(words)));
         case "RATE" -> keysPerSecond = atLeast(0, valueOf(words));
@@ -129,7 +131,15 @@ public final class ImportCommand {
       throw new ReplyException(Reply.err("DELETEEXTRA needs MODE SCAN"));
     }
     return new Migrations.ImportRequest(
-        url, password, match, databases, flags, keysPerSecond, psyncCommand, spoolMegabytes << 20);
+        url,
+        password,
+        authorities,
+        match,
+        databases,
+        flags,
+        keysPerSecond,
+        psyncCommand,
+        spoolMegabytes << 20);
   }
 
   private static byte[] valueOf(Iterator<byte[]> words) throws ReplyException {
