@@ -194,7 +194,7 @@ class LocalTlsTest {
 
   @Test
   void console_readsKeys_withoutAClientCertificate() throws IOException {
-    cli(port, "SET", "shown", "value");
+    cli(port, "SET", "shown", "secure");
     HttpsURLConnection request =
         (HttpsURLConnection)
             URI.create("https://" + HOST + ":" + (port + 2_000) + "/api/key?key=shown")
@@ -204,7 +204,7 @@ class LocalTlsTest {
     try (InputStream body = request.getInputStream()) {
       assertTrue(
           new String(body.readAllBytes(), UTF_8)
-              .contains(Base64.getEncoder().encodeToString("value".getBytes(UTF_8))));
+              .contains(Base64.getEncoder().encodeToString("secure".getBytes(UTF_8))));
     }
   }
 

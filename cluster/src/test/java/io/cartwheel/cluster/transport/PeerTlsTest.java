@@ -63,6 +63,21 @@ class PeerTlsTest {
     assertEquals(!requiring.isEmpty(), isEncrypted(b));
   }
 
+  /** Each node also dials itself, and one only introduces itself. */
+  @ParameterizedTest
+  @MethodSource(Ios.AVAILABLE)
+  void connectionsThatFormNoLink_endWithoutATimeout(Io io) {
+    SocketNode a =
+        nodes.start(
+            new SocketNode.Builder("a").io(io).tls(GOOD, true).handshakeTimeoutMillis(60_000));
+    SocketNode b =
+        nodes.start(
+            new SocketNode.Builder("b").io(io).tls(GOOD, true).handshakeTimeoutMillis(60_000));
+    link(a, b);
+    SocketNode.await(
+        "only the link is open", () -> a.links.connections() == 2 && b.links.connections() == 2);
+  }
+
   static Stream<Arguments> badCertificates() {
     return Stream.of(
         Arguments.of(OURS.context(OURS.expired()), "certificate has expired"),

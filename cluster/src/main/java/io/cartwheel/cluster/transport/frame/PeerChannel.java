@@ -12,6 +12,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -383,6 +384,15 @@ public final class PeerChannel extends ByteToMessageDecoder {
       tls.onClosed();
       loop.run(conversation::onClosed);
     }
+  }
+
+  /** Nothing can follow TLS's closing alert, so the end of the socket is not waited for. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+    if (event == SslCloseCompletionEvent.SUCCESS) {
+      ctx.close();
+    }
+    super.userEventTriggered(ctx, event);
   }
 
   @Override
