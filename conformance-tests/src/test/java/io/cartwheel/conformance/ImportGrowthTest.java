@@ -42,11 +42,12 @@ class ImportGrowthTest {
     assertTrue(large.cpuMillis < 15 * small.cpuMillis);
   }
 
-  /** With a cache that even the small import fills, so that any further growth is a fault. */
+  /** With a cache and a write buffer that soon are full, so that further growth is a fault. */
   private static TestCluster startNode() {
     return TestCluster.start(
         1,
         "cartwheel.row-cache-size=4mb",
+        "cartwheel.storage.rocksdb.log-buffer-size=4mb",
         "cartwheel.request-timeout=20s",
         "cartwheel.reap.floor=120s",
         "cartwheel.replica-timeout=4s",
