@@ -92,7 +92,7 @@ public record CommandSpec(
     /**
      * Like {@link #ALL}, for a script: it may publish, and use keys that it has not declared. It
      * can be in a transaction. A script that follows it may begin once it is {@linkplain
-     * Call#detach detached}.
+     * Call#detach detached}, or has begun on keys of the same slot.
      */
     SCRIPT,
     /** Like {@link #ALL}, for a command that may block for any time; it can be in a transaction. */

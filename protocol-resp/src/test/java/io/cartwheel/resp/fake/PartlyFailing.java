@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -27,6 +28,9 @@ public final class PartlyFailing implements Coordinator {
 
   /** Told of the keys of each write and query before it is carried out. */
   public volatile Consumer<List<? extends EntryId>> beforeWrite = request -> {};
+
+  /** Told of the update of each write. */
+  public volatile Consumer<Update<?>> onWrite = update -> {};
 
   /** Is given each answer to a write, and may hold it back. */
   public volatile Executor answers = Runnable::run;
@@ -67,6 +71,7 @@ public final class PartlyFailing implements Coordinator {
 
   @Override
   public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
+    onWrite.accept(request.update());
     run(request.entries(), to -> healthy.write(request, to), done);
   }
 

@@ -9,6 +9,7 @@ import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.ScriptError;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compiled scripts and libraries of a node, each by the SHA-1 of its source, and the commands
@@ -22,6 +23,11 @@ record Engine(CommandTable commands, RecentlyUsed<Chunk> scripts, RecentlyUsed<C
         commands,
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes),
         new RecentlyUsed<>(COMPILED_BYTES, Chunk::sizeBytes));
+  }
+
+  /** Null unless it has been compiled lately. */
+  @Nullable Chunk find(Source source) {
+    return (source.isFunction() ? libraries : scripts).get(source.sha());
   }
 
   /**

@@ -23,7 +23,12 @@ final class Evaluation {
   final Plan.Write write;
   private final Consumer<Reply> done;
 
-  /** Whether it must have a transaction of its own, since one that it shared has failed. */
+  /** Whether it is still to try the short path. */
+  boolean isShort;
+
+  /**
+   * Whether it must have a step or a transaction of its own, since one that it shared has failed.
+   */
   boolean runsAlone;
 
   /** Set if it was killed or ran out of time while earlier scripts still have to run again. */
@@ -38,16 +43,30 @@ final class Evaluation {
 
   /** Whether its declared keys have one coordinator, and it fits into a message to that node. */
   boolean fitsShortPath() {
-    List<Key> keys = write.keys();
-    long bytes = update.valueBytes();
-    for (Key key : keys) {
+    return OneSlot.holds(write.keys())
+        && sizeBytes() + update.call().source().body().length
+            <= OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+  }
+
+  /** It goes on as a transaction, which it may share whatever became of its step. */
+  void leaveShortPath() {
+    isShort = false;
+    runsAlone = false;
+    call.detach();
+  }
+
+  /** Of its keys and arguments. */
+  long sizeBytes() {
+    long bytes = update.call().sizeBytes() - update.call().source().body().length;
+    for (Key key : write.keys()) {
       bytes += key.bytes().length;
     }
-    return (keys.isEmpty() || OneSlot.holds(keys))
-        && bytes <= OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+    return bytes;
   }
 
   /**
+   * Sends the source only to a coordinator that lacks it.
+   *
    * @param then called on the connection's loop
    */
   void runShort(Consumer<UpdateResult> then) {
@@ -55,16 +74,33 @@ final class Evaluation {
       then.accept(update.runWithoutKeys(call.nowMillis()));
       return;
     }
-    CommandUpdate sent =
-        update.isQuery() ? update : NoLoopUpdate.of(update, call.client().tracker());
-    sent.send(
-        call.services().coordinator(),
+    send(
+        update.preferringDigest(),
         write.keys(),
-        0,
-        result -> {
-          call.ledger().note(write.keys(), result);
-          call.client().run(() -> then.accept(Failures.orFailed(result)));
+        outcome -> {
+          if (outcome instanceof UpdateResult.NeedsSource) {
+            send(update, write.keys(), then);
+          } else {
+            then.accept(outcome);
+          }
         });
+  }
+
+  /**
+   * Has the coordinator of these keys execute an update for this script's client.
+   *
+   * @param then called on the connection's loop
+   */
+  void send(CommandUpdate sent, List<Key> keys, Consumer<UpdateResult> then) {
+    (sent.isQuery() ? sent : NoLoopUpdate.of(sent, call.client().tracker()))
+        .send(
+            call.services().coordinator(),
+            keys,
+            0,
+            result -> {
+              call.ledger().note(keys, result);
+              call.client().run(() -> then.accept(Failures.orFailed(result)));
+            });
   }
 
   /**

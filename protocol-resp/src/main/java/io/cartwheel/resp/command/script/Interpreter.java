@@ -33,11 +33,14 @@ final class Interpreter {
   /**
    * Throws what its {@link ScriptKeys} do.
    *
-   * @return {@code Evaluated}; or {@code Aborted}, and then nothing may be stored
+   * @return {@code Evaluated}; or {@code Aborted} or {@code NeedsSource}, and then nothing may be
+   *     stored
    */
   UpdateResult run() {
     try {
-      return evaluate(engine.compile(call.source()));
+      Source source = call.source();
+      Chunk chunk = source.isDigestOnly() ? engine.find(source) : engine.compile(source);
+      return chunk == null ? new UpdateResult.NeedsSource() : evaluate(chunk);
     } catch (ReplyException refused) {
       return new UpdateResult.Aborted(refused.reply());
     } catch (Halt halt) {

@@ -23,6 +23,10 @@ record ScriptCall(
         .toList();
   }
 
+  ScriptCall digestOnly() {
+    return new ScriptCall(source.digestOnly(), words, keyCount, isReadOnly, caller);
+  }
+
   long sizeBytes() {
     return 64
         + caller.sizeBytes()

@@ -171,11 +171,13 @@ public final class ScriptCommands {
       return Plan.answering(NO_SCRIPT);
     }
     int keyCount = checkedKeyCount(call, Arguments.integer(call.arg(2)));
-    Source source = isBySha ? known(call, call.arg(1)) : learn(call, call.arg(1));
+    Source source = isBySha ? known(call, call.arg(1)) : sourceOf(call.arg(1));
     if (source == null) {
       return Plan.answering(NO_SCRIPT);
     }
-    return plan(call, source, keyCount, source.isReadOnly(source.flags(), isReadOnly));
+    boolean isNew = !isBySha && learn(call, source);
+    return plan(
+        call, callOf(call, source, keyCount, source.isReadOnly(source.flags(), isReadOnly)), isNew);
   }
 
   private Plan callFunction(Call call, boolean isReadOnly) throws ReplyException {
@@ -190,7 +192,10 @@ public final class ScriptCommands {
     int keyCount = checkedKeyCount(call, given.getAsLong());
     Source source =
         new Source(found.library().sha(), found.library().code(), found.function().name());
-    return plan(call, source, keyCount, source.isReadOnly(found.function().flags(), isReadOnly));
+    return plan(
+        call,
+        callOf(call, source, keyCount, source.isReadOnly(found.function().flags(), isReadOnly)),
+        false);
   }
 
   private static StoredLibraries.@Nullable Found function(Call call) {
@@ -207,11 +212,13 @@ public final class ScriptCommands {
     return (int) keyCount;
   }
 
-  private Plan plan(Call call, Source source, int keyCount, boolean isReadOnly) {
+  private static ScriptCall callOf(Call call, Source source, int keyCount, boolean isReadOnly) {
     List<byte[]> words = Arrays.asList(call.argv()).subList(FIRST_KEY, call.argc());
-    ScriptUpdate update =
-        new ScriptUpdate(
-            engine, new ScriptCall(source, words, keyCount, isReadOnly, Caller.of(call)));
+    return new ScriptCall(source, words, keyCount, isReadOnly, Caller.of(call));
+  }
+
+  private Plan plan(Call call, ScriptCall script, boolean isNew) {
+    ScriptUpdate update = new ScriptUpdate(engine, script, isNew);
     Plan.Write write = new Plan.Write(call.keys().stream().distinct().toList(), update, null, 0);
     return new Plan.Script(
         new Plan.Task(
@@ -254,21 +261,27 @@ public final class ScriptCommands {
     return body == null ? null : new Source(sha, body);
   }
 
-  /** While the plan is made, so that an EVALSHA later in the same transaction finds it. */
-  private Source learn(Call call, byte[] body) throws ReplyException {
-    Source source = compiled(body);
-    call.services().scripts().remember(source.sha(), body);
-    return source;
+  /**
+   * While the plan is made, so that an EVALSHA later in the same transaction finds it.
+   *
+   * @return whether it had to be compiled
+   */
+  private boolean learn(Call call, Source source) throws ReplyException {
+    boolean isNew = engine.find(source) == null;
+    if (isNew) {
+      engine.compile(source);
+    }
+    call.services().scripts().remember(source.sha(), source.body());
+    return isNew;
   }
 
-  private Source compiled(byte[] body) throws ReplyException {
-    Source source = new Source(ScriptCache.sha1(body), body);
-    engine.compile(source);
-    return source;
+  private static Source sourceOf(byte[] body) {
+    return new Source(ScriptCache.sha1(body), body);
   }
 
   private Plan load(Call call) throws ReplyException {
-    Source source = compiled(call.arg(2));
+    Source source = sourceOf(call.arg(2));
+    engine.compile(source);
     // In a transaction, the task runs after an EVALSHA that is queued behind this command.
     call.services().scripts().rememberLocally(source.sha(), source.body());
     return new Plan.Task(

@@ -13,13 +13,13 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts of one connection, in order. Each tries the short path, if it can, and otherwise runs
- * as a transaction. Scripts that arrive meanwhile and share keys form the next transaction
- * together: a job queue's worker sends all its calls over one connection, and would otherwise wait
- * for a round of locks and a commit per call. On the connection's loop.
+ * as a transaction. Scripts that arrive meanwhile form the next step together if they have one slot
+ * ({@link ShortBatch}), or the next transaction if they share keys: a job queue's worker sends all
+ * its calls over one connection, and would otherwise wait for a commit per call. On the
+ * connection's loop.
  */
 final class ScriptPipeline {
   private static final int MAX_GROUP_SCRIPTS = 32;
@@ -27,9 +27,6 @@ final class ScriptPipeline {
   private final ScriptResources resources;
   private final Runnable onIdle;
   private final Deque<Evaluation> waiting = new ArrayDeque<>(2);
-
-  /** The last script, if it is to try the short path. No other arrives until it has done so. */
-  private @Nullable Evaluation waitingShort;
 
   private boolean isBusy;
 
@@ -42,45 +39,62 @@ final class ScriptPipeline {
   }
 
   void add(Evaluation script) {
-    if (script.fitsShortPath()
-        && !resources.isKnownToExceedShortPath(script.update.call().source())) {
-      waitingShort = script;
-    } else {
-      enqueue(script);
+    waiting.add(script);
+    script.isShort =
+        script.fitsShortPath()
+            && !resources.isKnownToExceedShortPath(script.update.call().source());
+    if (!script.isShort) {
+      script.call.detach();
     }
     if (!isBusy) {
       next();
     }
   }
 
-  private void enqueue(Evaluation script) {
-    waiting.add(script);
-    script.call.detach();
+  private void next() {
+    Evaluation first = waiting.poll();
+    isBusy = first != null;
+    if (first == null) {
+      onIdle.run();
+    } else if (first.verdict != null) {
+      end(List.of(first), List.of(first.verdict));
+    } else if (first.isShort) {
+      runShort(first);
+    } else {
+      runGroup(takeGroup(first));
+    }
   }
 
-  private void next() {
-    isBusy = true;
-    Evaluation first = waiting.poll();
-    if (first != null && first.verdict != null) {
-      end(List.of(first), List.of(first.verdict));
-    } else if (first != null) {
-      runGroup(takeGroup(first));
-    } else if (waitingShort != null) {
-      Evaluation script = waitingShort;
-      waitingShort = null;
-      script.runShort(outcome -> onShortOutcome(script, outcome));
+  private void runShort(Evaluation first) {
+    ShortBatch batch = new ShortBatch(first);
+    while (!waiting.isEmpty() && waiting.getFirst().isShort && batch.tryAdd(waiting.getFirst())) {
+      waiting.removeFirst();
+    }
+    if (batch.scripts().size() == 1) {
+      first.runShort(outcome -> onShortOutcome(first, outcome));
     } else {
-      isBusy = false;
-      onIdle.run();
+      batch.run(outcome -> onGroupOutcome(batch.scripts(), outcome, -1));
     }
   }
 
   private void onShortOutcome(Evaluation script, UpdateResult outcome) {
     if (outcome.needsTransaction()) {
-      enqueue(script);
+      leaveShortPath(script);
+      waiting.addFirst(script);
       next();
     } else {
       end(List.of(script), List.of(outcome));
+    }
+  }
+
+  /** Later calls of the same script will probably do so too, and can share its transaction. */
+  private void leaveShortPath(Evaluation script) {
+    String id = script.update.call().source().id();
+    script.leaveShortPath();
+    for (Evaluation later : waiting) {
+      if (later.isShort && later.update.call().source().id().equals(id)) {
+        later.leaveShortPath();
+      }
     }
   }
 
@@ -89,7 +103,7 @@ final class ScriptPipeline {
     Set<Key> keys = new HashSet<>(first.write.keys());
     while (!first.runsAlone && group.size() < MAX_GROUP_SCRIPTS && !waiting.isEmpty()) {
       List<Key> itsKeys = waiting.getFirst().write.keys();
-      if (itsKeys.stream().noneMatch(keys::contains)) {
+      if (waiting.getFirst().isShort || itsKeys.stream().noneMatch(keys::contains)) {
         break;
       }
       keys.addAll(itsKeys);
@@ -137,6 +151,15 @@ final class ScriptPipeline {
         scripts.size(),
         1,
         (i, ended) -> scripts.get(i).end(outcomes.get(i), ended),
-        () -> client.run(this::next));
+        () -> client.run(() -> onEnded(client)));
+  }
+
+  private void onEnded(Client client) {
+    if (waiting.isEmpty()) {
+      next();
+    } else {
+      // Not inline: the stack would grow with each script that is answered at once.
+      client.blocking().execute(this::next);
+    }
   }
 }

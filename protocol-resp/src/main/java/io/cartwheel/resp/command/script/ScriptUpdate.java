@@ -11,12 +11,20 @@ import java.util.List;
 /**
  * A call of a script. As an update it takes the {@link ShortPath}, and yields what {@link
  * Interpreter#run} does, or {@code NeedsTransaction}.
+ *
+ * @param isNew whether this node has compiled it only for this call, so that others hardly know it
  */
-record ScriptUpdate(Engine engine, ScriptCall call) implements CommandUpdate.OfElements {
+record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
+    implements CommandUpdate.OfElements {
   private static final int CODE = 51;
 
   static Opcode opcode(Engine engine) {
-    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in)));
+    return new Opcode(CODE, in -> new ScriptUpdate(engine, ScriptCall.read(in), false));
+  }
+
+  /** The same without its source, if the coordinator has probably compiled that. */
+  ScriptUpdate preferringDigest() {
+    return isNew ? this : new ScriptUpdate(engine, call.digestOnly(), false);
   }
 
   /** As {@link Interpreter#run}. */

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.command.ScriptCache;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 /**
  * What a call runs. A script is Lua, perhaps after a line such as {@code #!lua flags=no-writes}.
  *
+ * @param body empty if only the digest has come from another node
  * @param function empty for a script; else the body is a library that registers this function
  */
 record Source(String sha, byte[] body, String function) {
@@ -19,11 +21,21 @@ record Source(String sha, byte[] body, String function) {
   static final List<String> FLAGS =
       List.of(NO_WRITES, "allow-oom", "allow-stale", NO_CLUSTER, "allow-cross-slot-keys");
 
+  private static final String SHA_OF_NOTHING = ScriptCache.sha1(new byte[0]);
   private static final int MAX_SHEBANG_BYTES = 256;
   private static final String FLAGS_OPTION = "flags=";
 
   Source(String sha, byte[] body) {
     this(sha, body, "");
+  }
+
+  /** Whether it can only be run by a node that has compiled it. */
+  boolean isDigestOnly() {
+    return body.length == 0 && !sha.equals(SHA_OF_NOTHING);
+  }
+
+  Source digestOnly() {
+    return new Source(sha, new byte[0], function);
   }
 
   boolean isFunction() {

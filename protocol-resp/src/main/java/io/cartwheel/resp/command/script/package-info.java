@@ -14,8 +14,8 @@
  * through {@code InnerCommands}. A run may be repeated, so it has no effect but on its keys: what
  * it publishes and logs comes back with its reply ({@code Effects}).
  *
- * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session} and {@code
- * update}, {@code rdb}, and {@code lua}, which is not loaded before the first script. Start with
- * {@code ScriptCommands}, then {@code ScriptPipeline}.
+ * <p>May import {@code command}, its {@code argument}, {@code plan}, {@code session}, {@code
+ * transaction} and {@code update}; {@code rdb}; and {@code lua}, which is not loaded before the
+ * first script. Start with {@code ScriptCommands}, then {@code ScriptPipeline}.
  */
 package io.cartwheel.resp.command.script;

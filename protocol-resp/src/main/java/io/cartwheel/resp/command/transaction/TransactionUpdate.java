@@ -19,7 +19,7 @@ import java.util.List;
  * @param maxBytes of the values that it writes, and of its results: short commands can make both
  *     long
  */
-record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implements CommandUpdate {
+public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implements CommandUpdate {
   static final Opcode OPCODE = new Opcode(50, TransactionUpdate::read);
 
   @Override
@@ -28,7 +28,9 @@ record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implements Comma
     long resultBytes = 0;
     for (AtomicStep step : steps) {
       UpdateResult result = step.execute(keys);
-      if (result instanceof UpdateResult.Aborted || result.needsTransaction()) {
+      if (result instanceof UpdateResult.Aborted
+          || result instanceof UpdateResult.NeedsSource
+          || result.needsTransaction()) {
         return result;
       }
       results.add(result);

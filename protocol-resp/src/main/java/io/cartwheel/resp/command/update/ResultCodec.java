@@ -14,6 +14,7 @@ import io.cartwheel.resp.command.update.UpdateResult.Blocked;
 import io.cartwheel.resp.command.update.UpdateResult.Continued;
 import io.cartwheel.resp.command.update.UpdateResult.Done;
 import io.cartwheel.resp.command.update.UpdateResult.Evaluated;
+import io.cartwheel.resp.command.update.UpdateResult.NeedsSource;
 import io.cartwheel.resp.command.update.UpdateResult.NeedsTransaction;
 import io.cartwheel.resp.command.update.UpdateResult.Paged;
 import io.cartwheel.resp.command.update.UpdateResult.Partial;
@@ -92,6 +93,8 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
 
     } else if (result instanceof NeedsTransaction) {
       return out.writeByte('t');
+    } else if (result instanceof NeedsSource) {
+      return out.writeByte('u');
     } else if (result instanceof Evaluated it) {
       return ReplyCodec.write(out.writeByte('e'), it.reply())
           .writeList(
@@ -122,6 +125,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       case 'c' -> new Continued(in.readBytes());
       case 'n' -> new Unmet();
       case 't' -> new NeedsTransaction();
+      case 'u' -> new NeedsSource();
       case 'e' ->
           new Evaluated(
               ReplyCodec.read(in),

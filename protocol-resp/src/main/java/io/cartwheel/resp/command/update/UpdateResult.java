@@ -59,6 +59,9 @@ public sealed interface UpdateResult {
   /** A script needs more than its declared keys or a moment on a loop. Nothing was stored. */
   record NeedsTransaction() implements UpdateResult {}
 
+  /** Nothing was stored: a script came as a digest that the coordinator does not know. */
+  record NeedsSource() implements UpdateResult {}
+
   /**
    * A script has ended. The client's node publishes and logs for it, once its writes are stored.
    */

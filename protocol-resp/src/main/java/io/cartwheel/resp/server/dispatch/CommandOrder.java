@@ -121,11 +121,22 @@ public final class CommandOrder {
   }
 
   private void followScript(Ticket earlier, Ticket ticket) {
-    if (!earlier.isDetached) {
+    if (!earlier.isDetached && !haveOneSlot(earlier, ticket)) {
       earlier.nextScript = ticket;
       ticket.waitsFor++;
+    } else if (!earlier.hasBegun) {
+      waitForBeginning(earlier, ticket);
     }
     barrier.add(ticket);
+  }
+
+  /**
+   * Such scripts can be one request, so the later one begins early, to be there when that forms.
+   */
+  private static boolean haveOneSlot(Ticket earlier, Ticket later) {
+    return !earlier.keys.isEmpty()
+        && !later.keys.isEmpty()
+        && earlier.keys.get(0).slot() == later.keys.get(0).slot();
   }
 
   private void takePlace(Ticket ticket) {
