@@ -47,6 +47,10 @@ install_tools_for() { # the quick tier or a group
       install_migration_servers
       npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
       ;;
+    bench)
+      install_fonts
+      install_kvrocks
+      ;;
     apps) install_applications ;;
     storage) install_databases ;;
     packaging) install_packaging_tools ;;
@@ -137,6 +141,23 @@ install_migration_servers() {
     micromamba create -y -q -p "$prefix" -c conda-forge "$package" ||
       echo "cartwheel: $package could not be installed; its tests are skipped" >&2
   done
+}
+
+# For the benchmark's plots. A headless JDK only recommends these.
+install_fonts() {
+  if can_apt && ! { has fc-list && compgen -G '/usr/lib/*/libharfbuzz.so.0' >/dev/null; }; then
+    apt_install "fonts for the plots are" fontconfig fonts-dejavu-core libharfbuzz0b
+  fi
+}
+
+# Debian has no Kvrocks, conda-forge has.
+kvrocks_prefix="$home/.cartwheel/servers/kvrocks-2.14.0"
+install_kvrocks() {
+  if [ ! -x "$kvrocks_prefix/bin/kvrocks" ] && has micromamba; then
+    echo "cartwheel: installing kvrocks from conda-forge" >&2
+    micromamba create -y -q -p "$kvrocks_prefix" -c conda-forge kvrocks=2.14.0 >&2 ||
+      echo "cartwheel: Kvrocks could not be installed; the benchmark leaves it out" >&2
+  fi
 }
 
 # The tests need root for their chroots and namespaces, and are skipped without it.

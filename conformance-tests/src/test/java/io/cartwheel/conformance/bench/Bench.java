@@ -120,6 +120,7 @@ public final class Bench {
       case "moves" -> new Moves(options, sandbox, launcher, loops);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
       case "transactions" -> new Transactions(options, launcher, progress);
+      case "applications" -> new Applications(options, launcher, progress);
       case "bullmq" -> new JobQueue(options, sandbox, launcher, progress, home);
       case "engines" -> new Engines(options, sandbox, launcher, loops, progress);
       case "versions" -> new Divergence(options, launcher, progress);

@@ -1,14 +1,18 @@
 package io.cartwheel.conformance.bench;
 
+import io.cartwheel.conformance.bench.load.Application;
 import io.cartwheel.conformance.bench.load.Workload;
+import io.cartwheel.conformance.bench.server.Deployment;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What the whole benchmark is asked for. Immutable.
  *
  * @param parts names of experiments
  * @param engines that one part compares
+ * @param applications that one part runs
  * @param nodes sizes of clusters
  * @param fsync when clusters sync
  * @param valueBytes sizes of values
@@ -24,6 +28,7 @@ import java.util.List;
 record BenchOptions(
     List<String> parts,
     List<String> engines,
+    List<Application> applications,
     List<Integer> nodes,
     List<String> fsync,
     List<Integer> valueBytes,
@@ -49,6 +54,7 @@ record BenchOptions(
           "engines",
           "collections",
           "transactions",
+          "applications",
           "bullmq",
           "peers",
           "large");
@@ -68,16 +74,19 @@ record BenchOptions(
         --quick              takes about three minutes: less of everything, and unless --only asks
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
-                             footprint (these), engines, collections, transactions, bullmq, peers,
-                             large
+                             footprint (these), engines, collections, transactions, applications,
+                             bullmq, peers, large
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
+        --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
+                             ycsb-b (all)
         --nodes N[,...]      sizes of clusters (1,3); parts that need one take the largest
         --fsync MODE[,...]   when those of the first part sync: everysec, always, no (all)
         --value-bytes B[,..] sizes of the values (100,4096)
-        --keys K             how many there are of small values (100000)
+        --keys K             how many there are of small values, or items of an application (100000)
         --rounds R           of each measurement, whose medians count (3)
-        --seconds S          of each measurement (2); open loops take five times as long
+        --seconds S          of each measurement (2); open loops and applications take five times
+                             as long
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
                              cluster can do)
         --memory-mb M        limits the node of the part large by a control group, where one may be
@@ -99,6 +108,8 @@ record BenchOptions(
       collections   hashes, sets, sorted sets, lists and streams beside SET and GET; the space of a hash of
                     ten times --keys fields beside that of as many strings
       transactions  a MULTI on a queue that all clients share, in two slots against one slot
+      applications  a session store, a rate limiter, a job queue, a leaderboard, and YCSB's mixes A and B,
+                    beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       bullmq        jobs per second of a BullMQ worker without a hash tag; npm fetches BullMQ for it
       peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
       large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
@@ -110,6 +121,7 @@ record BenchOptions(
 
   private static final int OPEN_LOOP_FACTOR = 5;
   private static final int WARM_UP_FACTOR = 3;
+  private static final int COMPILER_FACTOR = 30;
   private static final int PERCENT = 100;
 
   static BenchOptions parse(List<String> words) {
@@ -120,6 +132,7 @@ record BenchOptions(
             List.of(
                 "--only",
                 "--engines",
+                "--applications",
                 "--nodes",
                 "--fsync",
                 "--value-bytes",
@@ -134,6 +147,7 @@ record BenchOptions(
         given.choices(
             "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines"))),
         given.choices("--engines", ENGINES, ENGINES),
+        applications(given),
         given.numbers("--nodes", List.of(1, 3)),
         given.choices("--fsync", FSYNC, quick ? List.of("everysec") : FSYNC),
         given.numbers("--value-bytes", quick ? List.of(100) : List.of(100, 4096)),
@@ -146,6 +160,12 @@ record BenchOptions(
         given.number("--memory-mb", 0),
         given.text("--out", null),
         given.has("--help"));
+  }
+
+  private static List<Application> applications(Arguments given) {
+    List<String> all = Stream.of(Application.values()).map(Application::label).toList();
+    List<String> chosen = given.choices("--applications", all, all);
+    return Stream.of(Application.values()).filter(it -> chosen.contains(it.label())).toList();
   }
 
   /** What is written and read where values have this size: less keys of larger values. */
@@ -168,6 +188,11 @@ record BenchOptions(
 
   long warmUpMillis() {
     return WARM_UP_FACTOR * millis;
+  }
+
+  /** A new node needs about a minute of load to compile its code. */
+  long applicationWarmUpMillis(Deployment deployment) {
+    return deployment.isCartwheel() ? COMPILER_FACTOR * millis : millis;
   }
 
   /**

@@ -73,7 +73,7 @@ class BenchTest {
         "mvstore");
     assertTrue(ended.output.endsWith("are in " + out + "\n"), ended.output);
     assertTrue(ended.output.contains(Files.readString(out.resolve("report.md"))), ended.output);
-    assertTrue(Files.exists(out.resolve("throughput-100.svg")));
+    assertTrue(Files.exists(out.resolve("throughput-100.png")));
     assertFalse(Files.exists(out.resolve("data")));
   }
 
@@ -119,6 +119,18 @@ class BenchTest {
         run("--only transactions --seconds 0.2 --rounds 1 --out " + directory.resolve("out"));
 
     assertHasRows(ended, "RPUSH and INCR, both keys shared", "RPUSH, and SET of a new key");
+  }
+
+  @Test
+  void applications_runWithoutErrors_andArePlotted() throws Exception {
+    Path out = directory.resolve("out");
+    Ended ended =
+        run("--only applications --nodes 1 --seconds 0.02 --keys 300 --rounds 1 --out " + out);
+
+    assertHasRows(ended, "sessions", "limiter", "queue", "leaderboard", "ycsb-a", "ycsb-b");
+    assertHasRows(ended, "redis-server, AOF everysec", "1 node, fsync everysec");
+    assertTrue(ended.output.contains("Kvrocks"), ended.output);
+    assertTrue(Files.exists(out.resolve("applications-share.png")));
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,8 @@ class ThroughputReportTest {
   }
 
   @Test
+  @Tag("long") // The plot needs fonts, which only this group installs.
+  @Tag("bench")
   void page_hasRatesRatiosAndPlot(@TempDir Path directory) throws IOException {
     add(Deployment.REDIS, 1000, 1000);
     add(new Deployment(3, "everysec"), 123, 1000).onLoadEnded(20 << 20);
@@ -56,7 +59,7 @@ class ThroughputReportTest {
     assertTrue(page.contains("| 3 nodes, fsync everysec      |   0.12 |      - |"), page);
     assertTrue(
         page.contains("| 3 nodes, fsync everysec      |         1 |              10 |"), page);
-    assertTrue(page.contains("](throughput-100.svg)"), page);
-    assertTrue(Files.size(directory.resolve("throughput-100.svg")) > 0);
+    assertTrue(page.contains("](throughput-100.png)"), page);
+    assertTrue(Files.size(directory.resolve("throughput-100.png")) > 0);
   }
 }

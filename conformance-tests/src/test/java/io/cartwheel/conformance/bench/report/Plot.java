@@ -1,59 +1,33 @@
 package io.cartwheel.conformance.bench.report;
 
-import java.text.DecimalFormat;
-import java.text.DecimalFormatSymbols;
-import java.util.ArrayList;
+import java.awt.Color;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.knowm.xchart.BitmapEncoder;
+import org.knowm.xchart.CategoryChart;
+import org.knowm.xchart.XYChart;
+import org.knowm.xchart.internal.chartpart.Chart;
+import org.knowm.xchart.style.AxesChartStyler;
+import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** Plots as SVG: several series in one frame, with a legend below. */
+/** Several series in one frame, drawn by XChart. */
 public final class Plot {
-  private static final int WIDTH = 940;
-  private static final int LEFT = 60;
-  private static final int RIGHT = 920;
-  private static final int TOP = 50;
-  private static final int BOTTOM = 330;
+  private static final int WIDTH = 1_200;
+  private static final int HEIGHT = 450;
 
-  /** Of the legend, which has two columns. */
-  private static final int LEGEND = 365;
+  private final Chart<? extends AxesChartStyler, ?> chart;
 
-  private static final int LINE_HEIGHT = 20;
-  private static final int MOST_LABELS = 10;
-
-  /** Of all that a group of bars has for itself. */
-  private static final double BARS_SHARE = 0.8;
-
-  private static final List<String> COLOURS =
-      List.of(
-          "#4e79a7", "#f28e2b", "#59a14f", "#e15759", "#b07aa1", "#76b7b2", "#edc948", "#9c755f",
-          "#ff9da7", "#7f7f7f");
-
-  private final StringBuilder svg = new StringBuilder();
-  private final Scale scale;
-
-  private Plot(String title, Scale scale, List<String> series) {
-    this.scale = scale;
-    int height = LEGEND + (series.size() + 1) / 2 * LINE_HEIGHT;
-    add(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
-            + " font-size=\"13\">",
-        WIDTH, height);
-    add("<rect width=\"%d\" height=\"%d\" fill=\"white\"/>", WIDTH, height);
-    add("<text x=\"%d\" y=\"24\" font-size=\"16\">%s</text>", LEFT, escaped(title));
-    DecimalFormat format = new DecimalFormat("#,##0.###", new DecimalFormatSymbols(Locale.ROOT));
-    for (double tick : scale.ticks()) {
-      double y = y(tick);
-      add("<path d=\"M%d %.1fH%d\" stroke=\"#ddd\"/>", LEFT, y, RIGHT);
-      label(LEFT - 8, y + 4, "end", format.format(tick));
-    }
-    for (int i = 0; i < series.size(); i++) {
-      int x = i % 2 == 0 ? LEFT : (LEFT + RIGHT) / 2;
-      int y = LEGEND + i / 2 * LINE_HEIGHT;
-      add("<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" fill=\"%s\"/>", x, y, colour(i));
-      label(x + 18, y + 10, "start", series.get(i));
-    }
+  private Plot(String title, Chart<? extends AxesChartStyler, ?> chart) {
+    this.chart = chart;
+    chart.setTitle(title);
+    chart.getStyler().setLocale(Locale.ROOT);
+    chart.getStyler().setYAxisDecimalPattern("#,##0.###");
+    chart.getStyler().setChartBackgroundColor(Color.WHITE);
   }
 
   /**
@@ -62,104 +36,49 @@ public final class Plot {
    * @param groups their names
    * @param series for each name one value of every group; what is not a number has no bar
    */
-  public static String bars(String title, List<String> groups, Map<String, List<Double>> series) {
-    double highest = finite(series).max().orElse(0);
-    Plot plot =
-        new Plot(title, Scale.linear(highest > 0 ? highest : 1), List.copyOf(series.keySet()));
-    double groupWidth = (double) (RIGHT - LEFT) / groups.size();
-    double barWidth = BARS_SHARE * groupWidth / series.size();
-    for (int group = 0; group < groups.size(); group++) {
-      double middle = LEFT + (group + 0.5) * groupWidth;
-      plot.label(middle, BOTTOM + 20, "middle", groups.get(group));
-      double x = middle - BARS_SHARE * groupWidth / 2;
-      int colour = 0;
-      for (List<Double> values : series.values()) {
-        double y = plot.y(values.get(group));
-        if (Double.isFinite(y)) {
-          plot.add(
-              "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"/>",
-              x, y, barWidth - 1, BOTTOM - y, colour(colour));
-        }
-        x += barWidth;
-        colour++;
-      }
-    }
-    return plot.end();
+  public static Plot bars(String title, List<String> groups, Map<String, List<Double>> series) {
+    CategoryChart chart = new CategoryChart(WIDTH, HEIGHT);
+    chart.getStyler().setYAxisMin(0.0);
+    series.forEach(
+        (name, values) -> {
+          if (values.stream().anyMatch(Plot::isDrawn)) {
+            chart.addSeries(name, groups, values.stream().map(y -> isDrawn(y) ? y : 0).toList());
+          }
+        });
+    return new Plot(title, chart);
   }
 
   /**
    * Lines over time, on a logarithmic scale.
    *
    * @param stepSeconds from each value to the next
-   * @param series values above 0; where one is not a number, the line has a gap
+   * @param series where a value is not a number above 0, the line has a gap
    */
-  public static String lines(String title, double stepSeconds, Map<String, List<Double>> series) {
-    double highest = finite(series).max().orElse(0);
-    double lowest = finite(series).min().orElse(highest);
-    Plot plot =
-        new Plot(
-            title,
-            highest > 0 ? Scale.logarithmic(lowest, highest) : Scale.logarithmic(1, 10),
-            List.copyOf(series.keySet()));
-    int steps = series.values().stream().mapToInt(List::size).reduce(1, Math::max);
-    double width = (double) (RIGHT - LEFT) / steps;
-    int every = (int) Math.ceil(Math.ceil(steps * stepSeconds) / MOST_LABELS);
-    for (int second = 0; second <= steps * stepSeconds; second += every) {
-      plot.label(LEFT + second / stepSeconds * width, BOTTOM + 20, "middle", second + " s");
-    }
-    int colour = 0;
-    for (List<Double> values : series.values()) {
-      plot.line(values, width, colour(colour));
-      colour++;
-    }
-    return plot.end();
+  public static Plot lines(String title, double stepSeconds, Map<String, List<Double>> series) {
+    XYChart chart = new XYChart(WIDTH, HEIGHT);
+    chart.getStyler().setYAxisLogarithmic(true);
+    chart.setXAxisTitle("seconds");
+    series.forEach(
+        (name, values) -> {
+          if (values.stream().anyMatch(Plot::isDrawn)) {
+            double[] xs =
+                IntStream.range(0, values.size()).mapToDouble(i -> i * stepSeconds).toArray();
+            double[] ys = values.stream().mapToDouble(y -> isDrawn(y) ? y : Double.NaN).toArray();
+            chart.addSeries(name, xs, ys).setMarker(SeriesMarkers.NONE);
+          }
+        });
+    return new Plot(title, chart);
   }
 
-  private void line(List<Double> values, double width, String colour) {
-    List<String> path = new ArrayList<>();
-    boolean drawn = false;
-    for (int i = 0; i < values.size(); i++) {
-      double y = y(values.get(i));
-      if (Double.isFinite(y)) {
-        path.add(
-            String.format(
-                Locale.ROOT, "%s%.1f %.1f", drawn ? "L" : "M", LEFT + (i + 0.5) * width, y));
-      }
-      drawn = Double.isFinite(y);
-    }
-    add(
-        "<path d=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>",
-        String.join("", path), colour);
+  private static boolean isDrawn(double value) {
+    return Double.isFinite(value) && value > 0;
   }
 
-  private static DoubleStream finite(Map<String, List<Double>> series) {
-    return series.values().stream()
-        .flatMap(List::stream)
-        .mapToDouble(Double::doubleValue)
-        .filter(Double::isFinite);
+  boolean isEmpty() {
+    return chart.getSeriesMap().isEmpty();
   }
 
-  private double y(double value) {
-    return BOTTOM - scale.place(value) * (BOTTOM - TOP);
-  }
-
-  private void label(double x, double y, String anchor, String text) {
-    add("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>", x, y, anchor, escaped(text));
-  }
-
-  private static String colour(int series) {
-    return COLOURS.get(series % COLOURS.size());
-  }
-
-  private static String escaped(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;");
-  }
-
-  private void add(String format, Object... values) {
-    svg.append(String.format(Locale.ROOT, format, values)).append('\n');
-  }
-
-  private String end() {
-    return svg.append("</svg>\n").toString();
+  void writePng(Path file) throws IOException {
+    Files.write(file, BitmapEncoder.getBitmapBytes(chart, BitmapEncoder.BitmapFormat.PNG));
   }
 }

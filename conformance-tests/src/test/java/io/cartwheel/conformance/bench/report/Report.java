@@ -39,9 +39,11 @@ public final class Report {
    * @param name of the file, without its ending
    * @param title for those who do not see it
    */
-  public void plot(String name, String title, String svg) throws IOException {
-    Files.writeString(directory.resolve(name + ".svg"), svg);
-    text("![" + title + "](" + name + ".svg)");
+  public void plot(String name, String title, Plot plot) throws IOException {
+    if (!plot.isEmpty()) {
+      plot.writePng(directory.resolve(name + ".png"));
+      text("![" + title + "](" + name + ".png)");
+    }
   }
 
   /** All of it so far. */

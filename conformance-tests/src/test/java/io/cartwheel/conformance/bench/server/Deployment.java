@@ -19,6 +19,11 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
   /** Three nodes of Infinispan that each have every key, and nothing on the disk. */
   public static final Deployment INFINISPAN = new Deployment(3, Deployment.NO_LOG);
 
+  /** Kvrocks as it comes: every write goes to RocksDB's log, which is not synced. */
+  public static final Deployment KVROCKS = new Deployment(1, "no", "Kvrocks");
+
+  private static final int DEFAULT_COPIES = 3;
+
   static final String NO_LOG = "no log";
 
   /** With the usual engine. */
@@ -47,9 +52,21 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
     return nodes == 0;
   }
 
+  public boolean isCartwheel() {
+    return !isRedis() && !equals(KVROCKS) && !equals(INFINISPAN);
+  }
+
+  /** Of each key. */
+  public int copies() {
+    return Math.max(1, Math.min(nodes, DEFAULT_COPIES));
+  }
+
   public String name() {
     if (isRedis()) {
       return fsync.equals(NO_LOG) ? "redis-server, no persistence" : "redis-server, AOF " + fsync;
+    }
+    if (equals(KVROCKS)) {
+      return "Kvrocks, log not synced";
     }
     if (equals(INFINISPAN)) {
       return "Infinispan, " + nodes + " nodes, no persistence";

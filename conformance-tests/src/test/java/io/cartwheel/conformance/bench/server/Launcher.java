@@ -22,6 +22,10 @@ public final class Launcher {
   private static final String FSYNC = "CARTWHEEL_KEYSPACES_DEFAULT_FSYNC";
   private static final String ENGINE = "CARTWHEEL_STORAGE_ENGINE";
   private static final String INFINISPAN_READY = "All nodes own all keys.";
+
+  /** The program, if {@code deploy/bin/bench} has found it. */
+  private static final String KVROCKS = System.getProperty("cartwheel-kvrocks", "");
+
   private static final int PEER_PORT_OFFSET = 10_000;
   private static final long START_SECONDS = 120;
   private static final long BUILD_MILLIS = TimeUnit.MINUTES.toMillis(20);
@@ -52,7 +56,14 @@ public final class Launcher {
     if (deployment.equals(Deployment.INFINISPAN)) {
       return infinispan(deployment.nodes());
     }
+    if (deployment.equals(Deployment.KVROCKS)) {
+      return kvrocks();
+    }
     return deployment.isRedis() ? redis(deployment.fsync()) : cluster(deployment);
+  }
+
+  public static boolean hasKvrocks() {
+    return !KVROCKS.isEmpty();
   }
 
   /** How long {@code cartwheel server} takes without data until it has acknowledged a write. */
@@ -178,11 +189,27 @@ public final class Launcher {
     if (!fsync.equals(Deployment.NO_LOG)) {
       words.addAll(List.of("--appendonly", "yes", "--appendfsync", fsync));
     }
+    return single(words, port, directory);
+  }
+
+  /** With one worker for each core. */
+  private Servers kvrocks() throws IOException {
+    int port = FreePorts.row(1).get(0);
+    Path directory = sandbox.newDirectory();
+    String workers = Integer.toString(Runtime.getRuntime().availableProcessors());
+    List<String> words =
+        new ArrayList<>(List.of(KVROCKS, "--port", Integer.toString(port), "--bind", "127.0.0.1"));
+    words.addAll(
+        List.of("--dir", directory.toString(), "--workers", workers, "--log-dir", "stdout"));
+    return single(words, port, directory);
+  }
+
+  private Servers single(List<String> words, int port, Path directory) throws IOException {
     Path printed = directory.resolve("printed");
-    Process redis = start(new ProcessBuilder(words), printed);
-    await(redis, printed, () -> isListening(port));
+    Process server = start(new ProcessBuilder(words), printed);
+    await(server, printed, () -> isListening(port));
     return new Servers(
-        List.of(port), List.of(redis.toHandle()), directory, () -> end(redis, directory));
+        List.of(port), List.of(server.toHandle()), directory, () -> end(server, directory));
   }
 
   private Process start(ProcessBuilder builder, Path printed) throws IOException {

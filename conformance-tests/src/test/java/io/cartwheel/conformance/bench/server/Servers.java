@@ -85,6 +85,11 @@ public final class Servers implements AutoCloseable {
     return directory;
   }
 
+  /** The lengths of all their files. */
+  public long diskBytes() {
+    return below(directory.toFile()).mapToLong(File::length).sum();
+  }
+
   /** Those in which RocksDB has rows now. Only a compaction deletes one. */
   public List<File> tableFiles() {
     return below(directory.toFile()).filter(file -> file.getName().matches("\\d+\\.sst")).toList();

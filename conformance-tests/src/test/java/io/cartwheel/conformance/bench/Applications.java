@@ -1,0 +1,211 @@
+package io.cartwheel.conformance.bench;
+
+import io.cartwheel.conformance.bench.load.Application;
+import io.cartwheel.conformance.bench.load.Capacity;
+import io.cartwheel.conformance.bench.load.ClosedLoop;
+import io.cartwheel.conformance.bench.load.ClosedLoop.Load;
+import io.cartwheel.conformance.bench.load.ClosedLoop.Result;
+import io.cartwheel.conformance.bench.load.ClosedLoop.Shape;
+import io.cartwheel.conformance.bench.load.ClosedLoop.Until;
+import io.cartwheel.conformance.bench.report.Figure;
+import io.cartwheel.conformance.bench.report.Plot;
+import io.cartwheel.conformance.bench.report.Report;
+import io.cartwheel.conformance.bench.report.Table;
+import io.cartwheel.conformance.bench.server.Deployment;
+import io.cartwheel.conformance.bench.server.Launcher;
+import io.cartwheel.conformance.bench.server.Servers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Each {@link Application} on clusters, on Redis with its append-only file, and on Kvrocks. Each
+ * application gets new servers, which all run at once and take turns in every round, so that the
+ * ratios hold on a busy machine too.
+ */
+final class Applications implements Experiment {
+  private static final String FSYNC = "everysec";
+  private static final int FILL_PIPELINE = 16;
+  private static final double TAIL_PERCENTILE = 99.9;
+  private static final double MICROS_PER_MILLI = 1_000;
+
+  /** One deployment under one application. */
+  private static final class Contender {
+    final Deployment deployment;
+    final Servers servers;
+    final Load mix;
+    final Samples samples = new Samples();
+    final Histogram latencyMicros = new Histogram(3);
+    double diskBytes;
+    double memoryBytes;
+
+    Contender(Deployment deployment, Servers servers, Load mix) {
+      this.deployment = deployment;
+      this.servers = servers;
+      this.mix = mix;
+    }
+
+    double tailMillis() {
+      return latencyMicros.getValueAtPercentile(TAIL_PERCENTILE) / MICROS_PER_MILLI;
+    }
+  }
+
+  private final BenchOptions options;
+  private final Launcher launcher;
+  private final Consumer<String> progress;
+  private final Map<Application, List<Contender>> measured = new LinkedHashMap<>();
+  private final List<String> failures = new ArrayList<>();
+
+  Applications(BenchOptions options, Launcher launcher, Consumer<String> progress) {
+    this.options = options;
+    this.launcher = launcher;
+    this.progress = progress;
+  }
+
+  @Override
+  public List<String> run(Report report) throws IOException {
+    report.section("Applications");
+    report.text(
+        Figure.whole(options.keys())
+            + " items, and values of 100 bytes. "
+            + Capacity.CONNECTIONS
+            + " connections, spread over the nodes, each send one command and wait for its reply."
+            + " An operation is one command. Rate, share of Redis's rate and CPU time of all"
+            + " processes are medians of "
+            + options.rounds()
+            + " rounds; p99.9 is that of all rounds, at this full load. Disk and resident memory are"
+            + " what one copy has grown by right after loading, per item: they include logs, and a"
+            + " JVM's heap and compiled code, so they overstate small data sets."
+            + (Launcher.hasKvrocks() ? "" : " Kvrocks is left out, because it is not installed."));
+    for (Application application : options.applications()) {
+      measure(application);
+      write(report, application);
+    }
+    plot(report, "share", "Operations per second, Redis = 1", it -> it.samples.ratio());
+    plot(report, "cpu", "CPU time per operation in us", it -> it.samples.cpuMicros());
+    plot(report, "latency", "99.9th percentile in ms", Contender::tailMillis);
+    plot(report, "disk", "Bytes on disk per item and copy", it -> it.diskBytes);
+    plot(report, "memory", "Bytes of memory per item and copy", it -> it.memoryBytes);
+    return failures;
+  }
+
+  /** Redis is the first. */
+  private List<Deployment> deployments() {
+    List<Deployment> all = new ArrayList<>(List.of(Deployment.redisWithLog(FSYNC)));
+    if (Launcher.hasKvrocks()) {
+      all.add(Deployment.KVROCKS);
+    }
+    options.nodes().forEach(nodes -> all.add(new Deployment(nodes, FSYNC)));
+    return all;
+  }
+
+  private void measure(Application application) throws IOException {
+    List<Contender> contenders = new ArrayList<>();
+    try {
+      for (Deployment deployment : deployments()) {
+        Load mix = application.mix(options.keys(), new SplittableRandom(2));
+        Contender contender = new Contender(deployment, launcher.start(deployment), mix);
+        contenders.add(contender);
+        fill(application, contender);
+        progress.accept(name(application, contender) + ", warm-up");
+        runMix(application, contender, options.applicationWarmUpMillis(deployment));
+      }
+      for (int round = 1; round <= options.rounds(); round++) {
+        progress.accept(application.label() + ", round " + round);
+        takeTurns(application, contenders);
+      }
+    } finally {
+      contenders.forEach(contender -> contender.servers.close());
+    }
+    measured.put(application, contenders);
+  }
+
+  private void fill(Application application, Contender contender) throws IOException {
+    progress.accept(name(application, contender) + ", loading");
+    Servers servers = contender.servers;
+    long diskBefore = servers.diskBytes();
+    long memoryBefore = servers.residentBytes();
+    Result result =
+        ClosedLoop.run(
+            new Shape(servers.ports(), Capacity.CONNECTIONS, FILL_PIPELINE),
+            application.fill(options.keys()),
+            Until.commands(application.commandsToFill(options.keys())));
+    noteErrors(application, contender, result);
+    double copies = (double) options.keys() * contender.deployment.copies();
+    contender.diskBytes = (servers.diskBytes() - diskBefore) / copies;
+    contender.memoryBytes = (servers.residentBytes() - memoryBefore) / copies;
+  }
+
+  private void takeTurns(Application application, List<Contender> contenders) throws IOException {
+    double redisPerSecond = Double.NaN;
+    for (Contender contender : contenders) {
+      long cpuBefore = contender.servers.cpuMicros();
+      Result result = runMix(application, contender, options.openLoopMillis());
+      double cpuMicros = (double) (contender.servers.cpuMicros() - cpuBefore) / result.replies();
+      redisPerSecond = contender.deployment.isRedis() ? result.perSecond() : redisPerSecond;
+      contender.samples.add(result.perSecond(), cpuMicros, redisPerSecond);
+      contender.latencyMicros.add(result.latencyMicros());
+    }
+  }
+
+  private Result runMix(Application application, Contender contender, long millis)
+      throws IOException {
+    Shape shape = new Shape(contender.servers.ports(), Capacity.CONNECTIONS, 1);
+    Result result = ClosedLoop.run(shape, contender.mix, Until.millis(millis));
+    noteErrors(application, contender, result);
+    return result;
+  }
+
+  private void noteErrors(Application application, Contender contender, Result result) {
+    result
+        .errors()
+        .forEach(
+            (text, count) ->
+                failures.add(name(application, contender) + ": " + count + " x " + text));
+  }
+
+  private static String name(Application application, Contender contender) {
+    return application.label() + ", " + contender.deployment.name();
+  }
+
+  private void write(Report report, Application application) throws IOException {
+    Table table =
+        new Table(
+            application.label(),
+            List.of("per second", "share", "CPU us", "p99.9 ms", "disk B/item", "memory B/item"));
+    for (Contender contender : measured.get(application)) {
+      table.row(
+          contender.deployment.name(),
+          List.of(
+              Figure.whole(contender.samples.perSecond()),
+              Figure.ratio(contender.samples.ratio()),
+              Figure.tenths(contender.samples.cpuMicros()),
+              Figure.tenths(contender.tailMillis()),
+              Figure.whole(contender.diskBytes),
+              Figure.whole(contender.memoryBytes)));
+    }
+    report.text("### " + application.label());
+    report.text("An item is " + application.item + ". Commands: " + application.commands + ".");
+    report.table(table);
+  }
+
+  private void plot(Report report, String name, String title, ToDoubleFunction<Contender> figure)
+      throws IOException {
+    Map<String, List<Double>> series = new LinkedHashMap<>();
+    for (List<Contender> contenders : measured.values()) {
+      for (Contender contender : contenders) {
+        series
+            .computeIfAbsent(contender.deployment.name(), absent -> new ArrayList<>())
+            .add(figure.applyAsDouble(contender));
+      }
+    }
+    List<String> groups = measured.keySet().stream().map(Application::label).toList();
+    report.plot("applications-" + name, title, Plot.bars(title, groups, series));
+  }
+}
