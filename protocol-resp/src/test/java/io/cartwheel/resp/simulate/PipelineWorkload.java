@@ -16,6 +16,10 @@ final class PipelineWorkload implements Workload {
   private final List<Register> registers =
       List.of(
           new Register(List.of("RPUSH", "piped:list"), List.of("LINDEX", "piped:list", "-1")),
+          new Register(
+              List.of(
+                  "EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", "1", "piped:scripted"),
+              List.of("LINDEX", "piped:scripted", "-1")),
           new Register(List.of("SET", "piped:string"), List.of("GET", "piped:string")),
           new Register(
               List.of("HSET", "piped:hash", "field"), List.of("HGET", "piped:hash", "field")));
@@ -92,9 +96,13 @@ final class PipelineWorkload implements Workload {
   @Override
   public void check() {
     registers.forEach(register -> checkRead(simulation.query(register.read), register.writes));
-    List<Call> pushes = registers.get(0).writes;
+    checkList("piped:list", registers.get(0).writes);
+    checkList("piped:scripted", registers.get(1).writes);
+  }
+
+  private void checkList(String key, List<Call> pushes) {
     List<Call> list =
-        simulation.query("LRANGE", "piped:list", 0, -1).texts().stream()
+        simulation.query("LRANGE", key, 0, -1).texts().stream()
             .map(item -> pushes.get(Integer.parseInt(item)))
             .toList();
     for (Call push : pushes) {
