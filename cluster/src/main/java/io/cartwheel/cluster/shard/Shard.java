@@ -87,6 +87,11 @@ public final class Shard {
     return time.nanos();
   }
 
+  /** Brings {@link #nanos} up to date, after the loop has been held up in what it is doing. */
+  public void readClockAgain() {
+    time.readAgain();
+  }
+
   public HybridClock hybrid() {
     return node.hybrid;
   }

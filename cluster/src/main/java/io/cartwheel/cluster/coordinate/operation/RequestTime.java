@@ -47,6 +47,11 @@ public final class RequestTime {
     return shard.clock().monotonicNanos();
   }
 
+  /** As {@link Shard#readClockAgain}. */
+  public void readAgain() {
+    shard.readClockAgain();
+  }
+
   boolean isWatched() {
     return pauseAwareClock.isWatched();
   }

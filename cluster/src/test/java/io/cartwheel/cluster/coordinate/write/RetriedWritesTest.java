@@ -2,16 +2,23 @@ package io.cartwheel.cluster.coordinate.write;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
+import io.cartwheel.cluster.kit.CoordinatorNode;
+import io.cartwheel.cluster.kit.TestUpdate;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Forward;
 import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.VersionVector;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +35,34 @@ class RetriedWritesTest {
     assertEquals("OK", cluster.awaitReply(write));
     assertTrue(cluster.sentCount(s -> s.message() instanceof Forward f && f.write().retry()) >= 1);
     assertEquals(List.of("v"), cluster.read(2, "k"));
+  }
+
+  /** As when the first script on a cold, busy machine has to load the interpreter. */
+  @Test
+  void writeBehindAnUpdateThatHoldsUpTheLoop_isRetriedByTheNewTime() {
+    CoordinatorCluster single = new CoordinatorCluster(1, 1, 1, 1, 1);
+    CoordinatorNode node = single.node(1);
+    TestUpdate slow =
+        new TestUpdate() {
+          @Override
+          public Decision decide(List<Reading> current, long nowMillis) {
+            node.stoodStillMillis = 2_000;
+            return TestUpdates.set("v").decide(current, nowMillis);
+          }
+
+          @Override
+          public byte[] encode() {
+            throw new AssertionError("there is no other node");
+          }
+        };
+    node.loop.execute(
+        () ->
+            node.coordinator.write(
+                WriteRequest.plain(List.of(TestUpdates.key("slow")), slow, 0), result -> {}));
+    Later<Result<byte[]>> behind = single.incr(1, "k");
+
+    assertEquals(
+        "1", assertTimeoutPreemptively(Duration.ofSeconds(20), () -> single.awaitReply(behind)));
   }
 
   @Test

@@ -315,6 +315,9 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
     }
     switch (ended.outcome()) {
       case LATE -> {
+        // This loop may have been held up. By the time at which its step began, each further
+        // attempt here would be late too, and the step would never end.
+        shard.time().readAgain();
         boolean again = attempts.onLate() && !isOver();
         if (!(again && last != null && attempt(last, ended.clock()))) {
           attempts.onNotExecuted();
