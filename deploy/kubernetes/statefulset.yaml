@@ -107,10 +107,16 @@ spec:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5
             timeoutSeconds: 3
-          # The pod serves on until the Service has stopped sending it connections.
+          # The pod waits up to 90 s for the others to catch up. It then serves on, drained, until the Service has
+          # stopped sending it connections.
           lifecycle:
             preStop:
-              exec: {command: [sleep, "5"]}
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - timeout 90 sh -c 'while redis-cli RING OKTOSTOP | grep UNSAFE; do sleep 1; done';
+                    timeout 10 redis-cli RING DRAIN; sleep 5
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

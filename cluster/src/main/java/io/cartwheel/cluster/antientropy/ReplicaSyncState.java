@@ -134,4 +134,9 @@ public final class ReplicaSyncState implements InSyncState {
   public int notCurrent() {
     return shards.stream().mapToInt(ShardSyncState::notCurrent).sum();
   }
+
+  /** Whether all own replicas are current; false without a table. From any thread. */
+  public boolean areAllCurrent() {
+    return shards.stream().allMatch(ShardSyncState::areAllCurrent);
+  }
 }

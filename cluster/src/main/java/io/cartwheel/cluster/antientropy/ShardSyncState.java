@@ -100,6 +100,9 @@ public final class ShardSyncState {
   /** How many own replicas are not current; written only on this loop, read from any thread. */
   private volatile int notCurrent;
 
+  /** Set once {@link #notCurrent} has been counted by a table. */
+  private volatile boolean isCounted;
+
   /**
    * @param reports of the peers, which may hold what this node has missed
    */
@@ -162,6 +165,22 @@ public final class ShardSyncState {
     }
   }
 
+  /**
+   * Others have coordinated the writes until now, and may hold locks that this node does not know.
+   */
+  public void onReturned() {
+    wokenNanos = clock.monotonicNanos();
+    tableNanos = wokenNanos;
+    for (int i = 0; i < replicas.length; i++) {
+      onMissed(share.partitionAt(i));
+    }
+  }
+
+  /** Whether all own replicas are current; false without a table. From any thread. */
+  boolean areAllCurrent() {
+    return isCounted && notCurrent == 0;
+  }
+
   /** Called at least every {@link #TICK_MILLIS}. */
   void onTick() {
     wasPaused();
@@ -208,6 +227,7 @@ public final class ShardSyncState {
         look(i);
       }
     }
+    isCounted = now != null;
   }
 
   private boolean isNew(PartitionTable.Entry now, PartitionTable.Entry before) {

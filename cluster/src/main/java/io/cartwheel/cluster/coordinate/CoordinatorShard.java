@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
@@ -16,6 +17,7 @@ import io.cartwheel.cluster.coordinate.write.execute.CollectionMaintenance;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardOperation;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardedWrites;
+import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
@@ -240,7 +242,29 @@ public final class CoordinatorShard implements ShardService {
 
   /** Returns what tells whether all requests that are under way now have ended. */
   public BooleanSupplier watchRequests() {
-    return shard.underWay().watchAll();
+    return shard.underWay().watchAll(Operation.class);
+  }
+
+  /**
+   * Runs the task once the writes that were executed here so far have reached their owners; from
+   * any thread.
+   */
+  public void whenReplicated(Runnable task) {
+    // In a later turn: a write that has been executed begins its replication at the end of its own.
+    loop()
+        .execute(
+            () ->
+                loop()
+                    .schedule(
+                        1, () -> await(shard.underWay().watchAll(ReplicatedWrites.class), task)));
+  }
+
+  private void await(BooleanSupplier condition, Runnable task) {
+    if (condition.getAsBoolean()) {
+      task.run();
+    } else {
+      loop().schedule(1, () -> await(condition, task));
+    }
   }
 
   EventLoop loop() {

@@ -18,6 +18,9 @@ public final class Heartbeats {
   private final MemberClocks clocks;
   private final PeerReports reports = new PeerReports();
   private boolean stopping;
+  private volatile boolean isDrained;
+  private volatile boolean holdsWrites;
+  private BooleanSupplier isInSync = () -> false;
   private volatile Load load = Load.NONE;
   private volatile byte[] applicationState = {};
 
@@ -30,6 +33,37 @@ public final class Heartbeats {
   /** This node is about to end; from now on it says so. */
   void onStopping() {
     stopping = true;
+  }
+
+  /** What this node says from now on. */
+  void onDrained(boolean now) {
+    isDrained = now;
+  }
+
+  /** Whether a node, perhaps this one, has said that it is drained; from any thread. */
+  boolean isDrained(NodeName node) {
+    return node.equals(self) ? isDrained : reports.isDrained(node);
+  }
+
+  /** Sets {@link io.cartwheel.cluster.shard.Ring#holdsWrites}; from any thread. */
+  public void holdWrites(boolean now) {
+    holdsWrites = now;
+  }
+
+  boolean holdsWrites() {
+    return holdsWrites;
+  }
+
+  /**
+   * Sets who knows, on any thread, whether all this node's replicas are in sync; before the start.
+   */
+  public void reportSync(BooleanSupplier areInSync) {
+    isInSync = areInSync;
+  }
+
+  /** Whether a node, perhaps this one, has missed no write; from any thread. */
+  public boolean isInSync(NodeName node) {
+    return node.equals(self) ? isInSync.getAsBoolean() : reports.isInSync(node);
   }
 
   /** What this node has to carry now. */
@@ -77,7 +111,9 @@ public final class Heartbeats {
         clocks.readingFor(peer),
         load,
         applicationState,
-        keyspaces);
+        keyspaces,
+        isDrained,
+        isInSync.getAsBoolean());
   }
 
   /**

@@ -124,8 +124,18 @@ public final class MemberRing implements Ring {
   }
 
   @Override
-  public boolean isStopping(NodeName peer) {
-    return membership.heartbeats().reports().isStopping(peer);
+  public boolean isStopping(NodeName node) {
+    return membership.heartbeats().reports().isStopping(node) || isDrained(node);
+  }
+
+  @Override
+  public boolean isDrained(NodeName node) {
+    return membership.heartbeats().isDrained(node);
+  }
+
+  @Override
+  public boolean holdsWrites() {
+    return membership.heartbeats().holdsWrites();
   }
 
   @Override

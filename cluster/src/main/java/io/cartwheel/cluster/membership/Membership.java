@@ -274,8 +274,13 @@ public final class Membership {
   /** A peer tells or asks something. */
   public void onMessage(NodeName from, Control message) {
     if (message instanceof Heartbeat heartbeat) {
+      boolean wasDrained = heartbeats.isDrained(from);
       if (heartbeats.onHeartbeat(heartbeat)) {
         listener.onHadUsDown(heartbeat.from());
+      }
+      if (wasDrained != heartbeat.isDrained()) {
+        // The peer holds writes up until it knows that it was heard.
+        sendHeartbeats(new TreeSet<>(Set.of(from)));
       }
       gossip.onDigest(from, heartbeat.ring());
       keyspaces.onReport(from, heartbeat.keyspaces());
@@ -303,6 +308,22 @@ public final class Membership {
       sendHeartbeats(connected);
     }
     return !connected.isEmpty();
+  }
+
+  /**
+   * Tells the peers at once whether this node is drained.
+   *
+   * @return tells whether all reachable peers have heard it
+   */
+  public BooleanSupplier sayDrained(boolean isDrained) {
+    long nowNanos = clock.monotonicNanos();
+    heartbeats.onDrained(isDrained);
+    if (links != null) {
+      sendHeartbeats(reachability.connected());
+    }
+    return () ->
+        reachability.reachable().stream()
+            .allMatch(peer -> heartbeats.reports().hasHeard(peer, nowNanos));
   }
 
   /** How the members change their keyspaces together. */

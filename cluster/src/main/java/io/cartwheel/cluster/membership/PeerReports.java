@@ -31,6 +31,13 @@ public final class PeerReports {
   private volatile NodeNames stopping = NodeNames.NONE;
 
   /**
+   * The peers that have said since they connected that they are drained, and that they are in sync.
+   */
+  private volatile NodeNames drained = NodeNames.NONE;
+
+  private volatile NodeNames inSync = NodeNames.NONE;
+
+  /**
    * A heartbeat has come.
    *
    * @return whether its sender has found this node unreachable since its last one
@@ -42,12 +49,16 @@ public final class PeerReports {
     remember(changed);
     diskLow = with(diskLow, heartbeat.from(), heartbeat.diskLow());
     stopping = with(stopping, heartbeat.from(), heartbeat.stopping());
+    drained = with(drained, heartbeat.from(), heartbeat.isDrained());
+    inSync = with(inSync, heartbeat.from(), heartbeat.isInSync());
     return before != null && before.losses() != heartbeat.losses();
   }
 
   /** A peer has connected: most likely it is not the process that has said that it stops. */
   void onConnected(NodeName peer) {
     stopping = with(stopping, peer, false);
+    drained = with(drained, peer, false);
+    inSync = with(inSync, peer, false);
   }
 
   /** The names with this peer among them, or without it. */
@@ -117,6 +128,22 @@ public final class PeerReports {
   /** Whether this peer accepts no more values because its disk is low on space. */
   boolean isDiskLow(NodeName peer) {
     return diskLow.contains(peer);
+  }
+
+  boolean isDrained(NodeName peer) {
+    return drained.contains(peer);
+  }
+
+  boolean isInSync(NodeName peer) {
+    return inSync.contains(peer);
+  }
+
+  /** Whether this peer has got a heartbeat that this node sent at or after this time. */
+  boolean hasHeard(NodeName peer, long sentNanos) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat != null
+        && heartbeat.clock().answersNanos() != 0
+        && heartbeat.clock().answersNanos() - sentNanos >= 0;
   }
 
   /** Whether this peer is about to end. */

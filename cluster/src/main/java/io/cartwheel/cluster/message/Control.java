@@ -114,6 +114,8 @@ public sealed interface Control extends Message {
    * @param load what it has to carry
    * @param applicationState opaque to the cluster: what its front end tells those of the others
    * @param keyspaces null without a table
+   * @param isDrained whether others are to coordinate writes until further notice
+   * @param isInSync whether none of its replicas may have missed a write
    */
   record Heartbeat(
       NodeName from,
@@ -126,7 +128,9 @@ public sealed interface Control extends Message {
       ClockReading clock,
       Load load,
       byte[] applicationState,
-      @Nullable KeyspaceReport keyspaces)
+      @Nullable KeyspaceReport keyspaces,
+      boolean isDrained,
+      boolean isInSync)
       implements Control {
     /** Of a node without a table. */
     public Heartbeat(
@@ -151,7 +155,9 @@ public sealed interface Control extends Message {
           clock,
           load,
           applicationState,
-          null);
+          null,
+          false,
+          false);
     }
   }
 

@@ -137,6 +137,7 @@ final class NodeFormats {
                 if (m.keyspaces() != null) {
                   KeyspaceCodec.writeReport(out, m.keyspaces());
                 }
+                out.writeBoolean(m.isDrained()).writeBoolean(m.isInSync());
               },
               in ->
                   new Heartbeat(
@@ -150,7 +151,9 @@ final class NodeFormats {
                       readClock(in),
                       new Load(in.readLong(), in.readLong(), in.readLong()),
                       in.readBytes(),
-                      in.readBoolean() ? KeyspaceCodec.readReport(in) : null)),
+                      in.readBoolean() ? KeyspaceCodec.readReport(in) : null,
+                      in.readBoolean(),
+                      in.readBoolean())),
           new Format<>(
               31,
               AskEntry.class,

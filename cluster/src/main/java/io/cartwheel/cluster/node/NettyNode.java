@@ -27,12 +27,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Node} in production: its engine, loops, sockets and threads. Owns them all; front ends
  * put their channels on the same {@link #loops}.
  */
 public final class NettyNode implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NettyNode.class);
+
   /** In addition to one for each loop, which a long walk may occupy. */
   private static final int SPARE_IO_THREADS = 3;
 
@@ -199,8 +203,8 @@ public final class NettyNode implements AutoCloseable {
   }
 
   /**
-   * Takes no more work, waits a bounded time for the requests under way, commits, syncs, and closes
-   * connections, loops and engine. From any thread but a loop's. Idempotent.
+   * Drains, takes no more work, waits a bounded time for the requests under way, commits, syncs,
+   * and closes connections, loops and engine. From any thread but a loop's. Idempotent.
    */
   @Override
   public synchronized void close() {
@@ -209,8 +213,14 @@ public final class NettyNode implements AutoCloseable {
     }
     closed = true;
     Completion stopped = new Completion();
+    Completion drained = new Completion();
+    node.ring().admin().drain().drain(drained::complete);
+    long patienceMillis = settings.timeouts().request() + STOP_SLACK_MILLIS;
+    if (!drained.await(patienceMillis)) {
+      log.warn("stopping although the drain has not ended in time");
+    }
     node.stop(stopped::complete);
-    if (!stopped.await(settings.timeouts().request() + STOP_SLACK_MILLIS)) {
+    if (!stopped.await(patienceMillis)) {
       // Closes the rest anyway: committed rows are safe in any case.
       node.abandon();
     }

@@ -171,6 +171,7 @@ public final class Node {
     List<Shard> all = shards(common);
     this.freshness = freshness(all, store);
     metrics.register(NodeMetrics.NOT_CURRENT, (Gauge<Integer>) freshness::notCurrent);
+    membership.heartbeats().reportSync(freshness::areAllCurrent);
     this.replica = replica(disk, all, budget);
     this.load =
         new OwnLoad(ports.control(), disk, replica, clock.expiry(), membership.heartbeats());
@@ -211,7 +212,11 @@ public final class Node {
                 membership,
                 ports.control(),
                 ports.clock(),
-                new NodeKeyspaces(membership, ports.control(), settings.keyspaces())),
+                new NodeKeyspaces(membership, ports.control(), settings.keyspaces()),
+                new NodeDrain(
+                    ports,
+                    settings.timeouts(),
+                    new NodeDrain.Parts(seen, membership, coordinators, freshness))),
             handoff,
             antiEntropy,
             inspector,

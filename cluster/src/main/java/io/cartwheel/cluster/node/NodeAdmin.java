@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** {@link RingAdmin} by way of membership. */
 record NodeAdmin(
-    NodeName self, Membership membership, EventLoop control, Clock clock, KeyspaceAdmin keyspaces)
+    NodeName self,
+    Membership membership,
+    EventLoop control,
+    Clock clock,
+    KeyspaceAdmin keyspaces,
+    DrainAdmin drain)
     implements RingAdmin {
   @Override
   public int copies() {

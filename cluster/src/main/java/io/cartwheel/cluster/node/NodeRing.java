@@ -74,6 +74,9 @@ final class NodeRing implements RingView {
 
   @Override
   public @Nullable String unavailableReason() {
+    if (ring.isDrained(ring.self())) {
+      return "drained: RING UNDRAIN or a restart ends that";
+    }
     Ownership ownership = ownership();
     String reason =
         ownership == null

@@ -47,4 +47,7 @@ public interface RingAdmin {
 
   /** The keyspaces of the cluster. */
   KeyspaceAdmin keyspaces();
+
+  /** Maintenance of this node. */
+  DrainAdmin drain();
 }

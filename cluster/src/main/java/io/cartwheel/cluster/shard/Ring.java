@@ -82,8 +82,20 @@ public interface Ring {
   /** Whether an administrator has said that the node is to leave, or is gone. */
   boolean isToGo(NodeName node);
 
-  /** Whether a peer last said that it is about to end: others should coordinate writes. */
-  boolean isStopping(NodeName peer);
+  /** Whether a node is drained, or a peer is about to end: others should coordinate writes. */
+  boolean isStopping(NodeName node);
+
+  /** Whether a node, perhaps this one, last said that it is drained. */
+  default boolean isDrained(NodeName node) {
+    return false;
+  }
+
+  /**
+   * Whether this node leaves writes to others: while it is drained, and while peers may think so.
+   */
+  default boolean holdsWrites() {
+    return false;
+  }
 
   /** Takes in an entry from a peer; {@link #table} shows it at once. */
   void learn(int partition, PartitionTable.Entry entry);

@@ -148,7 +148,7 @@ class MessageCodecTest {
   @Test
   void smallMessages_areSmall() {
     assertEquals(
-        82,
+        84,
         encode(
                 new Heartbeat(
                     new NodeName("n1"),
@@ -160,8 +160,7 @@ class MessageCodecTest {
                     0,
                     new ClockReading(0, 0, 0, 0),
                     Load.NONE,
-                    new byte[0],
-                    null))
+                    new byte[0]))
             .length);
     assertEquals(
         1 + 8 + 2 + 1 + 2 + 1 + 1,

@@ -2,6 +2,7 @@ package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.support.UserError;
@@ -42,7 +43,8 @@ final class RingCommand implements Callable<Integer> {
   @Option(
       names = "--wait",
       description =
-          "Return once all partitions have moved and the keyspaces have changed, and show the progress.")
+          "Return once all partitions have moved and the keyspaces have changed, or with oktostop once"
+              + " it is safe; show the progress.")
   private boolean waits;
 
   @Parameters(
@@ -72,6 +74,10 @@ final class RingCommand implements Callable<Integer> {
       throw UsageErrors.unknown(words.get(0), spec);
     }
     try (NodeClient client = node.connect()) {
+      if (waits && words.get(0).equalsIgnoreCase("oktostop")) {
+        System.out.println(awaitSafety(client));
+        return 0;
+      }
       System.out.println(answer(client));
       if (waits) {
         if (words.get(0).equalsIgnoreCase("keyspace")) {
@@ -129,6 +135,26 @@ final class RingCommand implements Callable<Integer> {
   /** What is left to move, as {@code RING TRANSFERS} sums it up. */
   private static String left(NodeClient client) throws IOException {
     return lastLine(client.text("RING", "TRANSFERS"));
+  }
+
+  /** Asks again while the answer is UNSAFE, and shows each new reason. */
+  private String awaitSafety(NodeClient client) throws IOException {
+    String before = "";
+    while (true) {
+      try {
+        return answer(client);
+      } catch (ErrorReplyException refusal) {
+        String reason = String.valueOf(refusal.getMessage());
+        if (!reason.startsWith("UNSAFE ")) {
+          throw refusal;
+        }
+        if (!reason.equals(before)) {
+          System.err.println("waiting: " + reason.substring("UNSAFE ".length()));
+        }
+        before = reason;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   private static String lastLine(String answer) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.ring.Member;
@@ -20,6 +21,7 @@ public final class FixedAdmin implements RingAdmin {
   public final List<MemberState> said = new ArrayList<>();
 
   public int commits;
+  private final DrainAdmin drain = new FixedDrain();
   private final KeyspaceAdmin keyspaces = new FixedKeyspaces();
 
   FixedAdmin(Supplier<List<Member>> members, Supplier<PartitionTable> table) {
@@ -73,5 +75,10 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public KeyspaceAdmin keyspaces() {
     return keyspaces;
+  }
+
+  @Override
+  public DrainAdmin drain() {
+    return drain;
   }
 }

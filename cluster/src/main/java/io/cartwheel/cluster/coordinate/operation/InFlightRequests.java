@@ -52,9 +52,10 @@ public final class InFlightRequests {
     return running.size();
   }
 
-  /** Returns what tells whether all operations that are under way now have ended. */
-  public BooleanSupplier watchAll() {
+  /** Returns what tells whether all operations of a kind that are under way now have ended. */
+  public BooleanSupplier watchAll(Class<?> kind) {
     List<Running> left = new ArrayList<>(running);
+    left.removeIf(one -> !kind.isInstance(one));
     return () -> {
       left.removeIf(one -> !isUnderWay(one));
       return left.isEmpty();

@@ -259,6 +259,16 @@ public final class RequestShard {
     return owners.coordinatorAfter(null, mayCoordinate) == null ? isReachable : mayCoordinate;
   }
 
+  /**
+   * Whether this node is drained, or nearly so, and another can coordinate the writes of these
+   * owners.
+   */
+  public boolean leavesWritesToOthers(Owners owners) {
+    return ring().holdsWrites()
+        && owners.coordinatorAfter(null, node -> !node.equals(self()) && mayCoordinate.test(node))
+            != null;
+  }
+
   /** Whether this was only a moment ago, by the monotonic clock: a request can outwait that. */
   public boolean isMomentAgo(long machineNanos) {
     return machineNanos > time.machineNanos() - settings.requestTimeoutNanos() / 2;

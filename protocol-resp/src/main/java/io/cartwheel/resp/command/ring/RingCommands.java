@@ -37,7 +37,8 @@ public final class RingCommands {
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
-                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action | HELP")
+                    + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action"
+                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -119,6 +120,18 @@ public final class RingCommands {
                             local(RingCommands::compact)),
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
+                    change("drain", 2)
+                        .build(
+                            "Has other nodes coordinate all writes, so that this one can stop.",
+                            DrainCommands::drain),
+                    change("undrain", 2)
+                        .build("Lets this node coordinate writes again.", DrainCommands::undrain),
+                    change("oktostop", -2)
+                        .arguments("[node]")
+                        .complexity("O(N), N the number of partitions")
+                        .build(
+                            "Says whether the cluster can do without a node for a while.",
+                            local(DrainCommands::okToStop)),
                     ring("help", 2)
                         .build(
                             "Lists the subcommands.",
@@ -165,6 +178,12 @@ public final class RingCommands {
                                 "KEYSPACE LIST|STATUS|FORCE",
                                 "Show the keyspaces; show how far their change is; or let it go on without"
                                     + " members that are down.",
+                                "DRAIN",
+                                "Have other nodes coordinate all writes, and report this one as not ready.",
+                                "UNDRAIN",
+                                "End that; so does a restart.",
+                                "OKTOSTOP [<node>]",
+                                "Answer OK if it is safe to stop this node, or that one; else say why not.",
                                 "HINTS [PAUSE|RESUME|DROP <node> CONFIRM]",
                                 "Show for each node what this one keeps for it; deliver nothing,"
                                     + " deliver again, or drop what is kept for a node.",
@@ -217,6 +236,9 @@ public final class RingCommands {
               .pair("status", PlanCommands.word(statusOf(ring, name)))
               .pair("reachable", yesOrNo(peer.reachable()))
               .pair("self", yesOrNo(name.equals(ring.self())));
+      if (ring.admin().drain().isDrained(name)) {
+        line.pair("drained", "yes");
+      }
       if (ownership != null) {
         line.pair("held", ownership.all().filter(o -> o.holder().equals(name)).count())
             .pair("first", ownership.all().filter(o -> o.first().equals(name)).count())

@@ -39,6 +39,17 @@ class RingCommandsTest {
   }
 
   @Test
+  void drainedNode_isShown_andKeepsOthersFromStopping() {
+    assertEquals("+OK\r\n", console.line("RING DRAIN"));
+    assertTrue(console.line("RING NODES").contains("self=yes drained=yes"));
+    assertEquals("+OK\r\n", console.line("RING OKTOSTOP"));
+    assertEquals("-UNSAFE a is drained or stopping\r\n", console.line("RING OKTOSTOP b"));
+    assertTrue(console.line("RING OKTOSTOP z").startsWith("-ERR no member"));
+    assertEquals("+OK\r\n", console.line("RING UNDRAIN"));
+    assertEquals("+OK\r\n", console.line("RING OKTOSTOP b"));
+  }
+
+  @Test
   void changes_arePlannedTogetherAndThenCommitted() {
     String unknown = console.line("RING JOIN d");
     assertTrue(unknown.startsWith("-ERR no node d is waiting: start it"), unknown);

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.shard.Alarms;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
@@ -58,7 +59,7 @@ public final class CollectionMaintenance {
   /** A key may have to be settled from this time of expiry on; 0 for now. */
   public void settleAt(EntryId key, long millis) {
     if (millis <= shard.hybrid().expiry().nowMillis()) {
-      if (readyBytes < MAX_BYTES && shard.ring().heads(key) && ready.add(key)) {
+      if (readyBytes < MAX_BYTES && isCoordinator(key) && ready.add(key)) {
         readyBytes += sizeOf(key);
         shard.loop().execute(this::settleNext);
       }
@@ -66,7 +67,7 @@ public final class CollectionMaintenance {
     }
     Alarms.Alarm earlier = due.get(key);
     if (earlier == null
-        ? dueBytes > MAX_BYTES || !shard.ring().heads(key)
+        ? dueBytes > MAX_BYTES || !isCoordinator(key)
         : earlier.atMillis() <= millis) {
       return;
     }
@@ -109,7 +110,7 @@ public final class CollectionMaintenance {
   }
 
   private void settle(EntryId key) {
-    if (isStopped || !shard.ring().heads(key)) {
+    if (isStopped || !isCoordinator(key)) {
       return;
     }
     boolean isCurrent = shard.freshness().isCurrent(shard.ring().ownersOf(key).partition());
@@ -146,5 +147,13 @@ public final class CollectionMaintenance {
             List.of(key),
             self,
             PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
+  }
+
+  private boolean isCoordinator(EntryId key) {
+    Ring ring = shard.ring();
+    return ring.table() != null
+        && ring.ownersOf(key)
+            .head(node -> ring.isReachable(node) && !ring.isDrained(node))
+            .equals(ring.self());
   }
 }

@@ -33,7 +33,9 @@ public final class FailbackGuard {
   /** Whether a write must not be executed now. It is refused as busy, and so is routed anew. */
   static boolean holdsUp(
       RequestShard shard, PendingWrite write, List<KeyReplicas> keys, boolean hasHeardAllOwners) {
-    return (write.isFirstInReach() && isEarlierOneBack(shard, KeyReplicas.narrowest(keys).owners()))
+    Owners owners = KeyReplicas.narrowest(keys).owners();
+    return shard.leavesWritesToOthers(owners)
+        || (write.isFirstInReach() && isEarlierOneBack(shard, owners))
         || (write.needsRead() && !hasHeardAllOwners && isReturning(shard, keys.get(0).partition()));
   }
 

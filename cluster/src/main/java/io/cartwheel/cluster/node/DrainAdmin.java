@@ -1,0 +1,28 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
+
+/** Prepares a node for maintenance. Safe for use by all threads. */
+public interface DrainAdmin {
+  /**
+   * Has other nodes coordinate all writes, and makes this one not ready. It stays a replica.
+   *
+   * @param done run once it can stop without failing a request of another node, or has been
+   *     undrained meanwhile
+   */
+  void drain(Runnable done);
+
+  /**
+   * Ends that; so does a restart.
+   *
+   * @param done run once this node coordinates again, or has been drained again meanwhile
+   */
+  void undrain(Runnable done);
+
+  /** Whether a member, perhaps this node, has said that it is drained. */
+  boolean isDrained(NodeName member);
+
+  /** Why it is not safe to stop a node now, one line for each reason; empty if it is safe. */
+  List<String> obstaclesToStopping(NodeName node);
+}

@@ -1,0 +1,147 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.antientropy.ReplicaSyncState;
+import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Hands the coordination of writes to other nodes, and takes it back. Peers hear of either one
+ * after the other, so this node executes no write from before the first of them turns to another
+ * node until after the last has turned back: a key never has two coordinators. A write that arrives
+ * meanwhile is refused as busy, and its sender routes it again. On the control loop, except for the
+ * methods of {@link DrainAdmin}.
+ */
+final class NodeDrain implements DrainAdmin {
+  private static final int LOOK_MILLIS = 2;
+
+  /** What peers had sent before they heard of the drain arrives meanwhile, and is answered. */
+  private static final int SETTLE_MILLIS = 100;
+
+  /** The services of the node that a drain involves. */
+  record Parts(
+      Ring ring,
+      Membership membership,
+      List<CoordinatorShard> coordinators,
+      ReplicaSyncState sync) {}
+
+  private final NodePorts ports;
+  private final NodeSettings.Timeouts timeouts;
+  private final Parts parts;
+  private final List<Runnable> waiting = new ArrayList<>();
+  private boolean isWanted;
+  private boolean isDrained;
+  private boolean isChanging;
+
+  NodeDrain(NodePorts ports, NodeSettings.Timeouts timeouts, Parts parts) {
+    this.ports = ports;
+    this.timeouts = timeouts;
+    this.parts = parts;
+  }
+
+  @Override
+  public void drain(Runnable done) {
+    ports.control().execute(() -> want(true, done));
+  }
+
+  @Override
+  public void undrain(Runnable done) {
+    ports.control().execute(() -> want(false, done));
+  }
+
+  @Override
+  public boolean isDrained(NodeName member) {
+    return parts.ring.isDrained(member);
+  }
+
+  @Override
+  public List<String> obstaclesToStopping(NodeName node) {
+    return StopCheck.obstacles(node, parts.ring, parts.membership);
+  }
+
+  private void want(boolean drained, Runnable done) {
+    isWanted = drained;
+    waiting.add(done);
+    if (!isChanging) {
+      onReached(isDrained);
+    }
+  }
+
+  private void onReached(boolean drained) {
+    isDrained = drained;
+    isChanging = isWanted != drained;
+    if (!isChanging) {
+      waiting.forEach(Runnable::run);
+      waiting.clear();
+    } else if (isWanted) {
+      handOver();
+    } else {
+      takeBack();
+    }
+  }
+
+  private void handOver() {
+    parts.membership.heartbeats().holdWrites(true);
+    AtomicInteger replicating = new AtomicInteger(parts.coordinators.size());
+    parts.coordinators.forEach(shard -> shard.whenReplicated(replicating::decrementAndGet));
+    BooleanSupplier isReplicated = () -> replicating.get() == 0;
+    // The next coordinator must find the last writes. But clients wait, so not for a silent owner.
+    await(
+        isReplicated,
+        timeouts.replica(),
+        () -> announce(true, () -> await(isReplicated, timeouts.request(), this::settle)));
+  }
+
+  private void settle() {
+    int millis = parts.ring.reachable().isEmpty() ? 0 : SETTLE_MILLIS;
+    ports.control().schedule(millis, () -> onReached(true));
+  }
+
+  private void takeBack() {
+    announce(
+        false,
+        () -> {
+          AtomicInteger left = new AtomicInteger(ports.loops().size());
+          for (int i = 0; i < ports.loops().size(); i++) {
+            returnAt(i, left);
+          }
+        });
+  }
+
+  /** As after a restart, the first writes read what the other coordinators have executed. */
+  private void returnAt(int shard, AtomicInteger left) {
+    EventLoop loop = ports.loops().get(shard);
+    loop.execute(
+        () -> {
+          parts.sync.ofShard(shard).onReturned();
+          if (left.decrementAndGet() == 0) {
+            parts.membership.heartbeats().holdWrites(false);
+            ports.control().execute(() -> onReached(false));
+          }
+        });
+  }
+
+  /** A peer that does not answer for so long has this node for down, and sends it nothing. */
+  private void announce(boolean drained, Runnable then) {
+    await(parts.membership.sayDrained(drained), timeouts.heartbeatTimeout(), then);
+  }
+
+  private void await(BooleanSupplier condition, int maxMillis, Runnable then) {
+    long deadlineNanos = ports.clock().monotonicNanos() + maxMillis * 1_000_000L;
+    look(() -> condition.getAsBoolean() || ports.clock().monotonicNanos() >= deadlineNanos, then);
+  }
+
+  private void look(BooleanSupplier isOver, Runnable then) {
+    if (isOver.getAsBoolean()) {
+      then.run();
+    } else {
+      ports.control().schedule(LOOK_MILLIS, () -> look(isOver, then));
+    }
+  }
+}

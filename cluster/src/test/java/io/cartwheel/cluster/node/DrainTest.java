@@ -1,0 +1,230 @@
+package io.cartwheel.cluster.node;
+
+import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node is drained, undrained and restarted while the clients of other nodes go on. */
+@Tag("simulation")
+class DrainTest extends TransactionCluster {
+  private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 10 : 1;
+  private static final int KEYS = 6;
+  private static final NodeName FIRST = new NodeName("n0");
+
+  private final List<Client> clients = new ArrayList<>();
+  private boolean isLast;
+
+  private DrainAdmin admin(int at) {
+    return cluster.machine(at).node.ring().admin().drain();
+  }
+
+  private void await(Consumer<Runnable> command) {
+    cluster.<Boolean>call(done -> command.accept(() -> done.accept(true)), "the command");
+  }
+
+  private void startWithClients(int seed, boolean inTransactions) {
+    if (cluster != null) {
+      cluster.close();
+    }
+    cluster = new SimulatedCluster(directory, seed, 3, 2);
+    if (inTransactions) {
+      start(cluster);
+    } else {
+      cluster.startAll();
+      cluster.time.advanceMillis(1_000);
+    }
+    clients.clear();
+    isLast = false;
+    for (int i = 0; i < 2 * KEYS; i++) {
+      clients.add(new Client(1 + i % 2, "k" + i / 2, inTransactions));
+    }
+    clients.forEach(Client::send);
+    cluster.time.advanceMillis(5 + seed);
+  }
+
+  private void endClients() {
+    isLast = true;
+    cluster.await(() -> clients.stream().allMatch(client -> client.hasEnded), "answers");
+  }
+
+  private int sent(String key) {
+    return clients.stream().filter(c -> c.key.equals(key)).mapToInt(c -> c.answered).sum();
+  }
+
+  /** Two coordinators at once would leave siblings, each without some of the appends. */
+  private void assertEveryAppendIsThere() {
+    endClients();
+    for (int i = 0; i < KEYS; i++) {
+      assertEquals(List.of("a".repeat(sent("k" + i))), cluster.values(1, "k" + i), "k" + i);
+    }
+  }
+
+  private void drainKillAndRestart() {
+    Machine drained = cluster.machine(0);
+    await(admin(0)::drain);
+    drained.kill();
+    cluster.time.advanceMillis(20);
+    drained.start();
+    cluster.await(cluster::allSeeEachOther, "connections");
+    cluster.time.advanceMillis(20);
+  }
+
+  @Test
+  void drainedNodeThatIsKilled_failsNoReadModifyWrite() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      startWithClients(seed, false);
+      drainKillAndRestart();
+      assertEveryAppendIsThere();
+    }
+  }
+
+  @Test
+  void drainedNodeThatIsKilled_failsNoTransaction() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      startWithClients(seed, true);
+      drainKillAndRestart();
+      endClients();
+      for (int i = 0; i < KEYS; i++) {
+        assertEquals(sent("k" + i), list(1, "k" + i).split(" ", -1).length);
+        assertEquals(list(1, "k" + i), list(2, "k" + i + "'"));
+      }
+    }
+  }
+
+  @Test
+  void drainAndUndrain_neverLeaveAKeyWithTwoCoordinators() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      startWithClients(seed, false);
+      for (int round = 0; round < 2; round++) {
+        await(admin(0)::drain);
+        await(admin(0)::undrain);
+        cluster.time.advanceMillis(10);
+      }
+      assertEveryAppendIsThere();
+    }
+  }
+
+  @Test
+  void drainedNode_isNotReady_butServesAndStores_untilItIsUndrained() {
+    cluster = new SimulatedCluster(directory, 1, 3, 1);
+    cluster.startAll();
+    cluster.time.advanceMillis(1_000);
+    int first = cluster.preferenceList("k").get(0).index;
+    Machine drained = cluster.machine(first);
+    List<Message> forwards = new ArrayList<>();
+    cluster.onMessage = m -> forwards.addAll(m instanceof Message.Forward ? List.of(m) : List.of());
+
+    await(admin(first)::drain);
+    assertNotNull(drained.node.ring().unavailableReason());
+    assertTrue(admin((first + 1) % 3).isDrained(drained.name()));
+    assertNull(cluster.set(first, "k", "v").failure());
+    assertEquals(1, forwards.size());
+    cluster.await(() -> !drained.row("k").isEmpty(), "its copy");
+
+    await(admin(first)::undrain);
+    assertNull(drained.node.ring().unavailableReason());
+    assertNull(cluster.set(first, "k", "w").failure());
+    assertEquals(1, forwards.size());
+    assertEquals(List.of("w"), cluster.values(first, "k"));
+  }
+
+  @Test
+  void allNodesDrained_stillServe() {
+    cluster = new SimulatedCluster(directory, 1, 3, 1);
+    cluster.startAll();
+    List.of(0, 1, 2).forEach(at -> await(admin(at)::drain));
+
+    List.of(0, 1, 2).forEach(at -> assertNull(cluster.append(at, "k", "a").failure()));
+    assertEquals(List.of("aaa"), cluster.values(0, "k"));
+  }
+
+  @Test
+  void nextNodeMayStop_onlyOnceTheLastHasCaughtUp() {
+    cluster = new SimulatedCluster(directory, 1, 3, 1);
+    cluster.startAll();
+    cluster.await(() -> admin(0).obstaclesToStopping(FIRST).isEmpty(), "a whole cluster");
+    await(admin(2)::drain);
+    assertEquals(List.of("n2 is drained or stopping"), admin(0).obstaclesToStopping(FIRST));
+    cluster.machine(2).kill();
+    assertNull(cluster.set(0, "missed", "v").failure());
+    cluster.time.advanceMillis(500);
+    assertEquals(List.of("n2 is unreachable"), admin(1).obstaclesToStopping(FIRST));
+
+    cluster.machine(2).start();
+    cluster.await(() -> admin(0).obstaclesToStopping(FIRST).isEmpty(), "the next stop");
+
+    assertEquals(1, cluster.machine(2).row("missed").count());
+  }
+
+  @Test
+  void keyspaceThatNeedsTheNode_isNamed() {
+    Keyspaces keyspaces =
+        new Keyspaces(
+            List.of(keyspace("", 3, 2, 2), keyspace("all:", 3, 1, 3), keyspace("1:", 1, 1, 1)));
+    cluster = new SimulatedCluster(directory, 1, 3, 1, keyspaces);
+    cluster.startAll();
+    cluster.time.advanceMillis(1_000);
+
+    assertEquals(
+        List.of("the quorums of keyspace all: need every node", "keyspace 1: has no second copy"),
+        admin(0).obstaclesToStopping(FIRST));
+  }
+
+  /** Appends to a string, or pushes to two lists in a transaction, again and again. */
+  private final class Client {
+    private final int at;
+    private final String key;
+    private final boolean inTransactions;
+    private int answered;
+    private boolean hasEnded;
+
+    Client(int at, String key, boolean inTransactions) {
+      this.at = at;
+      this.key = key;
+      this.inTransactions = inTransactions;
+    }
+
+    void send() {
+      if (inTransactions) {
+        cluster
+            .machine(at)
+            .node
+            .coordinator()
+            .transact(
+                multi(push(key, "at" + at), push(key + "'", "at" + at)),
+                result -> onAnswered(result.failure()));
+      } else {
+        cluster
+            .machine(at)
+            .node
+            .coordinator()
+            .write(
+                WriteRequest.readModifyWrite(keys(key), TestUpdates.append("a"), 0),
+                result -> onAnswered(result.failure()));
+      }
+    }
+
+    private void onAnswered(Object failure) {
+      assertNull(failure, key);
+      answered++;
+      hasEnded = isLast;
+      if (!isLast) {
+        cluster.time.afterMillis(inTransactions ? 10 : 1, this::send);
+      }
+    }
+  }
+}
