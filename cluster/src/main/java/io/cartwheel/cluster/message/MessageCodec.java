@@ -24,7 +24,7 @@ public final class MessageCodec {
   /**
    * Raised with every change to the binary form here, in {@link RingCodec}, of rows or of frames.
    */
-  public static final int VERSION = 21;
+  public static final int VERSION = 22;
 
   /** Raised with every addition that earlier revisions of this version can pass over. */
   public static final int REVISION = 0;
