@@ -43,7 +43,9 @@ install_tools_for() { # the quick tier or a group
       { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
       { has prometheus && has promtool; } || apt_install "Prometheus is" prometheus
       ;;
+    security) has openssl || apt_install "OpenSSL is" openssl ;;
     migration)
+      has openssl || apt_install "OpenSSL is" openssl
       install_migration_servers
       npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
       ;;

@@ -194,8 +194,8 @@ public final class RingCommands {
                                 "REPAIR [<node>]",
                                 "Compare this node's rows with another's, or all others', now;"
                                     + " SYNC shows how far it is.",
-                                "IMPORT START <url> [MODE PSYNC|SCAN] [AUTH <password>] [MATCH <pattern>] [DB <index>] [REPLACE]"
-                                    + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE <keys>] [SPOOL <megabytes>] [COMMAND <psync-name>]",
+                                "IMPORT START <url> [MODE PSYNC|SCAN] [AUTH <password>] [CACERT <pem>] [MATCH <pattern>] [DB <index>]"
+                                    + " [REPLACE] [DELETEEXTRA] [ONCE] [DRYRUN] [RATE <keys>] [SPOOL <megabytes>] [COMMAND <psync-name>]",
                                 "Copy the keys of a running Redis, and follow its changes.",
                                 "IMPORT STATUS|STOP [DRAIN]|VERIFY",
                                 "Show that import; end it, with DRAIN once it has caught up; or compare all keys with its source.",
