@@ -54,6 +54,9 @@ class CommandsTest {
   /** PFCOUNT stores nothing here, and the flags of BITFIELD do not vary. */
   private static final Set<String> OTHER_KEY_FLAGS = Set.of("pfcount", "bitfield");
 
+  /** Refused in MULTI here, so that a Sentinel cannot start an import. */
+  private static final Set<String> NOT_IN_MULTI = Set.of("replicaof", "slaveof");
+
   /** Have another arity here; the last four have that of Redis 7.2, not of 7.0. */
   private static final Set<String> OTHER_ARITY =
       Set.of("get", "hget", "zrank", "zrevrank", "command|getkeys", "command|getkeysandflags");
@@ -163,11 +166,15 @@ class CommandsTest {
   }
 
   private static String theirs(List<Reply> info, CommandSpec spec) {
+    Set<String> flags = words(info.get(2));
+    if (NOT_IN_MULTI.contains(spec.name())) {
+      flags.add("no_multi");
+    }
     return String.join(
         " ",
         text(info.get(0)),
         arity(spec, (int) number(info.get(1))),
-        words(info.get(2)).toString(),
+        flags.toString(),
         number(info.get(3)) + "," + number(info.get(4)) + "," + number(info.get(5)),
         words(info.get(6)).toString().replace("@", ""),
         words(info.get(7)).toString());
