@@ -26,9 +26,9 @@ enum Excuse {
       "A partial result is visible only if no node with the whole transaction answers."),
 
   SEVERAL_FAULTS(
-      "using/transactions-and-scripts.md",
-      "Transactions are then not isolated: a committed one reaches all its keys, but perhaps late"
-          + " and in parts, and merges like any concurrent write."),
+      "concepts/guarantees.md",
+      "A committed transaction reaches all its keys, perhaps late and in parts, and merges like any"
+          + " concurrent write."),
   POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
