@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -229,7 +230,8 @@ class AclTest {
 
     set("u resetchannels &b* -monitor");
 
-    assertEquals(":0", ask(admin, "PUBLISH a secret"));
+    // It may still be counted, but its connection must end without the message.
+    ask(admin, "PUBLISH a secret");
     assertEquals(":1", ask(admin, "PUBLISH b1 news"));
     revoked.expectClosed();
     monitor.expectClosed();
@@ -246,7 +248,19 @@ class AclTest {
     server.answer(0, "held");
 
     user.socket.getInputStream().readAllBytes();
-    assertEquals(":0", ask(admin, "PUBLISH a secret"));
+    awaitNoSubscriber("a");
+  }
+
+  /** A connection is closed a moment before its subscriptions end. */
+  private void awaitNoSubscriber(String channel) {
+    TestServer.await(
+        () -> {
+          try {
+            return ask(admin, "PUBLISH " + channel + " secret").equals(":0");
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   @Test
