@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Four nodes, cut into two and two: what users see of each type once both sides meet again. */
+@Tag("long")
+@Tag("faults")
 @Timeout(180)
 @Tag("engines")
 class CollectionSplitTest {

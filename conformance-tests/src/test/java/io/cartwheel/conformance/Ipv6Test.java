@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.HostAndPort;
 
 /** Three nodes that reach each other at ::1, and listen for clients there and at 127.0.0.1. */
+@Tag("long")
+@Tag("compatibility")
 @Timeout(60)
 class Ipv6Test {
   private static final int KEYS = 50;

@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys move between a real {@code redis-server} and three nodes, and to other names there. */
+@Tag("long")
+@Tag("migration")
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
 class MigrationTest {

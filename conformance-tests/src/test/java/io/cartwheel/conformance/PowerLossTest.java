@@ -101,7 +101,7 @@ class PowerLossTest {
             }
           }
           // The first cut comes soon after the first start: what that has made must be there, too.
-          int writes = number == 0 ? 50 : 1_000;
+          int writes = number == 0 ? 50 : LONG ? 1_000 : 250;
           round.always.awaitMore(writes);
           round.alwaysOneCopy.awaitMore(writes);
           round.alwaysOnce.awaitMore(writes);

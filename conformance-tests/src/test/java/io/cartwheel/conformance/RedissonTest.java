@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,6 +47,8 @@ import org.redisson.config.Config;
  * Redisson's objects, most of whose methods are scripts. One client knows one node, the other the
  * cluster.
  */
+@Tag("long")
+@Tag("compatibility")
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
 class RedissonTest {

@@ -12,10 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a start says: little where it goes well, one line where it does not. */
+@Tag("long")
+@Tag("faults")
 @Timeout(120)
 class StartupTest {
   @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to stop, while peers still forward writes to it. */
+@Tag("long")
 @Tag("simulation")
 class CleanStopTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");

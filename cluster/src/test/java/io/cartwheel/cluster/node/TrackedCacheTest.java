@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cache that keeps what it reads until it is told otherwise, in a cluster with random faults. */
+@Tag("long")
 @Tag("simulation")
 class TrackedCacheTest {
   private static final int SEEDS =

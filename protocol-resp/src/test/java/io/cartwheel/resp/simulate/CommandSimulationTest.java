@@ -82,9 +82,10 @@ class CommandSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void seed_determinesTheTrace() throws IOException {
     long previous = 0;
-    for (long seed = 2; seed <= (LONG ? 20 : 2); seed++) {
+    for (long seed = 2; seed <= 20; seed++) {
       long trace = run(seed, false).trace();
       assertEquals(trace, run(seed, false).trace(), "a second run of seed " + seed);
       assertNotEquals(previous, trace);

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** All that the author of an engine has to write to have it tested. */
+@Tag("long")
+@Tag("storage")
 class NotebookEngineTest extends StorageEngineContract {
   @Override
   protected String engineName() {

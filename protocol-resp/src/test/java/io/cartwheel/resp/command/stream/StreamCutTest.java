@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that each coordinate, and get each other's rows late, twice and in any order. */
+@Tag("long")
 @Tag("simulation")
 class StreamCutTest {
   private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 3_000 : 150;
