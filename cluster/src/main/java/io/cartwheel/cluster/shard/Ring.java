@@ -43,6 +43,14 @@ public interface Ring {
   /** Whether a node can be reached now, as far as this one knows; this node always can. */
   boolean isReachable(NodeName node);
 
+  /**
+   * Whether it is worth asking a node about its clients' requests. One that has left the ring never
+   * counts as reachable, but serves its clients until it is stopped.
+   */
+  default boolean mayBeServing(NodeName node) {
+    return isReachable(node) || isGone(node);
+  }
+
   /** Whether an unreachable peer has been heard from, and {@link #isReachable} is yet to say so. */
   boolean isAboutToBeReachable(NodeName peer);
 

@@ -19,17 +19,13 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
-import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Reading;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -349,45 +345,6 @@ class TransactionRecoveryTest extends TransactionCluster {
     awaitQuiet();
     assertEquals(0, count("transaction.broken-locks"));
     assertFalse(slow.row("a").isEmpty());
-  }
-
-  @Test
-  void nodesJoin_anOwnerThatHoldsALockKeepsItsPartitionUntilTheUnlock() {
-    start(3);
-    String[] keys = IntStream.range(0, 60).mapToObj(i -> "key" + i).toArray(String[]::new);
-    Map<String, List<Machine>> lockedAt = new TreeMap<>();
-    Stream.of(keys).forEach(key -> lockedAt.put(key, cluster.preferenceList(key).subList(0, 2)));
-    List<Result<List<String>>> answer =
-        beginAndHold(0, runs, Stream.of(keys).map(key -> push(key, "t")).toArray(Step[]::new));
-
-    List<Machine> newcomers = List.of(cluster.add(), cluster.add());
-    newcomers.forEach(Machine::start);
-    RingAdmin admin = cluster.machine(0).node.ring().admin();
-    cluster.awaitLasting(() -> admin.seats().size() == 5, "newcomers");
-    admin.seats().forEach(seat -> admin.say(seat.plan(MemberState.Status.MEMBER, 1), () -> {}));
-    admin.commit(() -> {});
-    cluster.time.advanceMillis(6_000);
-
-    lockedAt.forEach(
-        (key, holders) ->
-            assertTrue(cluster.preferenceList(key).subList(0, 3).containsAll(holders), key));
-    runs.get(0).commit(List.of());
-    valueOf(answer);
-    cluster.awaitLasting(
-        () ->
-            cluster
-                .machine(0)
-                .node
-                .ring()
-                .ownership()
-                .all()
-                .allMatch(owners -> owners.committed().equals(owners.wanted())),
-        "end of the moves");
-    assertTrue(
-        Stream.of(keys)
-            .anyMatch(
-                key -> !cluster.preferenceList(key).subList(0, 3).containsAll(lockedAt.get(key))));
-    Stream.of(keys).forEach(key -> assertEquals("t", list(4, key)));
   }
 
   @Test

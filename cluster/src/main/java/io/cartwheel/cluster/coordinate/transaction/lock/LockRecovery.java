@@ -51,7 +51,7 @@ final class LockRecovery extends Operation {
       giveUp();
     } else if (asksWitnesses) {
       askWitnesses();
-    } else if (isSilent || !shard.ring().isReachable(attempt.executor())) {
+    } else if (isSilent || !shard.ring().mayBeServing(attempt.executor())) {
       turnToWitnesses();
     } else {
       call(attempt.executor(), this::onExecutor, id -> new Inquire(id, attempt, false));

@@ -1,0 +1,87 @@
+package io.cartwheel.cluster.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.ring.MemberState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Transactions that are under way while members join and leave. */
+@Tag("long")
+@Tag("simulation")
+class TransactionRingChangeTest extends TransactionCluster {
+  private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
+
+  @Test
+  void nodesJoin_anOwnerThatHoldsALockKeepsItsPartitionUntilTheUnlock() {
+    start(3);
+    String[] keys = IntStream.range(0, 60).mapToObj(i -> "key" + i).toArray(String[]::new);
+    Map<String, List<Machine>> lockedAt = new TreeMap<>();
+    Stream.of(keys).forEach(key -> lockedAt.put(key, cluster.preferenceList(key).subList(0, 2)));
+    List<Result<List<String>>> answer =
+        beginAndHold(0, runs, Stream.of(keys).map(key -> push(key, "t")).toArray(Step[]::new));
+
+    List<Machine> newcomers = List.of(cluster.add(), cluster.add());
+    newcomers.forEach(Machine::start);
+    RingAdmin admin = cluster.machine(0).node.ring().admin();
+    cluster.awaitLasting(() -> admin.seats().size() == 5, "newcomers");
+    admin.seats().forEach(seat -> admin.say(seat.plan(MemberState.Status.MEMBER, 1), () -> {}));
+    admin.commit(() -> {});
+    cluster.time.advanceMillis(6_000);
+
+    lockedAt.forEach(
+        (key, holders) ->
+            assertTrue(cluster.preferenceList(key).subList(0, 3).containsAll(holders), key));
+    runs.get(0).commit(List.of());
+    valueOf(answer);
+    cluster.awaitLasting(
+        () ->
+            cluster
+                .machine(0)
+                .node
+                .ring()
+                .ownership()
+                .all()
+                .allMatch(owners -> owners.committed().equals(owners.wanted())),
+        "end of the moves");
+    assertTrue(
+        Stream.of(keys)
+            .anyMatch(
+                key -> !cluster.preferenceList(key).subList(0, 3).containsAll(lockedAt.get(key))));
+    Stream.of(keys).forEach(key -> assertEquals("t", list(4, key)));
+  }
+
+  @Test
+  void executorHasLeftTheRing_itsLocksLastWhileItIsAtWork() {
+    start(4);
+    Machine leaver = cluster.preferenceList("a").get(3);
+    Machine other = cluster.preferenceList("a").get(0);
+    List<Result<List<String>>> answer = beginAndHold(leaver.index, runs, push("a", "t"));
+
+    RingAdmin admin = other.node.ring().admin();
+    admin.seats().stream()
+        .filter(seat -> seat.member().name().equals(leaver.name()))
+        .forEach(seat -> admin.say(seat.plan(MemberState.Status.LEAVING, 1), () -> {}));
+    admin.commit(() -> {});
+    cluster.awaitLasting(
+        () -> admin.seats().stream().anyMatch(seat -> seat.status() == MemberState.Status.GONE),
+        "end of the leave");
+    cluster.time.advanceMillis(5_000);
+    runs.get(0).commit(List.of());
+
+    valueOf(answer);
+    assertEquals(0, count("transaction.broken-locks"));
+    assertEquals("t", list(other.index, "a"));
+  }
+}
