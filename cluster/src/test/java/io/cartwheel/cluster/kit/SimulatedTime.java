@@ -17,6 +17,8 @@ public final class SimulatedTime implements Clock {
   /** Many more events than any test has: past it something schedules itself for ever. */
   private static final long RUNAWAY_EVENTS = 10_000_000;
 
+  private static final long RUNAWAY_PERIOD_NANOS = 15_000 * NANOS_PER_MILLI;
+
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final SplittableRandom random;
   private final long startMillis;
@@ -44,7 +46,10 @@ public final class SimulatedTime implements Clock {
     return nowNanos;
   }
 
-  /** This many events within one call, and something schedules itself for ever. */
+  /**
+   * This many events within one call and 15 s of virtual time, and something schedules itself for
+   * ever.
+   */
   public void setRunawayEvents(long events) {
     runawayEvents = events;
   }
@@ -89,8 +94,9 @@ public final class SimulatedTime implements Clock {
   /** Lets this much time pass, and runs what falls due in it. */
   public void advanceMillis(long millis) {
     long until = nowNanos + millis * NANOS_PER_MILLI;
-    for (int ran = 0; next() != null && next().dueNanos <= until; ran++) {
-      checkRunaway(ran);
+    RunawayGuard guard = new RunawayGuard();
+    while (next() != null && next().dueNanos <= until) {
+      guard.onEvent();
       runNext();
     }
     nowNanos = until;
@@ -114,8 +120,9 @@ public final class SimulatedTime implements Clock {
    */
   public boolean runUntil(BooleanSupplier condition, long limitMillis) {
     long until = nowNanos + limitMillis * NANOS_PER_MILLI;
-    for (int ran = 0; !condition.getAsBoolean(); ran++) {
-      checkRunaway(ran);
+    RunawayGuard guard = new RunawayGuard();
+    while (!condition.getAsBoolean()) {
+      guard.onEvent();
       if (next() == null || next().dueNanos > until) {
         return false;
       }
@@ -139,9 +146,19 @@ public final class SimulatedTime implements Clock {
     next.task.run();
   }
 
-  private void checkRunaway(long ran) {
-    if (ran > runawayEvents) {
-      throw new AssertionError(ran + " events: something schedules itself for ever");
+  /** Counts per period, because a long wait is no fault: heartbeats go on meanwhile. */
+  private final class RunawayGuard {
+    private long periodStartNanos = nowNanos;
+    private long ran;
+
+    void onEvent() {
+      if (nowNanos - periodStartNanos > RUNAWAY_PERIOD_NANOS) {
+        periodStartNanos = nowNanos;
+        ran = 0;
+      }
+      if (++ran > runawayEvents) {
+        throw new AssertionError(ran + " events: something schedules itself for ever");
+      }
     }
   }
 
