@@ -56,6 +56,7 @@ record BenchOptions(
           "transactions",
           "applications",
           "bullmq",
+          "tls",
           "peers",
           "large");
   static final List<String> ENGINES =
@@ -75,7 +76,7 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, collections, transactions, applications,
-                             bullmq, peers, large
+                             bullmq, tls, peers, large
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
@@ -111,6 +112,7 @@ record BenchOptions(
       applications  a session store, a rate limiter, a job queue, a leaderboard, and YCSB's mixes A and B,
                     beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
       bullmq        jobs per second of a BullMQ worker without a hash tag; npm fetches BullMQ for it
+      tls           SET and GET with TLS for clients and between nodes, against none
       peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
       large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
                     beside the disk alone, and writes beside those of a node with few rows

@@ -122,6 +122,16 @@ class BenchTest {
   }
 
   @Test
+  void tls_isComparedWithPlainSockets() throws Exception {
+    Ended ended =
+        run(
+            "--only tls --nodes 1 --value-bytes 100 --seconds 0.1 --rounds 1 --out "
+                + directory.resolve("out"));
+
+    assertHasRows(ended, "SET P1, 100 bytes", "GET P16, 100 bytes");
+  }
+
+  @Test
   void applications_runWithoutErrors_andArePlotted() throws Exception {
     Path out = directory.resolve("out");
     Ended ended =

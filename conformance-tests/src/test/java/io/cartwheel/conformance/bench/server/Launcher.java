@@ -66,6 +66,12 @@ public final class Launcher {
     return !KVROCKS.isEmpty();
   }
 
+  /** As {@link #start}, with {@code --tls}; the certificates are in {@code cluster/tls}. */
+  public Servers startWithTls(Deployment deployment) throws IOException {
+    progress.accept(deployment.name() + " starts with TLS");
+    return cluster(deployment, "--tls");
+  }
+
   /** How long {@code cartwheel server} takes without data until it has acknowledged a write. */
   public long millisToFirstWrite() throws IOException {
     build();
@@ -98,7 +104,7 @@ public final class Launcher {
   }
 
   /** {@code cartwheel local}, as a user starts it. */
-  private Servers cluster(Deployment deployment) throws IOException {
+  private Servers cluster(Deployment deployment, String... options) throws IOException {
     build();
     int port = FreePorts.row(deployment.nodes()).get(0);
     Path directory = sandbox.newDirectory();
@@ -112,6 +118,7 @@ public final class Launcher {
             Integer.toString(port),
             "--dir",
             directory.resolve("cluster").toString());
+    builder.command().addAll(List.of(options));
     builder.environment().put(FSYNC, deployment.fsync());
     if (!deployment.engine().isEmpty()) {
       builder.environment().put(ENGINE, deployment.engine());
