@@ -240,31 +240,33 @@ public final class PeerChannel extends ByteToMessageDecoder {
       return;
     }
     pause();
+    // With io_uring, Netty reports the deregistration before it has cleaned up. The next loop must
+    // not start reading meanwhile, so the move goes on in a task of its own.
+    EventLoop old = context.channel().eventLoop();
+    context.channel().deregister().addListener(gone -> old.execute(() -> registerAt(home, then)));
+  }
+
+  private void registerAt(NettyEventLoop home, Runnable then) {
     Channel channel = context.channel();
-    channel
-        .deregister()
+    if (!channel.isOpen()) {
+      onClosedInMove();
+      return;
+    }
+    loop = home;
+    home.netty()
+        .register(channel)
         .addListener(
-            gone -> {
-              if (!channel.isOpen()) {
+            there -> {
+              if (!there.isSuccess()) {
+                channel.close();
                 onClosedInMove();
                 return;
               }
-              loop = home;
-              home.netty()
-                  .register(channel)
-                  .addListener(
-                      there -> {
-                        if (!there.isSuccess()) {
-                          channel.close();
-                          onClosedInMove();
-                          return;
-                        }
-                        home.run(
-                            () -> {
-                              then.run();
-                              resume();
-                            });
-                      });
+              home.run(
+                  () -> {
+                    then.run();
+                    resume();
+                  });
             });
   }
 
