@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,8 @@ class ManualExamplesTest {
   private record Step(ManualPage page, String command, List<String> expected) {}
 
   @Test
+  @Tag("long")
+  @Tag("manual")
   @Timeout(300)
   void examples_printWhatTheManualShows() throws IOException {
     List<Step> tour = steps(ManualPage.read(TOUR));

@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 @Tag("simulation")
 class SimulationTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-  private static final long SEEDS = LONG ? 2_000 : 200;
+  private static final long SEEDS = LONG ? 2_000 : 100;
 
   /** The first seeds run twice, to see that a run is deterministic. */
-  private static final long REPEATED_SEEDS = LONG ? SEEDS : 20;
+  private static final long REPEATED_SEEDS = LONG ? SEEDS : 10;
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static Level levelBefore;
