@@ -59,8 +59,10 @@ public interface RingView {
         reachable.add(peer.member().name());
       }
     }
+    DrainAdmin drain = admin().drain();
     return PartitionSet.of(
-        now.partitions(), p -> now.of(p).head(reachable::contains).equals(self()));
+        now.partitions(),
+        p -> now.of(p).head(reachable::contains, drain::isDrained).equals(self()));
   }
 
   /** Has each heartbeat of this node carry these few bytes, which the cluster does not read. */

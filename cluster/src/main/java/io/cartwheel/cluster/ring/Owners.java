@@ -138,6 +138,14 @@ public final class Owners {
     return committed.stream().filter(reachable).findFirst().orElse(first());
   }
 
+  /** As {@link #head(Predicate)}, but a drained owner only if no other one is reachable. */
+  public NodeName head(Predicate<NodeName> reachable, Predicate<NodeName> drained) {
+    return committed.stream()
+        .filter(reachable.and(drained.negate()))
+        .findFirst()
+        .orElseGet(() -> head(reachable));
+  }
+
   /** The present and the future owners of the partition. */
   public List<NodeName> keepers() {
     return keepers;

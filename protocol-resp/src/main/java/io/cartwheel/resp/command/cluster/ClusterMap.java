@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The ring in Redis Cluster's words: nodes with ids, and runs of slots. A snapshot. */
@@ -39,7 +40,8 @@ final class ClusterMap {
    * Adjacent slots of one master, both ends included. Their other owners are not shown as replicas:
    * they are masters of other slots, and clients give each node only one role.
    *
-   * @param master the first owner that can be reached; if none can, the first of all
+   * @param master the first owner that is reachable and not drained; failing that the first
+   *     reachable one, or the first of all
    */
   record Run(int firstSlot, int lastSlot, Node master) {}
 
@@ -53,10 +55,15 @@ final class ClusterMap {
   /**
    * @param ownership null while there is no table
    * @param members in order of their names
+   * @param drained the members that clients are to leave
    * @param usesTls whether the clients that ask do
    */
   ClusterMap(
-      RingView ring, @Nullable Ownership ownership, List<RingView.Peer> members, boolean usesTls) {
+      RingView ring,
+      @Nullable Ownership ownership,
+      List<RingView.Peer> members,
+      Set<NodeName> drained,
+      boolean usesTls) {
     partitions = ownership == null ? List.of() : ownership.all().toList();
     for (RingView.Peer peer : members) {
       Member member = usesTls ? peer.member().overTls() : peer.member();
@@ -72,7 +79,7 @@ final class ClusterMap {
               member.name().equals(ring.self())));
     }
     for (Owners owners : partitions) {
-      Node head = nodes.get(owners.head(this::isReachable));
+      Node head = nodes.get(owners.head(this::isReachable, drained::contains));
       if (head != null) {
         append(owners.partition(), head);
       }
@@ -118,8 +125,8 @@ final class ClusterMap {
   }
 
   /**
-   * The slots whose first reachable owner this is, both ends of a run included. Otherwise clients
-   * that learn the topology from this would go on sending a dead node the keys of its slots.
+   * The slots whose master this is, both ends of a run included. Otherwise clients that learn the
+   * topology from this would go on sending a dead node the keys of its slots.
    */
   List<Run> headedBy(Node node) {
     return runs.stream().filter(run -> run.master.equals(node)).toList();

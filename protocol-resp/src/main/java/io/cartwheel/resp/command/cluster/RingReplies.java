@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,8 @@ final class RingReplies {
   private record Seen(Member member, boolean reachable) {}
 
   /** All that the replies depend on. An ownership is equal only to itself. */
-  private record Basis(NodeName self, @Nullable Ownership ownership, List<Seen> members) {}
+  private record Basis(
+      NodeName self, @Nullable Ownership ownership, List<Seen> members, Set<NodeName> drained) {}
 
   private record Told(Basis basis, Reply slots, Reply shards, Reply nodes, String info) {}
 
@@ -67,10 +70,15 @@ final class RingReplies {
     List<RingView.Peer> members = ring.members();
     List<Seen> seen = new ArrayList<>(members.size());
     members.forEach(peer -> seen.add(new Seen(peer.member(), peer.reachable())));
-    Basis now = new Basis(ring.self(), ownership, seen);
+    Set<NodeName> drained =
+        members.stream()
+            .map(peer -> peer.member().name())
+            .filter(ring.admin().drain()::isDrained)
+            .collect(Collectors.toSet());
+    Basis now = new Basis(ring.self(), ownership, seen, drained);
     Told told = last;
     if (told == null || !told.basis.equals(now)) {
-      ClusterMap map = new ClusterMap(ring, ownership, members, usesTls);
+      ClusterMap map = new ClusterMap(ring, ownership, members, drained, usesTls);
       told =
           new Told(
               now,

@@ -58,6 +58,26 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void drainedNode_headsNoSlots_unlessNoOtherOwnerIsReachable() {
+    String before = console.line("CLUSTER SLOTS");
+
+    console.line("RING DRAIN");
+    assertFalse(console.line("CLUSTER SLOTS").contains(node("a", 2)));
+    assertTrue(console.line("CLUSTER NODES").contains(" myself,master - 0 0 1 connected\n"));
+    assertFalse(console.ring.headed().contains(0));
+
+    console.line("RING UNDRAIN");
+    assertEquals(before, console.line("CLUSTER SLOTS"));
+    assertTrue(console.ring.headed().contains(0));
+
+    console.line("RING DRAIN");
+    console.ring.unreachable("b");
+    console.ring.unreachable("c");
+    assertEquals("*1\r\n*3\r\n:0\r\n:16383\r\n" + node("a", 2), console.line("CLUSTER SLOTS"));
+    assertTrue(console.ring.headed().contains(1));
+  }
+
+  @Test
   void shards_haveEveryMemberWithTheSlotsItHeads() {
     console.ring.unreachable("c");
     String shards = new Console(3).line("CLUSTER SHARDS");
