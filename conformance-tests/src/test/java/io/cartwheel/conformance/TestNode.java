@@ -145,6 +145,30 @@ final class TestNode {
     return this;
   }
 
+  /** Returns once {@code RING OKTOSTOP} says that the cluster can do without this node. */
+  void awaitSafeToStop() {
+    Await.until(
+        "node " + port + " may stop",
+        120_000,
+        () -> {
+          String reply = ask("RING", "OKTOSTOP");
+          if (!reply.equals("+OK")) {
+            // The last of these is the cause of the failure.
+            throw new IllegalStateException(reply);
+          }
+          return true;
+        });
+  }
+
+  /** Sends one command on a connection of its own; the reply is as of {@link RawClient#ask}. */
+  String ask(String... words) {
+    try (RawClient client = new RawClient(port)) {
+      return client.ask(words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private String setting(String assignment) {
     String found = "";
     for (String setting : settings) {
