@@ -52,13 +52,21 @@ record HttpUsers(AccessControl acl, CommandTable commands) implements Authentica
 
   @Override
   public @Nullable String denial(Account account, InetSocketAddress client, byte[][] command) {
-    Denial denial =
-        Rights.check(
-            account.permissions(), Objects.requireNonNull(commands.resolve(command)), command);
+    Denial denial = check(account, command);
     if (denial == null) {
       return null;
     }
     acl.onDenied(denial, Denial.Context.TOPLEVEL, account, new HttpClient(client));
     return denial.error();
+  }
+
+  @Override
+  public boolean permits(Account account, byte[][] command) {
+    return check(account, command) == null;
+  }
+
+  private @Nullable Denial check(Account account, byte[][] command) {
+    return Rights.check(
+        account.permissions(), Objects.requireNonNull(commands.resolve(command)), command);
   }
 }

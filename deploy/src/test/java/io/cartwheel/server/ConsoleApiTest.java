@@ -244,6 +244,27 @@ class ConsoleApiTest {
   }
 
   @Test
+  void userOfOneDatabase_seesNoKeyOrValueOfAnother() throws IOException {
+    assertEquals("+OK", client.line("ACL SETUSER tenant on >pw +@read +select|3 %R~tenant"));
+    String tenant = "Authorization: Basic " + base64("tenant:pw");
+    try {
+      for (String database : List.of("3", "4")) {
+        client.line("SELECT " + database);
+        writeSiblings("tenant", "1", "2");
+      }
+
+      assertEquals(List.of("3 tenant null"), listed("/api/conflicts?", tenant));
+      String replicas = "/api/replicas?key=tenant&db=";
+      assertEquals(200, HttpCall.get(node.httpPort(), replicas + 3, tenant).status());
+      assertEquals(403, HttpCall.get(node.httpPort(), replicas + 4, tenant).status());
+    } finally {
+      for (String line : List.of("SELECT 3", "DEL tenant", "SELECT 4", "DEL tenant", "SELECT 0")) {
+        client.line(line);
+      }
+    }
+  }
+
+  @Test
   void slowLog_showsCommands_butNoPassword() throws IOException {
     client.line("AUTH hunter2");
     client.line("EXISTS slow");

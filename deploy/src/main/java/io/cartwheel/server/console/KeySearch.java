@@ -109,7 +109,7 @@ final class KeySearch {
     return listed;
   }
 
-  /** The keys with siblings, in all databases. */
+  /** The keys with siblings, in all databases that the user may select. */
   KeyPage conflicts(Request request) {
     request.visitor().require("RING", "CONFLICTS");
     Permissions permissions = request.visitor().account().permissions();
@@ -123,6 +123,7 @@ final class KeySearch {
     return new KeyPage(
         page.value().keys().stream()
             .filter(key -> permissions.coverKey(key.bytes()))
+            .filter(key -> key.database() == 0 || request.visitor().may("SELECT", key.database()))
             .map(key -> new ListedKey(key.database(), Bytes.cut(key.bytes(), MAX_KEY_BYTES), null))
             .toList(),
         Long.toString(page.value().clientCursor()));

@@ -51,6 +51,9 @@ final class Replicas {
 
   Comparison compare(Request request) {
     Key key = Parameters.key(request);
+    if (key.database() != 0) {
+      request.visitor().require("SELECT", key.database());
+    }
     request.visitor().require("GET", key.bytes());
     request.visitor().require("RING", "EXPLAIN", key.bytes());
     Ownership ownership = node.ring().ownership();

@@ -28,4 +28,7 @@ public interface Authenticator {
 
   /** Why a user may not run a command, which has then been logged; null if it may. */
   @Nullable String denial(Account account, InetSocketAddress client, byte[][] command);
+
+  /** Whether a user may run a command; nothing is logged. */
+  boolean permits(Account account, byte[][] command);
 }

@@ -20,14 +20,21 @@ public record Visitor(
    * @param words byte arrays, or strings with one char for each byte
    */
   public void require(Object... words) {
-    byte[][] command =
-        Stream.of(words)
-            .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(ISO_8859_1))
-            .toArray(byte[][]::new);
-    String denial = users.denial(account, address, command);
+    String denial = users.denial(account, address, command(words));
     if (denial != null) {
       throw forbidden(denial);
     }
+  }
+
+  /** Whether {@link #require} would let the request go on. */
+  public boolean may(Object... words) {
+    return users.permits(account, command(words));
+  }
+
+  private static byte[][] command(Object[] words) {
+    return Stream.of(words)
+        .map(word -> word instanceof byte[] raw ? raw : word.toString().getBytes(ISO_8859_1))
+        .toArray(byte[][]::new);
   }
 
   /** An anonymous client is asked to sign in, since another user may have the right. */

@@ -51,6 +51,11 @@ class AccessPolicyTest implements Authenticator {
     return null;
   }
 
+  @Override
+  public boolean permits(Account account, byte[][] command) {
+    return true;
+  }
+
   private int status(String method, Access access, Exposure exposure, String... headerLines) {
     HttpHeaders headers = new DefaultHttpHeaders().set("Host", "localhost:8379");
     for (String line : headerLines) {
