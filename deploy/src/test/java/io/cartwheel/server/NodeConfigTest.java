@@ -1,5 +1,6 @@
 package io.cartwheel.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.server.control.RedactedArgs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -186,5 +188,26 @@ class NodeConfigTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void noSecretSetting_reachesTheSlowLogOrTheAuditLog_evenIfItCannotBeSet() {
+    Stream<String> secrets =
+        SettingTable.ALL.stream()
+            .filter(setting -> setting.kind() == Setting.Kind.SECRET)
+            .map(Setting::name);
+    for (String name :
+        Stream.concat(secrets, Stream.of("masterauth", "storage.jdbc.url")).toList()) {
+      byte[][] words =
+          Stream.of("CONFIG", "SET", name, "hunter2")
+              .map(word -> word.getBytes(UTF_8))
+              .toArray(byte[][]::new);
+
+      assertEquals("(redacted)", new String(RedactedArgs.of("config|set", words)[3], UTF_8), name);
+      assertEquals(
+          "(redacted)",
+          new String(RedactedArgs.forAudit("config|set", words, any -> true)[3], UTF_8),
+          name);
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.cartwheel.resp.server.control;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.resp.command.Args;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -12,14 +11,13 @@ import java.util.stream.Stream;
 /** The words of a command as other clients may see them: without passwords. */
 public final class RedactedArgs {
   private static final byte[] REDACTED = "(redacted)".getBytes(US_ASCII);
-  private static final List<String> SECRET_SETTINGS =
-      List.of(
-          "acl-recovery-password",
-          "cluster.old-secret",
-          "cluster.secret",
-          "masterauth",
-          "requirepass",
-          "tls-key-file-pass");
+
+  /**
+   * Also settings that CONFIG SET refuses, since the attempt is logged too. The URL of a storage
+   * engine may hold a password.
+   */
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile("(?is).*(pas|secret).*|masterauth|storage\\..*");
 
   private static final Pattern HARMLESS_RULE =
       Pattern.compile(
@@ -84,8 +82,7 @@ public final class RedactedArgs {
   private static byte[][] ofConfigSet(byte[][] argv) {
     byte[][] shown = argv;
     for (int i = 2; i + 1 < argv.length; i += 2) {
-      byte[] setting = argv[i];
-      if (SECRET_SETTINGS.stream().anyMatch(secret -> Args.is(setting, secret))) {
+      if (SECRET_SETTING.matcher(Args.text(argv[i])).matches()) {
         shown = withoutFrom(shown, i + 1, i + 2);
       }
     }
