@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.resp.acl.AclSettings;
 import io.cartwheel.resp.acl.Passwords;
 import io.cartwheel.resp.command.EncodingLimits;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +133,7 @@ final class NodeConfig implements ServerConfig {
 
   private final Settings settings;
   private final NodeSecurity security;
+  private final Supplier<Keyspaces> keyspaces;
   private final long maxValueSizeBytes;
   private final @Nullable Path file;
   private final int clientLimit;
@@ -163,14 +166,26 @@ final class NodeConfig implements ServerConfig {
   }
 
   NodeConfig(Settings settings, @Nullable Path file, int clientLimit) {
-    this(settings, file, clientLimit, new NodeSecurity(settings, new MetricRegistry()));
+    this(
+        settings,
+        file,
+        clientLimit,
+        new NodeSecurity(settings, new MetricRegistry()),
+        settings::keyspaces);
   }
 
   /**
    * @param file where CONFIG REWRITE writes; null if the settings come from no file
    * @param clientLimit the most clients that the limit on open files allows
+   * @param keyspaces the cluster's, which RING KEYSPACE changes
    */
-  NodeConfig(Settings settings, @Nullable Path file, int clientLimit, NodeSecurity security) {
+  NodeConfig(
+      Settings settings,
+      @Nullable Path file,
+      int clientLimit,
+      NodeSecurity security,
+      Supplier<Keyspaces> keyspaces) {
+    this.keyspaces = keyspaces;
     this.security = security;
     this.clientLimit = clientLimit;
     this.settings = settings;
@@ -191,9 +206,10 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public synchronized Map<String, String> all() {
-    Map<String, String> all = new TreeMap<>(settings.shown());
+    Keyspaces present = keyspaces.get();
+    Map<String, String> all = new TreeMap<>(settings.shown(present));
     all.putAll(BY_NATURE);
-    all.put("appendfsync", defaultFsync());
+    all.put("appendfsync", appendFsync(present));
     all.put("bind", all.getOrDefault("resp.bind", "").replace(',', ' '));
     all.put("dir", settings.text("node.data-dir"));
     all.put("masteruser", "");
@@ -479,8 +495,8 @@ final class NodeConfig implements ServerConfig {
     return SettingTable.ALL.stream().filter(s -> s.name().equals(name)).findFirst().orElseThrow();
   }
 
-  private String defaultFsync() {
-    Keyspace.Fsync fsync = settings.keyspaces().of(Key.EMPTY).fsync();
-    return fsync.name().toLowerCase(Locale.ROOT);
+  private static String appendFsync(Keyspaces keyspaces) {
+    Keyspace.Fsync fsync = keyspaces.of(Key.EMPTY).fsync();
+    return fsync == Keyspace.Fsync.ONE ? "always" : fsync.name().toLowerCase(Locale.ROOT);
   }
 }

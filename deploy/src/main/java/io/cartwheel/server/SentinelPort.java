@@ -79,7 +79,8 @@ final class SentinelPort {
     SentinelServer server =
         new SentinelServer(
             node,
-            new NodeConfig(own, null, FileBudget.sentinelClients(files.limit()), security),
+            new NodeConfig(
+                own, null, FileBudget.sentinelClients(files.limit()), security, own::keyspaces),
             new SentinelSettings(
                 settings.text("sentinel.master-name"),
                 announce,

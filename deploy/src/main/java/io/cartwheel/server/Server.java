@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.SystemClock;
@@ -140,7 +141,7 @@ final class Server implements AutoCloseable {
               node.loops().io().text(),
               Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
               ServerMode.valueOf(settings.text("resp.mode").toUpperCase(Locale.ROOT)));
-      NodeConfig config = config(settings, file, files, security);
+      NodeConfig config = config(settings, file, files, security, node.ring().admin().keyspaces());
       CompletableFuture<RespServer> ownServer = new CompletableFuture<>();
       NodeMigrations migrations =
           new NodeMigrations(
@@ -198,7 +199,11 @@ final class Server implements AutoCloseable {
   }
 
   private static NodeConfig config(
-      Settings settings, String file, FileBudget files, NodeSecurity security) {
+      Settings settings,
+      String file,
+      FileBudget files,
+      NodeSecurity security,
+      KeyspaceAdmin admin) {
     if (settings.number("maxclients") > files.maxClients()) {
       log.warn(
           "maxclients is lowered from {} to {}, because the limit on open files is {} and the node"
@@ -209,7 +214,11 @@ final class Server implements AutoCloseable {
           files.reserved());
     }
     return new NodeConfig(
-        settings, file.isEmpty() ? null : Path.of(file), files.maxClients(), security);
+        settings,
+        file.isEmpty() ? null : Path.of(file),
+        files.maxClients(),
+        security,
+        () -> admin.status().keyspaces());
   }
 
   /** Migrations are clients of this node, and run as the node: a user needs all keys for one. */

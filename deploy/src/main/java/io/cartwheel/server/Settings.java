@@ -283,8 +283,16 @@ final class Settings {
             (Long) Setting.value(values, "reap.floor")));
   }
 
-  /** What CONFIG GET shows: every setting but secrets, under its own name. */
   Map<String, String> shown() {
+    return shown(keyspaces);
+  }
+
+  /**
+   * What CONFIG GET shows: every setting but secrets, under its own name.
+   *
+   * @param present the cluster's keyspaces, which need not be those of these settings
+   */
+  Map<String, String> shown(Keyspaces present) {
     Map<String, String> shown = new TreeMap<>();
     for (Setting setting : SettingTable.ALL) {
       if (setting.kind() != Setting.Kind.SECRET) {
@@ -302,7 +310,7 @@ final class Settings {
     shown.put("http.port", Integer.toString(httpPort()));
     shown.put("peer.announce", peerAnnounce());
     shown.put("peer.port", Integer.toString(peerPort()));
-    for (Keyspace k : keyspaces.all()) {
+    for (Keyspace k : present.all()) {
       shown.put(
           k.path(),
           String.format(

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.OneNode.Connection;
 import java.io.IOException;
@@ -133,6 +134,18 @@ class ConfigCommandTest {
       throws IOException {
     String name = words.substring(0, words.indexOf(' '));
     assertEquals(FAILED + name + IMMUTABLE + reason, connection.line("CONFIG SET " + words));
+  }
+
+  @Test
+  void keyspaces_areThoseOfTheCluster_notOfTheFile() throws IOException {
+    try (Connection member = node.connectWhenServing()) {
+      assertEquals("+OK", member.line("RING KEYSPACE SET default FSYNC always DURABLE-REPLICAS 1"));
+      assertEquals("+OK", member.line("RING KEYSPACE SET wide: N 5"));
+    }
+
+    String shown = connection.line("CONFIG GET keyspaces.*wide*");
+    assertTrue(shown.contains("n=5 "), shown);
+    assertTrue(connection.line("CONFIG GET appendfsync").endsWith("always"));
   }
 
   @Test

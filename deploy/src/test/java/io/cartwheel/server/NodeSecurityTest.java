@@ -145,7 +145,7 @@ class NodeSecurityTest {
     Path file = Files.writeString(directory.resolve("cartwheel.conf"), "");
     Settings settings = new Settings(Map.of("cluster.secret", "first"));
     NodeSecurity security = new NodeSecurity(settings, metrics);
-    NodeConfig config = new NodeConfig(settings, file, 100, security);
+    NodeConfig config = new NodeConfig(settings, file, 100, security, settings::keyspaces);
 
     assertNotNull(
         config.set(Map.of("cluster.secret", "second", "tls-cluster", "yes", "timeout", "9")));
