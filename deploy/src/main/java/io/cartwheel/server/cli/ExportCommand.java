@@ -125,7 +125,7 @@ final class ExportCommand implements Callable<Integer> {
     foreground.finishOnSignalWhile(copy::isFollowing);
     return foreground.run(
         () -> {
-          copy.run(() -> ServerSink.open(redis, report));
+          copy.run(() -> ServerSink.open(redis, null, report));
           return summarize();
         });
   }

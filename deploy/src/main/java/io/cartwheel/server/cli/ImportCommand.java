@@ -100,7 +100,7 @@ final class ImportCommand implements Callable<Integer> {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where to replay an append-only file. Default: the system's temporary directory.")
+          "Where to sort large keys, and to replay an append-only file. Default: the system's temporary directory.")
   private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -167,7 +167,9 @@ final class ImportCommand implements Callable<Integer> {
             temporaryDirectory);
     KeySink.Opener sink =
         () ->
-            isDryRun ? new DryRunSink(limits.databases(), report) : ServerSink.open(target, report);
+            isDryRun
+                ? new DryRunSink(limits.databases(), report)
+                : ServerSink.open(target, what.sortSpace(), report);
     return new Foreground(output, report)
         .run(
             () -> {

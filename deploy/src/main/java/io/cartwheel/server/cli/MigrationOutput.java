@@ -80,10 +80,12 @@ final class MigrationOutput {
           + (line.has("backlog") ? format(", %,d waiting", line.number("backlog")) : "");
     }
     long percent = line.number("percent");
+    long elements = line.number("elements");
     long seconds = line.number("seconds-left");
     return stage
         + (percent < 0 ? ": " : ": " + percent + " %, ")
         + format("%,d keys, %,d keys/s", line.number("keys"), line.number("keys-per-second"))
+        + (elements == 0 ? "" : format(", %,d elements of large keys", elements))
         + (seconds < 0 ? "" : ", about " + duration(seconds) + " left");
   }
 

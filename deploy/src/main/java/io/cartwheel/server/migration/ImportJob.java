@@ -3,6 +3,7 @@ package io.cartwheel.server.migration;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.report.Problem;
+import io.cartwheel.server.migration.report.Progress;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.ImportTarget;
@@ -187,14 +188,15 @@ final class ImportJob {
   /** Watches for a cut-over that is held up. */
   private final class Stall {
     private long sinceNanos = System.nanoTime();
-    private long keys;
+    private long written;
     private String reason = "";
 
     boolean isTooLong() {
-      long keysBefore = keys;
-      keys = report.progress().keys();
+      long before = written;
+      Progress progress = report.progress();
+      written = progress.keys() + progress.elements();
       String obstacle = report.obstacle();
-      if (!isDraining || obstacle.isEmpty() || keys != keysBefore) {
+      if (!isDraining || obstacle.isEmpty() || written != before) {
         sinceNanos = System.nanoTime();
       } else {
         reason = obstacle;

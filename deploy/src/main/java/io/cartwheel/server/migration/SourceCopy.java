@@ -26,6 +26,7 @@ import io.cartwheel.server.migration.sink.BatchWriter.OvertakenException;
 import io.cartwheel.server.migration.sink.DryRunSink;
 import io.cartwheel.server.migration.sink.ImportTarget;
 import io.cartwheel.server.migration.sink.OnConflict;
+import io.cartwheel.server.migration.sink.SortSpace;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -114,7 +115,8 @@ final class SourceCopy {
   private void scan(ServerUrl master, TargetLimits limits) throws IOException {
     LiveCopy started = new LiveCopy(scanOptions(master, limits), report, isFinishing);
     scan = started;
-    started.run(() -> new BatchSink(target.stream("scan"), limits, report));
+    SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
+    started.run(() -> new BatchSink(target.stream("scan"), limits, sortSpace, report));
   }
 
   private LiveCopy.Options scanOptions(ServerUrl source, TargetLimits limits) {

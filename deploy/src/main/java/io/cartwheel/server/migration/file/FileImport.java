@@ -12,6 +12,7 @@ import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.migration.sink.ServerSink;
+import io.cartwheel.server.migration.sink.SortSpace;
 import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,13 +30,19 @@ import java.util.List;
  */
 public final class FileImport {
 
-  /** What to import, and how; {@code temporaryDirectory} is for the scratch node. */
+  /**
+   * What to import, and how; {@code temporaryDirectory} is for the scratch node and for sorting.
+   */
   public record Options(
       Path path,
       Selection selection,
       OnConflict onConflict,
       TargetLimits limits,
-      Path temporaryDirectory) {}
+      Path temporaryDirectory) {
+    public SortSpace sortSpace() {
+      return new SortSpace(temporaryDirectory, () -> true);
+    }
+  }
 
   private final Options options;
   private final ScratchNode.Starter starter;
@@ -74,7 +81,7 @@ public final class FileImport {
     if (totalBytes == 0) {
       throw new IOException(options.path + " is empty");
     }
-    report.beginStage("checking", totalBytes);
+    report.beginFileStage("checking", totalBytes);
     List<SavedFile> files = new ArrayList<>();
     for (Path path : paths) {
       boolean isLast = files.size() == paths.size() - 1;
@@ -92,7 +99,7 @@ public final class FileImport {
   }
 
   private void copySnapshots(List<SavedFile> files, KeySink.Opener target) throws IOException {
-    report.beginStage("copying", files.stream().mapToLong(SavedFile::snapshotBytes).sum());
+    report.beginFileStage("copying", files.stream().mapToLong(SavedFile::snapshotBytes).sum());
     try (KeySink sink = target.open()) {
       Transfer transfer = new Transfer(sink, report);
       for (SavedFile file : files) {
@@ -127,7 +134,7 @@ public final class FileImport {
 
   /** All keys take part, selected or not: a command can make a selected key from another. */
   private void replay(List<SavedFile> files, ServerUrl node) throws IOException {
-    report.beginStage("replaying", files.stream().mapToLong(SavedFile::soundBytes).sum());
+    report.beginFileStage("replaying", files.stream().mapToLong(SavedFile::soundBytes).sum());
     Report scratch =
         new Report(
             problem -> {
@@ -138,7 +145,7 @@ public final class FileImport {
             },
             report::warn);
     for (SavedFile file : files) {
-      try (KeySink sink = ServerSink.open(node, scratch)) {
+      try (KeySink sink = ServerSink.open(node, options.sortSpace(), scratch)) {
         Transfer transfer = new Transfer(sink, scratch);
         readSnapshot(
             file, transfer, key -> transfer.copy(ExpiryShift.forward(key), OnConflict.REPLACE));

@@ -99,7 +99,7 @@ final class MasterImport {
     Status.Line stored = writer.firstPosition();
     link.start(
         stored.has("offset") ? new StreamOffset(stored.text("id"), stored.number("offset")) : null);
-    BatchSink sink = new BatchSink(writer, options.limits(), report);
+    BatchSink sink = new BatchSink(writer, options.limits(), options.sortSpace(), report);
     while (true) {
       Receiver.Feed feed = link.nextFeed();
       CommandApplier.Positions positions =

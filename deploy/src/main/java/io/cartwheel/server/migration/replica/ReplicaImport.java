@@ -112,7 +112,7 @@ public final class ReplicaImport {
   private void resetStreams(long before, int after) throws IOException {
     for (int i = 0; i < before; i++) {
       try (BatchWriter writer = target.stream(Integer.toString(i))) {
-        BatchSink sink = new BatchSink(writer, options.limits(), report);
+        BatchSink sink = new BatchSink(writer, options.limits(), options.sortSpace(), report);
         sink.beginFullCopy();
         if (i >= after) {
           sink.endFullCopy();

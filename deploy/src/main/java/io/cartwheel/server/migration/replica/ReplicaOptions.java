@@ -3,6 +3,7 @@ package io.cartwheel.server.migration.replica;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
+import io.cartwheel.server.migration.sink.SortSpace;
 
 /**
  * How to import as a replica.
@@ -17,6 +18,11 @@ public record ReplicaOptions(
     String psyncCommand,
     SpoolSpace spool,
     TargetLimits limits) {
+  /** Large keys are sorted beside the spool. */
+  SortSpace sortSpace() {
+    return new SortSpace(spool.directory(), spool.hasDiskSpace());
+  }
+
   /** For each of so many masters, which share the spool's space and the rate. */
   ReplicaOptions dividedAmong(int masters) {
     SpoolSpace share =

@@ -53,11 +53,8 @@ public final class Report {
 
   private final Map<Object, String> obstacles = new LinkedHashMap<>();
 
-  private String stage = "starting";
+  private Stage stage = new Stage("starting", 0, false);
   private long stageNanos = System.nanoTime();
-  private long stageKeys;
-  private long done;
-  private long total;
 
   /** Both listeners are told at once, on the caller's thread. */
   public Report(Consumer<Problem> onProblem, Consumer<String> onWarning) {
@@ -65,23 +62,38 @@ public final class Report {
     this.onWarning = onWarning;
   }
 
-  /** The arguments are as in {@link Progress}. */
-  public synchronized void beginStage(String name, long estimatedTotal) {
-    stage = name;
-    stageNanos = System.nanoTime();
-    stageKeys = 0;
-    done = 0;
-    total = estimatedTotal;
+  /**
+   * @param name a word for users, such as {@code copying}
+   * @param estimatedKeys 0 if unknown
+   */
+  public void beginStage(String name, long estimatedKeys) {
+    begin(new Stage(name, estimatedKeys, false));
   }
 
+  /** Begins a stage that reads files of so many bytes. */
+  public void beginFileStage(String name, long bytes) {
+    begin(new Stage(name, bytes, true));
+  }
+
+  private synchronized void begin(Stage next) {
+    stage = next;
+    stageNanos = System.nanoTime();
+  }
+
+  /**
+   * @param units of the stage's total: keys of the source, or bytes
+   */
   public synchronized void advance(long keys, long units) {
-    stageKeys += keys;
-    done += units;
+    stage.advance(keys, units);
+  }
+
+  /** Counts elements of a large key. Those that will not be written are taken back. */
+  public synchronized void advanceElements(long read, long written) {
+    stage.advanceElements(read, written);
   }
 
   public synchronized Progress progress() {
-    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stageNanos);
-    return new Progress(stage, stageKeys, done, total, elapsedMillis);
+    return stage.progress(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stageNanos));
   }
 
   public synchronized void onRead(ValueKind kind, long bytes) {

@@ -35,6 +35,7 @@ public final class BatchSink implements KeySink {
 
   private final BatchWriter writer;
   private final TargetLimits limits;
+  private final SortSpace sortSpace;
   private final Report report;
   private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
   private List<Step> batch = new ArrayList<>();
@@ -46,9 +47,10 @@ public final class BatchSink implements KeySink {
   private String largeKeyResult = BatchWriter.APPLIED;
 
   /** Closes the writer when it is closed. */
-  public BatchSink(BatchWriter writer, TargetLimits limits, Report report) {
+  public BatchSink(BatchWriter writer, TargetLimits limits, SortSpace sortSpace, Report report) {
     this.writer = writer;
     this.limits = limits;
+    this.sortSpace = sortSpace;
     this.report = report;
     RECOUNTED.forEach(one -> counts.put(one, writer.firstPosition().number(one.text())));
   }
@@ -119,8 +121,8 @@ public final class BatchSink implements KeySink {
       count(key.database(), key.name(), Outcome.WRITTEN, conflict);
       return;
     }
-    ElementCommands value = new ElementCommands(head);
-    try {
+    ElementCommands value = new ElementCommands(head, sortSpace, report);
+    try (value) {
       writeElements(key, value);
     } catch (TooLargeException | SkippedKeyException e) {
       String unusedResult = delete(key, Mode.PLAIN);
@@ -130,7 +132,7 @@ public final class BatchSink implements KeySink {
     if (value.hasPendingEntries()) {
       List<List<?>> groups =
           List.of(List.of("SELECT", key.database()), List.of("XINFO", "GROUPS", key.name()));
-      value.checkPendingEntries(writer.callRepeatable(groups), report);
+      value.checkPendingEntries(writer.callRepeatable(groups));
     }
   }
 

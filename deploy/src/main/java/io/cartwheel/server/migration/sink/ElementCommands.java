@@ -6,24 +6,32 @@ import io.cartwheel.resp.rdb.EntryId;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a value of any size into ordinary commands, a batch of elements at a time. The expiry comes
  * last, or later batches could re-create an expired key without one.
  */
-final class ElementCommands {
+final class ElementCommands implements Closeable {
   private static final int BATCH_BYTES = 512 << 10;
   private static final int ELEMENT_OVERHEAD_BYTES = 64;
 
   private final RdbRecord.Key key;
-  private final Parts value;
+  private final Parts source;
+  private final @Nullable SortedElements sorted;
+  private final Report report;
+
+  /** Elements that are read from the source, and in no batch yet. */
+  private long unwritten;
 
   /** The arguments of the batch's RPUSH, SADD, ZADD or HSET, and its other commands. */
   private final List<Object> elements = new ArrayList<>();
@@ -36,21 +44,46 @@ final class ElementCommands {
   private EntryId topId = EntryId.ZERO;
   private long pendingEntries;
 
-  ElementCommands(ValueHead head) {
+  /**
+   * @param sortSpace null to keep the source's order. A small value keeps it too, since a small
+   *     hash shows its fields in the order in which they were added.
+   */
+  ElementCommands(ValueHead head, @Nullable SortSpace sortSpace, Report report) {
     this.key = head.key();
-    this.value = head.wholeValue();
+    this.source = head.wholeValue();
+    this.report = report;
+    this.sorted =
+        sortSpace != null && !head.isWhole() && SortedElements.canSort(key.kind())
+            ? new SortedElements(this::read, key.kind(), sortSpace)
+            : null;
+  }
+
+  private @Nullable Part read() throws IOException {
+    Part part = source.next();
+    if (part != null) {
+      count(ValueHead.elementsOf(part), 0);
+    }
+    return part;
+  }
+
+  private void count(long read, long written) {
+    unwritten += read - written;
+    report.advanceElements(read, written);
   }
 
   /** Empty at the end. */
   List<List<?>> nextBatch() throws IOException {
+    Backoff.checkCancelled();
     commands = new ArrayList<>();
     elements.clear();
     batchBytes = 0;
+    long batchElements = 0;
     while (!hasEnded && batchBytes < BATCH_BYTES) {
-      Part part = value.next();
+      Part part = sorted == null ? read() : sorted.next();
       hasEnded = part == null;
       if (part != null) {
         add(part);
+        batchElements += ValueHead.elementsOf(part);
       } else if (key.expiryMillis() != Part.NO_EXPIRY) {
         command("PEXPIREAT", key.name(), key.expiryMillis());
       }
@@ -60,7 +93,16 @@ final class ElementCommands {
       words.addAll(elements);
       commands.add(0, words);
     }
+    count(0, batchElements);
     return commands;
+  }
+
+  @Override
+  public void close() throws IOException {
+    count(-unwritten, 0);
+    if (sorted != null) {
+      sorted.close();
+    }
   }
 
   /** Whether {@link #checkPendingEntries} has anything to check. */
@@ -73,7 +115,7 @@ final class ElementCommands {
    *
    * @param groups the target's reply to XINFO GROUPS after the last batch
    */
-  void checkPendingEntries(Reply groups, Report report) throws IOException {
+  void checkPendingEntries(Reply groups) throws IOException {
     long missing = pendingEntries;
     for (Reply group : groups instanceof Reply.Array all ? all.items() : List.<Reply>of()) {
       missing -= Replies.number(Replies.field(Replies.fields(group), "pending"));

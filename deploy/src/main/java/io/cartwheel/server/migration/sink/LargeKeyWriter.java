@@ -28,15 +28,13 @@ final class LargeKeyWriter {
   private final RedisConnection connection;
   private final RdbRecord.Key key;
   private final ElementCommands value;
-  private final Report report;
   private final byte[] marker;
 
   /** The connection is in the key's database, and has no outstanding replies. */
-  LargeKeyWriter(RedisConnection connection, ValueHead head, Report report) {
+  LargeKeyWriter(RedisConnection connection, RdbRecord.Key key, ElementCommands value) {
     this.connection = connection;
-    this.key = head.key();
-    this.value = new ElementCommands(head);
-    this.report = report;
+    this.key = key;
+    this.value = value;
     this.marker =
         ByteBuffer.allocate(MARKER_PREFIX.length + key.name().length)
             .put(MARKER_PREFIX)
@@ -60,7 +58,7 @@ final class LargeKeyWriter {
     }
     Backoff.call(connection, "DEL", marker);
     if (value.hasPendingEntries()) {
-      value.checkPendingEntries(connection.ask("XINFO", "GROUPS", key.name()), report);
+      value.checkPendingEntries(connection.ask("XINFO", "GROUPS", key.name()));
     }
     return Report.Outcome.WRITTEN;
   }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes keys to a Cartwheel node or a Redis. A small key is one atomic command, SET or RESTORE,
@@ -38,25 +39,32 @@ public final class ServerSink implements KeySink {
   }
 
   private final RedisConnection connection;
+  private final @Nullable SortSpace sortSpace;
   private final Report report;
   private final int maxValueBytes;
   private final Queue<SmallKey> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
 
-  private ServerSink(RedisConnection connection, int maxValueBytes, Report report) {
+  private ServerSink(
+      RedisConnection connection, int maxValueBytes, @Nullable SortSpace sortSpace, Report report) {
     this.connection = connection;
+    this.sortSpace = sortSpace;
     this.report = report;
     this.maxValueBytes = maxValueBytes;
   }
 
-  public static ServerSink open(ServerUrl url, Report report) throws IOException {
+  /**
+   * @param sortSpace null for a Redis, which takes elements equally fast in any order
+   */
+  public static ServerSink open(ServerUrl url, @Nullable SortSpace sortSpace, Report report)
+      throws IOException {
     RedisConnection connection = RedisConnection.open(url);
     try {
       ServerInfo info = new ServerInfo(connection);
       if (info.isRedisCluster()) {
         throw new IOException(url + " is a node of a Redis Cluster, which cannot be a target");
       }
-      return new ServerSink(connection, info.maxValueBytes(), report);
+      return new ServerSink(connection, info.maxValueBytes(), sortSpace, report);
     } catch (IOException e) {
       connection.close();
       throw e;
@@ -83,7 +91,9 @@ public final class ServerSink implements KeySink {
   }
 
   private void writeLarge(ValueHead head, OnConflict onConflict) throws IOException {
-    report.add(new LargeKeyWriter(connection, head, report).write(onConflict));
+    try (ElementCommands value = new ElementCommands(head, sortSpace, report)) {
+      report.add(new LargeKeyWriter(connection, head.key(), value).write(onConflict));
+    }
   }
 
   private void writeSmall(SmallKey small) throws IOException {

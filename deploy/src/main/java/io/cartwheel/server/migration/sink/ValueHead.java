@@ -32,13 +32,17 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
     for (Part part = key.value().next(); part != null; part = key.value().next()) {
       parts.add(part);
       bytes += part.sizeBytes() + PART_OVERHEAD_BYTES;
-      elements += part instanceof Part.Entries node ? node.entries().size() : 1;
+      elements += elementsOf(part);
       if (key.kind() != ValueKind.STRING
           && (elements > MAX_ELEMENTS || bytes > Math.min(MAX_BYTES, maxValueBytes / 2))) {
         return new ValueHead(key, parts, bytes, elements, false);
       }
     }
     return new ValueHead(key, parts, bytes, elements, true);
+  }
+
+  static int elementsOf(Part part) {
+    return part instanceof Part.Entries node ? node.entries().size() : 1;
   }
 
   /** The head, and then the rest. */

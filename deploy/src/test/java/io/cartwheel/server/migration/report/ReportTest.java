@@ -38,8 +38,41 @@ class ReportTest {
 
   @Test
   void timeLeft_followsFromTheShareThatIsDone() {
+    Stage stage = new Stage("copying", 400, true);
+    stage.advance(500, 100);
+
     assertEquals(
-        "stage=copying keys=500 keys-total=2000 percent=25 keys-per-second=50 seconds-left=30",
-        new Progress("copying", 500, 100, 400, 10_000).describe(new Status.Line()).toString());
+        "stage=copying keys=500 keys-total=2000 elements=0 percent=25 keys-per-second=50"
+            + " seconds-left=30",
+        stage.progress(10_000).describe(new Status.Line()).toString());
+  }
+
+  @Test
+  void largeKeyOfAFile_countsAsFarAsItIsWritten_thoughAllIsRead() {
+    Stage stage = new Stage("copying", 1_000, true);
+    stage.advance(10, 200);
+    stage.advanceElements(1, 0);
+    stage.advance(0, 600);
+    stage.advanceElements(99, 0);
+    assertEquals(0.2, stage.progress(0).share());
+
+    stage.advanceElements(0, 50);
+    assertEquals(0.5, stage.progress(0).share());
+
+    stage.advanceElements(0, 50);
+    assertEquals(0.8, stage.progress(0).share());
+  }
+
+  @Test
+  void largeKeyOfAServer_isFurtherWork_thatShrinksAsItIsWritten() {
+    Stage stage = new Stage("copying", 100, false);
+    stage.advance(50, 50);
+    stage.advanceElements(400, 0);
+    assertEquals(0.25, stage.progress(0).share());
+
+    stage.advanceElements(0, 200);
+    assertEquals(0.5, stage.progress(0).share());
+    assertEquals(200, stage.progress(0).elements());
+    assertEquals(100, stage.progress(0).estimatedKeys());
   }
 }

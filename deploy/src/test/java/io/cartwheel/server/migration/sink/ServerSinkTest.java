@@ -41,7 +41,7 @@ class ServerSinkTest {
   private void copy(ValueKind kind, Part part) throws IOException {
     answer("INFO", "+");
     try (FakeRedis server = new FakeRedis(this::replyTo);
-        ServerSink sink = ServerSink.open(server.url(), report)) {
+        ServerSink sink = ServerSink.open(server.url(), null, report)) {
       received.clear();
       new Transfer(sink, report)
           .copy(
