@@ -102,6 +102,21 @@ class ReplicaImportTest extends MigrationFixture {
   }
 
   @Test
+  void snapshotThatAnotherReplaces_isTakenOutOfTheProgress() throws Exception {
+    try (RealRedis source = source(DEBIAN, "--rdbcompression", "no")) {
+      ask(source.port(), "DEBUG POPULATE 100 key 40000");
+      control.start(url(source) + " RATE 20");
+      control.await("some keys", line -> line.number("keys") >= 50);
+
+      ask(source.port(), "MULTI", "CLIENT KILL TYPE replica", "DEBUG CHANGE-REPL-ID", "EXEC");
+
+      control.await(
+          "fewer keys", line -> line.text("stage").equals("copying") && line.number("keys") < 50);
+      assertEquals(100, control.cutOver(0).summary().number("written"));
+    }
+  }
+
+  @Test
   void flushesAndSwaps_concernOnlyImportedKeys() throws Exception {
     try (RealRedis source = source(DEBIAN)) {
       ask(source.port(), "MSET a 0 both theirs", "SELECT 1", "SET b 1", "SELECT 2", "SET c 2");

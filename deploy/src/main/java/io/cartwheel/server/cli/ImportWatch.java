@@ -22,7 +22,7 @@ final class ImportWatch {
   private static final long POLL_MILLIS = 200;
   private static final Set<String> RUNNING = Set.of("copying", "following", "stopping");
   private static final String COPIED =
-      "All keys are copied. To cut over, stop the writers and run: cartwheel import stop --wait";
+      "All keys are copied. Once little is waiting, stop the writers and cut over: cartwheel import stop --wait";
   private static final String CUT_OVER =
       "The source's last writes are here, so clients can switch. Releasing the held expiries.";
 

@@ -90,7 +90,6 @@ final class ImportJob {
           job -> List.of(job.put(Fact.OUTCOME, outcome), job.put(Fact.PROGRESS, progress())));
     }
     if (isOpened) {
-      report.beginStage("releasing", 0);
       BackgroundTask releasing =
           new BackgroundTask("the release of expiries", target::closeAndRelease);
       supervise(releasing, () -> false);

@@ -5,6 +5,7 @@ import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.JsonLine;
 import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.CountedParts;
 import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -179,11 +180,17 @@ public final class Verification {
     return name.array();
   }
 
-  private static Map<ByteBuffer, Digest> digests(Shard shard, int database, List<byte[]> names)
+  private Map<ByteBuffer, Digest> digests(Shard shard, int database, List<byte[]> names)
       throws IOException {
     Map<ByteBuffer, Digest> digests = new HashMap<>();
     if (shard.hasDatabase(database)) {
-      shard.read(database, names, key -> digests.put(ByteBuffer.wrap(key.name()), Digest.of(key)));
+      shard.read(
+          database,
+          names,
+          key ->
+              digests.put(
+                  ByteBuffer.wrap(key.name()),
+                  Digest.of(key.withValue(new CountedParts(key.value(), report)))));
     }
     return digests;
   }

@@ -140,15 +140,17 @@ final class MasterImport {
     Throttle throttle = new Throttle(options.keysPerSecond());
     int database = 0;
     long keys = 0;
+    long imported = 0;
     int keysAtOnce = throttle.batchKeys(THROTTLE_KEYS);
     try {
       RdbReader reader = new RdbReader(feed.spool.snapshot(), translator.maxValueBytes());
       for (RdbRecord record = reader.next(); record != null; record = reader.next()) {
         if (record instanceof RdbRecord.Key key) {
-          if (keys++ % keysAtOnce == 0) {
+          if (keys % keysAtOnce == 0) {
             throttle.admit(keysAtOnce);
           }
-          copy(key, transfer);
+          imported += copy(key, transfer);
+          keys++;
         } else if (record instanceof RdbRecord.Library library) {
           transfer.copy(library, options.onConflict());
         } else if (record instanceof RdbRecord.Skipped skipped) {
@@ -160,6 +162,10 @@ final class MasterImport {
           database = (int) RedisNumbers.parseLong(field.value()).orElse(0);
         }
       }
+    } catch (Receiver.SupersededException | BatchWriter.OvertakenException e) {
+      // The next snapshot brings these keys again.
+      report.advance(-imported, -keys);
+      throw e;
     } catch (RdbException e) {
       throw new IOException(
           "the snapshot of " + master + " cannot be read: " + e.getMessage() + "; try --mode scan",
@@ -171,13 +177,19 @@ final class MasterImport {
     return database;
   }
 
-  /** Also a key whose time has passed: its renewal may be in the stream. */
-  private void copy(RdbRecord.Key key, Transfer transfer) throws IOException {
+  /**
+   * Copies also a key whose time has passed: its renewal may be in the stream.
+   *
+   * @return 1 if the key is selected, else 0
+   */
+  private int copy(RdbRecord.Key key, Transfer transfer) throws IOException {
     boolean isImported = translator.imports(key.database(), key.name());
     if (isImported) {
       transfer.copy(key, options.onConflict());
     }
-    report.advance(isImported ? 1 : 0, 1);
+    int imported = isImported ? 1 : 0;
+    report.advance(imported, 1);
+    return imported;
   }
 
   /** Returns if a new snapshot is needed. */

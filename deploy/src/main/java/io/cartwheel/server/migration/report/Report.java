@@ -64,7 +64,7 @@ public final class Report {
 
   /**
    * @param name a word for users, such as {@code copying}
-   * @param estimatedKeys 0 if unknown
+   * @param estimatedKeys or another measure of the keys that it will go through; 0 if unknown
    */
   public void beginStage(String name, long estimatedKeys) {
     begin(new Stage(name, estimatedKeys, false));

@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.sink;
 
+import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -25,7 +26,7 @@ public final class DryRunSink implements KeySink {
       throw new SkippedKeyException(Problem.Reason.REFUSED, "the target has no such database");
     }
     boolean exists = false;
-    while (key.value().next() != null) {
+    for (Parts value = new CountedParts(key.value(), report); value.next() != null; ) {
       exists = true;
     }
     if (exists) {

@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.sink;
 
+import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.Replies;
@@ -20,6 +21,9 @@ import java.util.regex.Pattern;
  */
 public record ImportTarget(Supplier<ServerUrl> node, String jobId, Report report) {
   private static final Pattern JOB_ID = Pattern.compile("\\d{13}-\\d+");
+
+  /** Keys are spread evenly over the cursors below this, so a cursor tells how far a walk is. */
+  private static final long END_CURSOR = (1L << KeyspaceScan.CURSOR_BITS) + 1;
 
   /** Can be repeated. An earlier job that is still open has lost a race to start, and is closed. */
   public void open() throws IOException {
@@ -48,14 +52,16 @@ public record ImportTarget(Supplier<ServerUrl> node, String jobId, Report report
 
   /** Refuses further batches, and lets the imported keys expire. Can be repeated. */
   public void closeAndRelease() throws IOException {
+    report.beginStage("releasing", END_CURSOR);
     try (PatientClient client = new PatientClient(node, report)) {
       Replies.checked(client.ask("IMPORTER", "CLOSE", jobId));
-      String cursor = "0";
-      do {
+      for (long cursor = 0; cursor < END_CURSOR; ) {
         List<Reply> page = Replies.items(client.ask("IMPORTER", "RELEASE", cursor), 2);
-        cursor = Replies.text(page.get(0));
-        report.advance(Replies.number(page.get(1)), 0);
-      } while (!cursor.equals("0"));
+        long next = Long.parseLong(Replies.text(page.get(0)));
+        next = next == 0 ? END_CURSOR : next;
+        report.advance(Replies.number(page.get(1)), next - cursor);
+        cursor = next;
+      }
     }
   }
 }

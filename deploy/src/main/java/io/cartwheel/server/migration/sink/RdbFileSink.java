@@ -26,7 +26,7 @@ public final class RdbFileSink implements KeySink {
 
   @Override
   public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
-    if (writer.write(key)) {
+    if (writer.write(key.withValue(new CountedParts(key.value(), report)))) {
       report.add(Report.Outcome.WRITTEN);
     }
   }

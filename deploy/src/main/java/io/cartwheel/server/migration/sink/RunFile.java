@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * name at once, so a killed process leaves nothing behind.
  */
 final class RunFile implements Closeable {
-  private static final int END = -1;
-
   private final SortSpace space;
   private @Nullable FileChannel file;
 
@@ -30,8 +28,8 @@ final class RunFile implements Closeable {
     this.space = space;
   }
 
-  /** Null if the disk does not take the run. That makes the import slower, and no more. */
-  SortedElements.@Nullable Run tryAppend(List<SortedElements.Placed> elements) {
+  /** Null if the disk does not take the run. That only makes the import slower. */
+  @Nullable SortedRun tryAppend(List<SortedRun.Placed> elements) {
     if (!space.hasDiskSpace().getAsBoolean()) {
       return null;
     }
@@ -47,11 +45,11 @@ final class RunFile implements Closeable {
       long start = file.position();
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
-      for (SortedElements.Placed element : elements) {
+      for (SortedRun.Placed element : elements) {
         out.writeLong(element.position());
         write(element.part(), out);
       }
-      out.writeLong(END);
+      out.writeLong(SortedRun.END);
       out.flush();
       return new StoredRun(new FileInput(file, start));
     } catch (IOException e) {
@@ -86,7 +84,7 @@ final class RunFile implements Closeable {
   }
 
   /** Reads only a position ahead, since an element can take megabytes. */
-  private static final class StoredRun implements SortedElements.Run {
+  private static final class StoredRun implements SortedRun {
     private final DataInputStream in;
     private long position;
 

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.server.migration.sink.SortedRun.Placed;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,19 +31,8 @@ final class SortedElements implements Parts, Closeable {
   /** What an element of a run takes in memory beside its data. */
   private static final int ELEMENT_OVERHEAD_BYTES = 96;
 
-  /** Elements in ascending order. */
-  interface Run {
-    /** The position of the next element; -1 at the end. */
-    long position();
-
-    Part take() throws IOException;
-  }
-
-  /** An element, with its position in the stored order. */
-  record Placed(long position, Part part) {}
-
   /** Of equal positions, that of the earlier run comes first. */
-  private record Head(long position, int number, Run run) {}
+  private record Head(long position, int number, SortedRun run) {}
 
   private final Parts source;
   private final int maxRuns;
@@ -87,8 +77,8 @@ final class SortedElements implements Parts, Closeable {
     file.close();
     for (int number = 1; ; number++) {
       List<Placed> elements = readRun();
-      Run stored = hasSourceEnded || number == maxRuns ? null : file.tryAppend(elements);
-      offer(number, stored == null ? new MemoryRun(elements) : stored);
+      SortedRun stored = hasSourceEnded || number == maxRuns ? null : file.tryAppend(elements);
+      offer(number, stored == null ? SortedRun.of(elements) : stored);
       if (stored == null) {
         return;
       }
@@ -116,8 +106,8 @@ final class SortedElements implements Parts, Closeable {
     return part instanceof Part.Scored scored ? scored.member() : ((Part.Text) part).bytes();
   }
 
-  private void offer(int number, Run run) {
-    if (run.position() >= 0) {
+  private void offer(int number, SortedRun run) {
+    if (run.position() != SortedRun.END) {
       heads.add(new Head(run.position(), number, run));
     }
   }
@@ -125,24 +115,5 @@ final class SortedElements implements Parts, Closeable {
   @Override
   public void close() throws IOException {
     file.close();
-  }
-
-  private static final class MemoryRun implements Run {
-    private final List<Placed> elements;
-    private int next;
-
-    MemoryRun(List<Placed> elements) {
-      this.elements = elements;
-    }
-
-    @Override
-    public long position() {
-      return next < elements.size() ? elements.get(next).position : -1;
-    }
-
-    @Override
-    public Part take() {
-      return elements.get(next++).part;
-    }
   }
 }

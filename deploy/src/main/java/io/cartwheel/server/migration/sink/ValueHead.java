@@ -18,7 +18,7 @@ import java.util.List;
  */
 record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, boolean isWhole) {
   /** Cartwheel restores up to 30,000 elements atomically. */
-  private static final int MAX_ELEMENTS = 16_384;
+  static final int MAX_ELEMENTS = 16_384;
 
   private static final int MAX_BYTES = 1 << 20;
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The order in which the elements of a large key are written. */
-class LargeKeyOrderTest {
+/** The order in which the elements of a large key are written, and their progress. */
+class LargeKeyTest {
   /** Ten of the fields. */
   private static final int RUN_BYTES = 1_000;
 
@@ -120,5 +121,21 @@ class LargeKeyOrderTest {
     }
 
     assertEquals(members.size(), report.progress().elements());
+  }
+
+  @Test
+  void dryRun_countsTheElementsOfLargeKeysOnly() throws IOException {
+    KeySink sink = new DryRunSink(1, report);
+
+    sink.write(listOf(100), OnConflict.KEEP);
+    assertEquals(0, report.progress().elements());
+
+    sink.write(listOf(40_000), OnConflict.KEEP);
+    assertTrue(report.progress().elements() > 30_000);
+  }
+
+  private static RdbRecord.Key listOf(int items) {
+    Parts value = Parts.of(Collections.nCopies(items, new Part.Text(new byte[1])));
+    return new RdbRecord.Key(0, new byte[1], 0, ValueKind.LIST, value);
   }
 }
