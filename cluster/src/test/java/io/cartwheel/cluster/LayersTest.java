@@ -155,8 +155,9 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers(
             "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")
         .check(CLASSES);
-    only("version", "environment").check(CLASSES);
-    only("ring", "environment").check(CLASSES);
+    only("format").check(CLASSES);
+    only("version", "environment", "format").check(CLASSES);
+    only("ring", "environment", "format").check(CLASSES);
     only("environment").check(CLASSES);
     only("collection", "version", "ring").check(CLASSES);
     only("metric").check(CLASSES);

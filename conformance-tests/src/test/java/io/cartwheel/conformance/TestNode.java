@@ -30,6 +30,7 @@ final class TestNode {
   private Process process;
   private boolean endWasSeen;
   private String classesBefore = "";
+  private List<String> config = List.of();
 
   TestNode(int port, Path dataDirectory, List<String> settings) {
     this.port = port;
@@ -53,6 +54,18 @@ final class TestNode {
   /** Classes that replace others from the next start on. */
   TestNode withClasses(Path directory) {
     classesBefore = directory + File.pathSeparator;
+    return this;
+  }
+
+  /** Undoes {@link #withClasses}. */
+  TestNode withOwnClasses() {
+    classesBefore = "";
+    return this;
+  }
+
+  /** A settings file from the next start on. */
+  TestNode withConfig(Path file) {
+    config = List.of("--config", file.toString());
     return this;
   }
 
@@ -104,6 +117,7 @@ final class TestNode {
     command.addAll(jvmOptions);
     command.addAll(
         List.of("-cp", classesBefore + LIB + "/*", "io.cartwheel.server.Main", "server"));
+    command.addAll(config);
     settings.forEach(setting -> command.add("-D" + setting));
     try {
       ProcessBuilder builder =

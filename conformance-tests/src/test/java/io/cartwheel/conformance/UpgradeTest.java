@@ -1,119 +1,191 @@
 package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
+import io.cartwheel.storage.StorageIterator;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nodes of a cluster are upgraded one after the other, while clients write and read. */
-@Timeout(240)
-@Tag("long")
-@Tag("faults")
+/** Upgrades a cluster from this build to the {@link NextRelease}, while clients write and read. */
+@Timeout(600)
 class UpgradeTest {
-  private static final Path SOURCES =
-      Path.of("..", "cluster", "src", "main", "java", "io", "cartwheel", "cluster");
+  private static final int OPERATIONS = 200;
+  private static final int OLD_HINT_BYTES = 12;
+  private static final int NEW_HINT_BYTES = 10;
 
-  /**
-   * What a later revision of the protocol may bring: a type of message that others do not know, and
-   * more at the end of one that they know. By file, what is replaced by what.
-   */
-  private static final Map<String, Map<String, String>> LATER =
-      Map.of(
-          "message/MessageCodec.java",
-          Map.of("int REVISION = 0", "int REVISION = 1"),
-          // It has the number by value.
-          "transport/handshake/Handshake.java",
-          Map.of(),
-          "message/Control.java",
-          Map.of(
-              "  /** Asks for the partition table. */",
-              "  record Greeting(long number) implements Control {}\n"),
-          "message/NodeFormats.java",
-          Map.of(
-              "new Format<>(16, AskTable.class,",
-              "new Format<>(99, Control.Greeting.class, (out, m) -> out.writeLong(m.number()),"
-                  + " in -> new Control.Greeting(in.readLong())),"
-                  + " new Format<>(16, AskTable.class,",
-              ".writeLong(m.load().requestsPerSecond());",
-              ".writeLong(m.load().requestsPerSecond()).writeLong(42);",
-              "new Load(in.readLong(), in.readLong(), in.readLong())",
-              "new Load(in.readLong(), in.readLong(),"
-                  + " in.readLong() + (in.remaining() > 0 ? 0 * in.readLong() : 0))"),
-          "membership/Membership.java",
-          Map.of(
-              "    for (NodeName peer : peers) {",
-              "    for (NodeName peer : peers) {\n send(peer, new Control.Greeting(7));"));
+  @TempDir private Path nextRelease;
 
-  @TempDir Path classes;
+  private final List<Load> loads = new ArrayList<>();
+  private TestCluster cluster;
 
   @Test
-  void nodesOfTwoRevisionsWorkTogether() throws IOException {
-    compile();
-    try (TestCluster cluster = TestCluster.start(3, KillTest.PATIENT)) {
-      FaultyCluster.awaitReachable(cluster, 3);
-      for (int i = 0; i < 3; i++) {
-        TestNode upgraded = cluster.node(i);
-        Load during = new Load();
-        during.plain("up" + i + ":", cluster.node((i + 1) % 3).port());
-        during.awaitMore(300);
-        upgraded.stop();
-        upgraded.withClasses(classes).start().awaitServing();
-        FaultyCluster.awaitReachable(cluster, 3);
-        FaultyCluster.awaitCurrent(cluster);
-        during.awaitMore(300);
-        during.stop();
-        assertEquals(List.of(), during.complaints());
-        for (TestNode node : cluster.nodes()) {
-          assertEquals(List.of(), during.check(node.port()));
+  void patch_appliesToTheSources() throws IOException {
+    assertFalse(NextRelease.sources().isEmpty());
+  }
+
+  @Test
+  @Tag("long")
+  @Tag("upgrade")
+  void upgradeRollbackAndFinalize_failNoRequestAtTheOtherNodes() throws IOException {
+    NextRelease.compile(nextRelease);
+    try (TestCluster started = TestCluster.start(3, KillTest.PATIENT)) {
+      cluster = started;
+      awaitWhole();
+      restartUnderLoad(upgraded(0));
+      restartUnderLoad(upgraded(1));
+      awaitStatus("version=1 state=mixed target=2");
+      assertTrue(ask(0, "RING", "UPGRADE", "FINALIZE").contains("upgrade them"));
+      restartUnderLoad(upgraded(2));
+      awaitStatus("version=1 state=ready target=2");
+      assertTrue(ask(0, "INFO", "ring").contains("upgrade_pending:1"));
+      assertEquals(Set.of(OLD_HINT_BYTES), stopWithHints());
+      cluster.node(0).start();
+      cluster.node(2).start();
+      awaitWhole();
+
+      restartUnderLoad(cluster.node(1).withOwnClasses());
+      awaitStatus("version=1 state=mixed target=2");
+      restartUnderLoad(upgraded(1));
+
+      Load load = startLoad(cluster.nodes());
+      assertEquals("+OK", ask(1, "RING", "UPGRADE", "FINALIZE"));
+      finish(load);
+      awaitStatus("version=2 state=finalized");
+      assertEquals(Set.of(NEW_HINT_BYTES), stopWithHints());
+
+      assertOldBuildRefusesToStart(cluster.node(0));
+      upgraded(0).start();
+      assertOldBuildCannotJoin(cluster.node(2));
+      upgraded(2).start();
+      awaitWhole();
+      awaitStatus("version=2 state=finalized");
+      for (TestNode node : cluster.nodes()) {
+        assertFalse(node.log().contains("it sent"), node.log());
+        for (Load earlier : loads) {
+          assertEquals(List.of(), earlier.check(node.port()));
         }
-        during.close();
       }
+    } finally {
+      loads.forEach(Load::close);
     }
   }
 
-  private void compile() throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    List<Path> files = new ArrayList<>();
-    for (Map.Entry<String, Map<String, String>> file : LATER.entrySet()) {
-      String source = Files.readString(SOURCES.resolve(file.getKey()));
-      for (Map.Entry<String, String> change : file.getValue().entrySet()) {
-        assertTrue(source.contains(change.getKey()), file.getKey() + ": " + change.getKey());
-        source = source.replace(change.getKey(), change.getValue());
-      }
-      Path changed = classes.resolve("source").resolve(Path.of(file.getKey()).getFileName());
-      Files.createDirectories(changed.getParent());
-      Files.writeString(changed, source);
-      files.add(changed);
+  private TestNode upgraded(int index) {
+    return cluster.node(index).withClasses(nextRelease);
+  }
+
+  /** The steps of the manual. */
+  private void restartUnderLoad(TestNode node) throws IOException {
+    int index = cluster.nodes().indexOf(node);
+    Await.until("it is safe to stop", 60_000, () -> ask(index, "RING", "OKTOSTOP").equals("+OK"));
+    Load load = startLoad(cluster.nodes().stream().filter(other -> other != node).toList());
+    node.stop();
+    load.awaitMore(OPERATIONS);
+    node.start();
+    awaitWhole();
+    finish(load);
+  }
+
+  private Load startLoad(List<TestNode> at) {
+    int[] ports = at.stream().mapToInt(TestNode::port).toArray();
+    Load load = new Load();
+    loads.add(load);
+    load.plain("plain" + loads.size() + ":", ports).increments(counter(), ports);
+    load.awaitMore(OPERATIONS);
+    return load;
+  }
+
+  private void finish(Load load) {
+    load.awaitMore(OPERATIONS);
+    load.stop();
+    assertEquals(List.of(), load.complaints());
+    assertEquals(0, load.uncertainIncrements(counter()));
+  }
+
+  private String counter() {
+    return "counter" + loads.size();
+  }
+
+  /** Stops node 2, and then node 0 with hints for it. Returns the lengths of the stored hints. */
+  private Set<Integer> stopWithHints() throws IOException {
+    cluster.node(2).stop();
+    for (int i = 0; i < 50; i++) {
+      assertEquals("+OK", ask(0, "SET", "hinted" + i, "value"));
     }
-    StringWriter said = new StringWriter();
-    try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
-      List<String> options =
-          List.of(
-              "-nowarn",
-              "-proc:none",
-              "-d",
-              classes.toString(),
-              "-cp",
-              System.getProperty("java.class.path"));
-      assertTrue(
-          compiler
-              .getTask(
-                  said, manager, null, options, null, manager.getJavaFileObjectsFromPaths(files))
-              .call(),
-          said::toString);
+    cluster.node(0).stop();
+    Set<Integer> lengths = new TreeSet<>();
+    Path directory = cluster.node(0).dataDirectory();
+    try (StorageEngine engine = StorageEngines.open("rocksdb", directory, Node.TABLES, Map.of());
+        StorageIterator hints = engine.iterate(NodeStore.HINTS, null, null)) {
+      while (hints.next()) {
+        lengths.add(hints.value().length);
+      }
+    }
+    return lengths;
+  }
+
+  private static void assertOldBuildRefusesToStart(TestNode node) throws IOException {
+    Map<Path, String> before = files(node.dataDirectory());
+    assertEquals(1, node.withOwnClasses().start().awaitEnd());
+    assertTrue(node.log().contains("start a release that supports version 2"), node.log());
+    assertEquals(before, files(node.dataDirectory()));
+  }
+
+  private void assertOldBuildCannotJoin(TestNode node) {
+    node.deleteData();
+    node.withOwnClasses().start();
+    int index = cluster.nodes().indexOf(node);
+    Await.quietly(
+        "the old build says why it cannot join",
+        60_000,
+        () -> ask(index, "INFO", "ring").contains("supports 1..1; upgrade "));
+    node.stop();
+  }
+
+  private static Map<Path, String> files(Path directory) throws IOException {
+    Map<Path, String> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path file : all.toList()) {
+        files.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
+      }
+    }
+    return files;
+  }
+
+  private void awaitWhole() {
+    cluster.nodes().forEach(TestNode::awaitServing);
+    FaultyCluster.awaitReachable(cluster, 3);
+    FaultyCluster.awaitCurrent(cluster);
+  }
+
+  private void awaitStatus(String summary) {
+    for (int i = 0; i < cluster.size(); i++) {
+      int index = i;
+      Await.until(summary, 30_000, () -> ask(index, "RING", "UPGRADE", "STATUS").contains(summary));
+    }
+  }
+
+  private String ask(int node, String... words) throws IOException {
+    try (RawClient client = new RawClient(cluster.node(node).port())) {
+      return client.ask(words);
     }
   }
 }

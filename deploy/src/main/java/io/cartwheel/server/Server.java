@@ -1,6 +1,8 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
@@ -82,6 +84,7 @@ final class Server implements AutoCloseable {
     settings.checkFits(heapBytes);
     long startMillis = System.currentTimeMillis();
     Path data = Path.of(settings.text("node.data-dir")).toAbsolutePath().normalize();
+    ClusterVersionFile.check(data);
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
     HdrMetricRegistry metrics = new HdrMetricRegistry();
@@ -109,7 +112,10 @@ final class Server implements AutoCloseable {
                   new DataDisk(data, settings.minFreeDisk()),
                   random(),
                   metrics,
-                  Server::halt));
+                  Server::halt,
+                  new Build(
+                      DataFormat.SUPPORTED,
+                      version -> ClusterVersionFile.tryWrite(data, version))));
     } catch (StorageException | StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {

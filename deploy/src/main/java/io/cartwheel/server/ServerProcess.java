@@ -28,6 +28,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private static final String DIRECTORY = "checkpoints";
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  private final Path data;
   private final Path directory;
   private final Consumer<Path> copy;
   private final Checkpoints others;
@@ -50,6 +51,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       Checkpoints others,
       Migrations migrations,
       Runnable exit) {
+    this.data = data;
     this.directory = data.resolve(DIRECTORY);
     this.copy = copy;
     this.others = others;
@@ -144,6 +146,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       // Under its final name a copy is never without its mark.
       Path unmarked = directory.resolve(begunMillis + ".partial");
       copy.accept(unmarked);
+      ClusterVersionFile.copy(data, unmarked);
       CheckpointMark.write(unmarked, begunMillis);
       Files.move(unmarked, target, StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.syncDirectory(directory);

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DirectoryOwner(String clusterName, NodeName name) {
   private static final String MEMORY_NAME = "owner";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.DIRECTORY_OWNER.only();
 
   /** Who has claimed the directory; null if nobody has. */
   public static @Nullable DirectoryOwner stored(Memory memory) {

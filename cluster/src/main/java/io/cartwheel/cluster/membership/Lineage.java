@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Lineage(
     String clusterName, long clusterId, long checkpointMillis, long dataId, boolean hasRejoined) {
   private static final String MEMORY_NAME = "lineage";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.LINEAGE.only();
 
   /** Whether the node has neither rejoined the original nor become part of a new cluster. */
   boolean isUndecided(PersistedRingState ring) {

@@ -134,6 +134,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public int clusterVersion() {
+    return membership.versions().own().stored().active();
+  }
+
+  @Override
   public boolean holdsWrites() {
     return membership.heartbeats().holdsWrites();
   }

@@ -52,7 +52,12 @@ public final class Membership {
    *     from any thread
    * @param io runs what waits for the disk
    */
-  public record Machine(Clock clock, ExpiryClock expiry, BooleanSupplier diskLow, Executor io) {}
+  public record Machine(
+      Clock clock,
+      ExpiryClock expiry,
+      BooleanSupplier diskLow,
+      Executor io,
+      VersionStore versions) {}
 
   /** Told of changes, after the view has changed. */
   public interface Listener {
@@ -81,6 +86,7 @@ public final class Membership {
   private final Reachability reachability;
   private final RingGossip gossip;
   private final KeyspaceAgreement keyspaces;
+  private final VersionAgreement versions;
   private final DialledAddresses addresses;
   private final Views views;
   private final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
@@ -170,7 +176,10 @@ public final class Membership {
       log.onRecalled(persisted, settings.seeds(), members.self());
     }
     this.lacksKeyspaces = persisted != null && persisted.keyspaces() == null;
-    this.gate = new PeerGate(members, bootstrap, restore);
+    this.versions =
+        new VersionAgreement(
+            self.name(), machine.versions, bootstrap, new GossipHost(), loop, machine.io);
+    this.gate = new PeerGate(members, bootstrap, restore, versions);
     this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
     this.view = views.after(null);
   }
@@ -286,6 +295,8 @@ public final class Membership {
       keyspaces.onReport(from, heartbeat.keyspaces());
     } else if (message instanceof Control.TellKeyspaces told) {
       keyspaces.onTold(told);
+    } else if (message instanceof Control.TellVersion told) {
+      versions.onTold(from, told);
     } else if (message instanceof Control.AskAddresses asked) {
       send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
     } else if (message instanceof Control.TellAddresses told) {
@@ -329,6 +340,11 @@ public final class Membership {
   /** How the members change their keyspaces together. */
   public KeyspaceAgreement keyspaces() {
     return keyspaces;
+  }
+
+  /** How the members raise the cluster version together. */
+  public VersionAgreement versions() {
+    return versions;
   }
 
   /** What the members tell of themselves. */
@@ -381,6 +397,7 @@ public final class Membership {
   private void formIfPossible() {
     if (gossip.change(bootstrap::form)) {
       log.onFormed(bootstrap.identity(), settings.partitions(), bootstrap.members());
+      versions.onFounded();
     } else if (bootstrap.table() == null) {
       publish();
     }
@@ -476,6 +493,7 @@ public final class Membership {
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     keyspaces.onTick();
+    versions.onTick();
     addresses.onTick(view.seats(), connected, links);
     if (view.isFirst(members.self().name())) {
       gossip.mendPlan();

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.Network;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,12 @@ final class PeerGate implements Network.Gate {
   private final Members members;
   private final ClusterBootstrap bootstrap;
   private final Restore restore;
+  private final VersionAgreement versions;
   private volatile ClusterIdentity identity;
 
-  PeerGate(Members members, ClusterBootstrap bootstrap, Restore restore) {
+  PeerGate(
+      Members members, ClusterBootstrap bootstrap, Restore restore, VersionAgreement versions) {
+    this.versions = versions;
     this.members = members;
     this.bootstrap = bootstrap;
     this.restore = restore;
@@ -47,6 +52,16 @@ final class PeerGate implements Network.Gate {
     }
     reason = reason != null ? reason : restore.rejoinRefusal();
     return reason != null ? reason : members.refuse(peer);
+  }
+
+  @Override
+  public NodeVersions versions() {
+    return versions.own();
+  }
+
+  @Override
+  public @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
+    return versions.admit(peer, identity, theirs);
   }
 
   /** A copy may come late, but only once: a second one would bring back what was deleted since. */

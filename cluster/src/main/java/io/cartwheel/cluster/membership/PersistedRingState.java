@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.message.KeyspaceCodec;
 import io.cartwheel.cluster.message.RingCodec;
 import io.cartwheel.cluster.message.RingCodec.MemberLayout;
@@ -37,7 +38,7 @@ record PersistedRingState(
     PartitionTable table,
     @Nullable KeyspaceChange keyspaces) {
 
-  private static final int FORMAT = 5;
+  private static final int FORMAT = DataFormat.RING.only();
 
   /** From this format on, the keyspaces are stored. */
   private static final int WITH_KEYSPACES = 5;

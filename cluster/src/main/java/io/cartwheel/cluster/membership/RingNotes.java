@@ -45,6 +45,10 @@ final class RingNotes {
     return remembered == null ? null : PersistedRingState.decode(remembered);
   }
 
+  static boolean exists(Memory memory) {
+    return memory.get(MEMORY_NAME) != null;
+  }
+
   /** Writes the ring down before it returns: for a start, when nothing else is to be done yet. */
   void writeNow() {
     memory.put(MEMORY_NAME, ring.get().encode());

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Load;
@@ -68,6 +69,14 @@ public sealed interface Control extends Message {
    * @param origin the cluster's {@linkplain ClusterIdentity#id id}
    */
   record TellKeyspaces(long origin, KeyspaceChange change) implements Control {}
+
+  /**
+   * The cluster version on the sender's disk.
+   *
+   * @param origin the cluster's {@linkplain ClusterIdentity#id id}; 0 without a table
+   * @param wantsAnswer whether the receiver is to tell its own
+   */
+  record TellVersion(long origin, StoredVersion stored, boolean wantsAnswer) implements Control {}
 
   /**
    * How far a node is with the latest change of the keyspaces that it knows.

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.function.BiConsumer;
@@ -9,9 +10,23 @@ import java.util.function.Function;
  * The binary form of one type of message.
  *
  * @param tag the byte that names it
+ * @param firstVersion the cluster version from which on it may be sent
  */
 record Format<M extends Message>(
-    int tag, Class<M> type, BiConsumer<ByteWriter, M> write, Function<ByteReader, M> read) {
+    int tag,
+    Class<M> type,
+    BiConsumer<ByteWriter, M> write,
+    Function<ByteReader, M> read,
+    int firstVersion) {
+  Format(int tag, Class<M> type, BiConsumer<ByteWriter, M> write, Function<ByteReader, M> read) {
+    this(tag, type, write, read, DataFormat.FIRST_VERSION);
+  }
+
+  /** The same layout, for a later cluster version and those after it. */
+  Format<M> since(int clusterVersion) {
+    return new Format<>(tag, type, write, read, clusterVersion);
+  }
+
   void write(ByteWriter out, Message message) {
     out.writeByte(tag);
     write.accept(out, type.cast(message));

@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.message;
 
+import static io.cartwheel.cluster.format.DataFormat.SUPPORTED;
+
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -12,28 +15,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The binary form of messages: a byte that names the type, then the components of the record in
  * their order. Ids and hybrid times take 8 bytes, other numbers are varints, bytes and lists come
- * after their length. Messages carry no version of their own: the nodes tell theirs when they meet.
- * Peers whose {@link #VERSION} differs refuse each other. One whose {@link #REVISION} is later may
- * send types of messages that this node does not know, and more at the end of one that it knows;
- * both are passed over, and nodes of one cluster can be upgraded one after the other. Who has the
- * later revision finds such an end missing, and does without.
+ * after their length.
+ *
+ * <p>Each layout of a message has a tag of its own, and a first cluster version. A sender uses the
+ * latest layout that its active version allows; a receiver knows the layout by the tag.
  *
  * <p>Immutable, safe for use by all threads.
  */
 public final class MessageCodec {
-  /**
-   * Raised with every change to the binary form here, in {@link RingCodec}, of rows or of frames.
-   */
-  public static final int VERSION = 22;
+  /** Of the handshake and the frames; peers that differ in it refuse each other. */
+  public static final int VERSION = DataFormat.PEER_PROTOCOL.only();
 
-  /** Raised with every addition that earlier revisions of this version can pass over. */
-  public static final int REVISION = 0;
+  private static final int BATCH_TAG = 39;
 
   private static final List<Format<?>> FORMATS =
       Stream.of(
-              List.<Format<?>>of(
-                  new Format<>(
-                      39, Message.Batch.class, MessageCodec::batch, MessageCodec::readBatch)),
               RowFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,
@@ -44,25 +40,58 @@ public final class MessageCodec {
           .flatMap(List::stream)
           .toList();
 
-  /** Looked up for every message. */
-  private static final IdentityHashMap<Class<?>, Format<?>> BY_TYPE = new IdentityHashMap<>();
+  /** By cluster version, from the oldest supported one on. Looked up for every message. */
+  private static final List<IdentityHashMap<Class<?>, Format<?>>> BY_TYPE = new ArrayList<>();
 
   private static final @Nullable Format<?>[] BY_TAG = new Format<?>[1 << Byte.SIZE];
 
   static {
+    for (int version = SUPPORTED.oldest(); version <= SUPPORTED.newest(); version++) {
+      BY_TYPE.add(layoutsAt(version));
+    }
     for (Format<?> format : FORMATS) {
-      BY_TYPE.put(format.type(), format);
+      if (BY_TAG[format.tag()] != null || format.tag() == BATCH_TAG) {
+        throw new IllegalStateException("two layouts have the tag " + format.tag());
+      }
       BY_TAG[format.tag()] = format;
     }
   }
 
   private MessageCodec() {}
 
-  /** Appends the message to what the writer holds. */
+  private static IdentityHashMap<Class<?>, Format<?>> layoutsAt(int version) {
+    IdentityHashMap<Class<?>, Format<?>> layouts = new IdentityHashMap<>();
+    for (Format<?> format : FORMATS) {
+      if (format.firstVersion() <= version) {
+        layouts.merge(format.type(), format, (a, b) -> a.firstVersion() > b.firstVersion() ? a : b);
+      }
+    }
+    return layouts;
+  }
+
+  /** Appends the message to what the writer holds, as the newest cluster version has it. */
   public static void write(ByteWriter out, Message message) {
-    Format<?> format = BY_TYPE.get(message.getClass());
+    write(out, message, SUPPORTED.newest());
+  }
+
+  /**
+   * The same for a supported cluster version.
+   *
+   * @throws IllegalArgumentException if that version has no such message
+   */
+  public static void write(ByteWriter out, Message message, int clusterVersion) {
+    if (message instanceof Message.Batch batch) {
+      List<Message> messages = batch.messages();
+      out.writeByte(BATCH_TAG).writeVarint(messages.size());
+      for (int i = 0; i < messages.size(); i++) {
+        write(out, messages.get(i), clusterVersion);
+      }
+      return;
+    }
+    Format<?> format = BY_TYPE.get(clusterVersion - SUPPORTED.oldest()).get(message.getClass());
     if (format == null) {
-      throw new IllegalArgumentException("no binary form of " + message.getClass().getName());
+      throw new IllegalArgumentException(
+          "no binary form of " + message.getClass().getName() + " at version " + clusterVersion);
     }
     format.write(out, message);
   }
@@ -73,28 +102,18 @@ public final class MessageCodec {
    * @throws MalformedException if they are not a message
    */
   public static Message read(ByteReader in) {
-    Message message = format(in).read().apply(in);
+    Message message = in.skipIf(BATCH_TAG) ? readBatch(in) : format(in).read().apply(in);
     in.expectEnd();
     return message;
   }
 
-  /**
-   * As {@link #read}, from a peer of another revision.
-   *
-   * @return null if only a later revision knows such a message
-   */
-  public static @Nullable Message read(ByteReader in, int revision) {
-    if (revision <= REVISION) {
-      return read(in);
-    }
-    Format<?> format = BY_TAG[in.readByte()];
-    return format == null ? null : format.read().apply(in);
-  }
-
   /** Reads one of the messages of a batch. */
   private static Message readInBatch(ByteReader in) {
+    if (in.skipIf(BATCH_TAG)) {
+      throw new MalformedException("a batch with a Batch");
+    }
     Format<?> format = format(in);
-    if (format.type() == Message.Batch.class || Control.class.isAssignableFrom(format.type())) {
+    if (Control.class.isAssignableFrom(format.type())) {
       throw new MalformedException("a batch with a " + format.type().getSimpleName());
     }
     return format.read().apply(in);
@@ -102,7 +121,7 @@ public final class MessageCodec {
 
   /** The type of the message that begins here; the reader moves past it. */
   static Class<? extends Message> readType(ByteReader in) {
-    return format(in).type();
+    return in.skipIf(BATCH_TAG) ? Message.Batch.class : format(in).type();
   }
 
   private static Format<?> format(ByteReader in) {
@@ -112,10 +131,6 @@ public final class MessageCodec {
       throw new MalformedException("a message of type " + tag);
     }
     return format;
-  }
-
-  private static void batch(ByteWriter out, Message.Batch batch) {
-    out.writeList(batch.messages(), MessageCodec::write);
   }
 
   private static Message.Batch readBatch(ByteReader in) {

@@ -121,6 +121,16 @@ final class NodeFormats {
               (out, m) -> KeyspaceCodec.write(out.writeLong(m.origin()), m.change()),
               in -> new Control.TellKeyspaces(in.readLong(), KeyspaceCodec.read(in))),
           new Format<>(
+              71,
+              Control.TellVersion.class,
+              (out, m) -> {
+                VersionCodec.write(out.writeLong(m.origin()), m.stored());
+                out.writeBoolean(m.wantsAnswer());
+              },
+              in ->
+                  new Control.TellVersion(
+                      in.readLong(), VersionCodec.readStored(in), in.readBoolean())),
+          new Format<>(
               18,
               Heartbeat.class,
               (out, m) -> {

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
@@ -60,7 +61,8 @@ public final class NettyNode implements AutoCloseable {
       DiskSpace space,
       SplittableRandom random,
       MetricRegistry metrics,
-      Consumer<Throwable> onBroken) {}
+      Consumer<Throwable> onBroken,
+      Build build) {}
 
   private final NodeSettings settings;
   private final NettyLoops loops;
@@ -113,7 +115,8 @@ public final class NettyNode implements AutoCloseable {
                   host.space(),
                   io,
                   readers,
-                  host.random().split()),
+                  host.random().split(),
+                  host.build()),
               decoder,
               host.metrics(),
               host.onBroken());

@@ -22,6 +22,7 @@ import io.cartwheel.cluster.membership.MemberRing;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.VersionStore;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
@@ -140,12 +141,14 @@ public final class Node {
         new Reclaimer(ports.engine(), space, ports.io(), ports.control(), ports.clock(), metrics);
     NodeStore store =
         NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
+    VersionStore versions = new VersionStore(store, ports.build());
     Restore restore =
         new Restore(
             settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
     this.self = self(store, restore);
-    this.membership = membership(store, restore);
+    this.membership = membership(store, restore, versions);
     store.raiseFormat();
+    versions.claim();
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
@@ -216,7 +219,8 @@ public final class Node {
                 new NodeDrain(
                     ports,
                     settings.timeouts(),
-                    new NodeDrain.Parts(seen, membership, coordinators, freshness))),
+                    new NodeDrain.Parts(seen, membership, coordinators, freshness)),
+                new NodeUpgrade(self.name(), membership, ports.control(), metrics)),
             handoff,
             antiEntropy,
             inspector,
@@ -299,7 +303,7 @@ public final class Node {
         told.tlsAnnounce());
   }
 
-  private Membership membership(NodeStore store, Restore restore) {
+  private Membership membership(NodeStore store, Restore restore, VersionStore versions) {
 
     int partitions = settings.partitions();
     return new Membership(
@@ -314,7 +318,7 @@ public final class Node {
         store,
         restore,
         ports.control(),
-        new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io()));
+        new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io(), versions));
   }
 
   private ReplicaSyncState freshness(List<Shard> all, NodeStore store) {

@@ -21,7 +21,8 @@ record NodeAdmin(
     EventLoop control,
     Clock clock,
     KeyspaceAdmin keyspaces,
-    DrainAdmin drain)
+    DrainAdmin drain,
+    UpgradeAdmin upgrade)
     implements RingAdmin {
   @Override
   public int copies() {

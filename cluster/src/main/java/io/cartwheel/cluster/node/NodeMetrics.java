@@ -21,6 +21,8 @@ public final class NodeMetrics {
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
   static final String CLOCKS_WRONG = "clock.wrong.members";
+  static final String CLUSTER_VERSION = "cluster.version";
+  static final String UPGRADE_PENDING = "upgrade.pending";
 
   private static final List<Metric> OWN =
       List.of(
@@ -36,7 +38,13 @@ public final class NodeMetrics {
                   CLOCK_AHEAD,
                   "how far this machine's clock is ahead of the time by which keys expire")
               .in(MILLISECONDS),
-          gauge(CLOCKS_WRONG, "members whose clocks are off by more than clock.tolerance"));
+          gauge(CLOCKS_WRONG, "members whose clocks are off by more than clock.tolerance"),
+          gauge(
+              CLUSTER_VERSION,
+              "the active cluster version, whose formats this node sends and stores"),
+          gauge(
+              UPGRADE_PENDING,
+              "1 from the first upgraded member until RING UPGRADE FINALIZE has ended, else 0"));
 
   public static final List<Metric> ALL =
       Stream.of(

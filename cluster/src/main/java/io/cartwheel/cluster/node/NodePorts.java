@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.storage.StorageEngine;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executor;
  * @param readers runs reads of short rows, on as many threads as {@link StorageEngine#readThreads}
  *     says
  * @param random fresh at every start of a process
+ * @param build which cluster versions the node supports
  */
 public record NodePorts(
     Clock clock,
@@ -34,7 +36,22 @@ public record NodePorts(
     DiskSpace space,
     Executor io,
     Executor readers,
-    SplittableRandom random) {
+    SplittableRandom random,
+    Build build) {
+  /** For {@link Build#UNMARKED}. */
+  public NodePorts(
+      Clock clock,
+      List<EventLoop> loops,
+      EventLoop control,
+      Network network,
+      StorageEngine engine,
+      DiskSpace space,
+      Executor io,
+      Executor readers,
+      SplittableRandom random) {
+    this(clock, loops, control, network, engine, space, io, readers, random, Build.UNMARKED);
+  }
+
   public NodePorts {
     loops = List.copyOf(loops);
     if (loops.isEmpty() || loops.size() > 1 << Message.SHARD_BITS) {

@@ -50,4 +50,7 @@ public interface RingAdmin {
 
   /** Maintenance of this node. */
   DrainAdmin drain();
+
+  /** The cluster version. */
+  UpgradeAdmin upgrade();
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.ring;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.format.DataFormat;
 
 /**
  * The one number that places a key: 14 bits of Redis hash slot, then 50 bits of a hash of the whole
@@ -9,7 +10,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
  */
 public final class Position {
   /** Which function fills the lower bits; part of the peer handshake and of the stored format. */
-  public static final int HASH_VERSION = 1;
+  public static final int HASH_VERSION = DataFormat.POSITION_HASH.only();
 
   public static final int SLOT_BITS = 14;
   public static final int SLOTS = 1 << SLOT_BITS;

@@ -25,6 +25,9 @@ public interface Ring {
   /** Their latest change. */
   KeyspaceChange keyspaceChange();
 
+  /** The active cluster version, whose formats are to be sent and stored. It only rises. */
+  int clusterVersion();
+
   /** The current table, or null if this node has none yet. */
   @Nullable PartitionTable table();
 

@@ -42,8 +42,8 @@ final class Lane implements PeerChannel.Conversation {
      */
     void onLaneLost(String reason);
 
-    /** Of the protocol that the peer speaks, as {@link MessageCodec#REVISION}. */
-    int revision();
+    /** A cluster version whose messages the peer reads. */
+    int clusterVersion();
 
     /** The share of all the link's lanes in the room for what is received; from any thread. */
     ReceiveBudget.Share share();
@@ -280,14 +280,12 @@ final class Lane implements PeerChannel.Conversation {
     int bytes = in.remaining();
     Message message;
     try {
-      message = MessageCodec.read(in, owner.revision());
+      message = MessageCodec.read(in);
     } catch (MalformedException e) {
       fail("it sent " + e.getMessage());
       return;
     }
-    if (message != null) {
-      deliver(message, bytes, false);
-    }
+    deliver(message, bytes, false);
   }
 
   /** A long message has its memory already, which is given back with the last of its parts. */
@@ -354,15 +352,13 @@ final class Lane implements PeerChannel.Conversation {
   private void readLong(byte[] whole) {
     Message message = null;
     try {
-      message = MessageCodec.read(new ByteReader(whole), owner.revision());
+      message = MessageCodec.read(new ByteReader(whole));
     } finally {
       if (message == null) {
         budgets.received().giveBack(owner.share(), whole.length);
       }
     }
-    if (message != null) {
-      deliver(message, whole.length, true);
-    }
+    deliver(message, whole.length, true);
   }
 
   /** Passes on what becomes of long messages. */
@@ -377,7 +373,7 @@ final class Lane implements PeerChannel.Conversation {
       }
       if (refusal.isForSender()) {
         ByteWriter out = new ByteWriter();
-        MessageCodec.write(out, refusal.answer());
+        MessageCodec.write(out, refusal.answer(), owner.clusterVersion());
         output.send(loop, out.buffer(), out.size(), false);
       } else {
         owner.onMessage(new Arrival(refusal.answer(), 0, false));

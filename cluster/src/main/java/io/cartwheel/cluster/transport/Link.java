@@ -46,7 +46,7 @@ final class Link implements Lane.Owner {
   private final Member member;
   private final ClusterIdentity identity;
   private final long process;
-  private final int revision;
+  private final int clusterVersion;
   private final long number;
   private final Lane[] lanes;
   private final Listener listener;
@@ -65,7 +65,7 @@ final class Link implements Lane.Owner {
     this.member = card.member();
     this.identity = card.identity();
     this.process = card.process();
-    this.revision = card.revision();
+    this.clusterVersion = card.versions().stored().active();
     this.number = number;
     this.lanes = new Lane[lanes];
     this.listener = listener;
@@ -209,8 +209,8 @@ final class Link implements Lane.Owner {
   }
 
   @Override
-  public int revision() {
-    return revision;
+  public int clusterVersion() {
+    return clusterVersion;
   }
 
   @Override

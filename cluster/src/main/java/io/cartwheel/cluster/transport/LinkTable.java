@@ -98,7 +98,8 @@ final class LinkTable implements Link.Listener {
         return other.name() + " and " + peer.name() + " run on copies of one data directory";
       }
     }
-    return gate.refuse(peer, card.identity());
+    String reason = gate.refuse(peer, card.identity());
+    return reason != null ? reason : gate.admit(peer.name(), card.identity(), card.versions());
   }
 
   /** As {@link Network.Links#checkPeers}. */

@@ -93,6 +93,7 @@ final class NettyTransport implements Network.Links {
   private final RepeatedWarnings warnings;
   private final TlsHandshakes tls;
   private final Connector connector;
+  private final Network.Gate gate;
   private final LinkTable table;
   private final Dialer dialer;
   private final Addresses addresses;
@@ -114,6 +115,7 @@ final class NettyTransport implements Network.Links {
     this.loops = environment.loops();
     this.control = loops.control();
     this.clock = hybridClock;
+    this.gate = gate;
     this.settings = environment.settings();
     this.addresses = new Addresses(environment.resolver());
     this.budgets =
@@ -128,6 +130,7 @@ final class NettyTransport implements Network.Links {
             environment.security(),
             self,
             gate::identity,
+            gate::versions,
             random.nextLong(),
             machine);
     this.table =
@@ -220,7 +223,7 @@ final class NettyTransport implements Network.Links {
 
     ByteWriter out = writers[shard - Share.CONTROL];
     out.clear();
-    MessageCodec.write(out, message);
+    MessageCodec.write(out, message, gate.versions().stored().active());
     int size = out.size();
     if (size > settings.maxMessageBytes()) {
       metrics.queueRefused();

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -29,6 +30,17 @@ public interface Network {
      * control loop.
      */
     @Nullable String refuse(Member peer, ClusterIdentity theirs);
+
+    /** The cluster versions that this node's handshakes tell; from any thread. */
+    NodeVersions versions();
+
+    /**
+     * Takes note of the cluster versions in a handshake that {@link #refuse} has let pass; on the
+     * control loop, in the turn in which the link is begun.
+     *
+     * @return why the peer may not connect with these, in one line, or null
+     */
+    @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs);
   }
 
   /** A node's connections to its peers. */

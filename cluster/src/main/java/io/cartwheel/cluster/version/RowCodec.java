@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.version;
 
+import io.cartwheel.cluster.format.DataFormat;
 import java.util.List;
 
 /**
@@ -21,10 +22,10 @@ import java.util.List;
  */
 public final class RowCodec {
   /** The first byte of a stored row. */
-  public static final int STORED_FORMAT = 1;
+  public static final int STORED_FORMAT = DataFormat.ROW.only();
 
   /** The first byte of a record that has a head as a stored row, and then packed elements. */
-  public static final int PACKED_FORMAT = 2;
+  public static final int PACKED_FORMAT = DataFormat.PACKED_COLLECTION.only();
 
   private static final int FORM_MASK = 0x03;
   private static final int EXPIRES = 0x04;

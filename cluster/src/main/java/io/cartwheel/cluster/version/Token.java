@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.version;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.cluster.format.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -16,7 +17,7 @@ public final class Token {
   /** No token is longer than this, and longer texts are not even looked at. */
   public static final int MAX_TEXT_LENGTH = 65_536;
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.TOKEN.only();
   private static final int KEY_HASH_BYTES = 8;
   private static final int CHECKSUM_BYTES = 4;
   private static final int LEAST_BYTES = 1 + KEY_HASH_BYTES + 1 + CHECKSUM_BYTES;

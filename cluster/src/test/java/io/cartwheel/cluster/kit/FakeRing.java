@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -58,6 +59,11 @@ public class FakeRing implements Ring {
   @Override
   public final Keyspaces keyspaces() {
     return keyspaces;
+  }
+
+  @Override
+  public int clusterVersion() {
+    return DataFormat.SUPPORTED.newest();
   }
 
   @Override

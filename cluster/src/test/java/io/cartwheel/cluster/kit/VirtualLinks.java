@@ -3,6 +3,7 @@ package io.cartwheel.cluster.kit;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -126,11 +127,13 @@ final class VirtualLinks implements Network.Links {
     target.control.execute(
         () -> {
           String refusal = target.gate.refuse(self, gate.identity());
-          control.execute(() -> onHandShaken(address, target, refusal));
+          NodeVersions hello = gate.versions();
+          control.execute(() -> onHandShaken(address, target, refusal, hello));
         });
   }
 
-  private void onHandShaken(String address, VirtualLinks target, String refusal) {
+  private void onHandShaken(
+      String address, VirtualLinks target, String refusal, NodeVersions hello) {
     if (closed || target.closed || !network.passes(self.peerAddress(), address)) {
       return;
     }
@@ -141,6 +144,11 @@ final class VirtualLinks implements Network.Links {
     boolean believed = clock.observe(target.clock.now());
     boolean clocksAgree = target.clock.observe(clock.now()) && believed;
     String reason = refusal != null ? refusal : gate.refuse(target.self, target.gate.identity());
+    reason =
+        reason != null
+            ? reason
+            : gate.admit(target.self.name(), target.gate.identity(), target.gate.versions());
+    reason = reason != null ? reason : target.gate.admit(self.name(), gate.identity(), hello);
     if (reason != null) {
       refusals.put(address, reason);
     } else if (clocksAgree) {

@@ -81,7 +81,12 @@ class HeartbeatCostTest {
         memory,
         restore,
         loop,
-        new Membership.Machine(time, new HybridClock(time).expiry(), () -> false, Runnable::run));
+        new Membership.Machine(
+            time,
+            new HybridClock(time).expiry(),
+            () -> false,
+            Runnable::run,
+            new VersionStore(memory, Build.UNMARKED)));
   }
 
   /** All that surrounds the membership: peers that are never silent, and a node without hints. */

@@ -66,6 +66,7 @@ final class SimulatedMember {
   List<String> seeds;
   String clusterName = "test";
   boolean rejoin;
+
   MapMemory memory;
   Membership membership;
   final List<String> events = new ArrayList<>();
@@ -84,10 +85,12 @@ final class SimulatedMember {
   void start() {
     loop = time.newLoop();
     NodeName nodeName = new NodeName(name);
+    VersionStore versions = new VersionStore(memory, Build.UNMARKED);
     Restore restore =
         new Restore(
             new Restore.Settings(memory.checkpointMillis, rejoin), GRACE_MILLIS, memory, time);
     restore.claim(new DirectoryOwner(clusterName, nodeName), () -> time.newRandom().nextLong());
+    versions.claim();
     memory.checkpointMillis = OptionalLong.empty();
     Member self =
         new Member(
@@ -100,7 +103,7 @@ final class SimulatedMember {
             restore,
             loop,
             new Membership.Machine(
-                time, new HybridClock(time).expiry(), () -> false, Runnable::run));
+                time, new HybridClock(time).expiry(), () -> false, Runnable::run, versions));
     membership = started;
     Network.Links links =
         network

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.message;
 
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -147,6 +148,9 @@ final class RandomMessages {
       return name.equals("shards") ? 1 + random.nextInt(1 << 10) : random.nextInt(1 << 14);
     } else if (type == boolean.class) {
       return random.nextBoolean();
+    } else if (type == StoredVersion.class) {
+      int active = 1 + random.nextInt(300);
+      return new StoredVersion(active, active + random.nextInt(3));
     } else if (type == Key.class) {
       return key();
     } else if (type == byte[].class && List.of("from", "to", "until").contains(name)) {

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -112,7 +113,8 @@ final class NettyCluster implements AutoCloseable {
                 DiskSpace.AMPLE,
                 new SplittableRandom(System.nanoTime() + i),
                 metrics[i],
-                broken::add));
+                broken::add,
+                Build.UNMARKED));
   }
 
   private StorageEngine openEngine(int i, List<Table> tables) {

@@ -4,12 +4,15 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
@@ -124,6 +127,7 @@ final class SimulatedCluster implements AutoCloseable {
     int weight = 1;
 
     int loopCount = shards;
+    VersionRange build = DataFormat.SUPPORTED;
 
     Restore.Settings restore = Restore.Settings.NONE;
 
@@ -211,7 +215,8 @@ final class SimulatedCluster implements AutoCloseable {
                   space,
                   io,
                   io,
-                  time.newRandom()),
+                  time.newRandom(),
+                  new Build(build, version -> true)),
               decoder,
               metrics,
               SimulatedCluster::broken);

@@ -96,7 +96,20 @@ enum Fault {
   /** A dead row that hides nothing goes. */
   DROPPED,
   /** A dead row that hides something goes. */
-  REAPED;
+  REAPED,
+  /** A node gets the new build. */
+  UPGRADED,
+  /** A node gets the old build again. */
+  ROLLED_BACK,
+  /** The old build refuses a directory. */
+  REFUSED_ROLLBACK,
+  /** The new cluster version has become active before the faults ended. */
+  FINALIZED;
+
+  /** Whether only runs with {@link Change#UPGRADES} reach it. */
+  boolean isOfUpgrades() {
+    return compareTo(UPGRADED) >= 0;
+  }
 
   /** How long after its end it still has effects: until what it has held up or lost has come. */
   int feltMillis() {

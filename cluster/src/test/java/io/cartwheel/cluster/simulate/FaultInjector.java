@@ -452,6 +452,13 @@ final class FaultInjector {
     startLater(machine, lasts);
   }
 
+  /** An operator kills a process, and starts the next one after a while. */
+  void restart(Machine machine, long millis) {
+    calm.disturb(0);
+    machine.kill();
+    startLater(machine, millis);
+  }
+
   /** The disk has failed under a process, which has stopped itself. */
   void onDiskFailed(Machine machine) {
     calm.disturb(0);

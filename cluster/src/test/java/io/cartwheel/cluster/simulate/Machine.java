@@ -3,9 +3,13 @@ package io.cartwheel.cluster.simulate;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
@@ -41,6 +45,21 @@ final class Machine {
       Runnable onDiskFailed,
       Fault.Counts counts) {}
 
+  /** Decides which build a machine runs. */
+  interface Releases {
+    /** Always this build. */
+    Releases CURRENT = machine -> DataFormat.SUPPORTED;
+
+    VersionRange installed(Machine machine);
+
+    default void onOpened(Machine machine) {}
+
+    /** The installed build has refused the disk. If this returns, another one is installed. */
+    default void onRefused(Machine machine, String reason) {
+      throw new StartRefusedException(reason);
+    }
+  }
+
   final int index;
   final SimulatedDisk disk;
   final MachineClock clock;
@@ -73,6 +92,11 @@ final class Machine {
 
   /** A copy of the disk that somebody has put away, or null. */
   SimulatedDisk.Copy copy;
+
+  Releases releases = Releases.CURRENT;
+
+  /** Of its latest process. */
+  VersionRange build;
 
   /** Null while no process runs. */
   Node node;
@@ -199,7 +223,7 @@ final class Machine {
     engine = disk.open(this::hold);
     metrics = new MetricRegistry();
     try {
-      startNode();
+      startInstalled();
     } catch (StorageException failed) {
       engine.abandon();
       around.onDiskFailed.run();
@@ -213,8 +237,19 @@ final class Machine {
     return loop;
   }
 
+  private void startInstalled() {
+    try {
+      startNode();
+    } catch (StartRefusedException refused) {
+      releases.onRefused(this, refused.getMessage());
+      startNode();
+    }
+    releases.onOpened(this);
+  }
+
   private void startNode() {
     long present = process;
+    build = releases.installed(this);
     updates =
         new SimulatedUpdates(
             around.oracle, new Decision.Place(index, process), () -> NodeProbe.hybridMillis(node));
@@ -230,7 +265,8 @@ final class Machine {
                 around.plan.has(Fault.LOW_DISK) ? this::space : DiskSpace.AMPLE,
                 task -> io(present, task),
                 task -> io(present, task),
-                around.time.newRandom()),
+                around.time.newRandom(),
+                new Build(build, version -> true)),
             around.plan.collections()
                 ? around.elements.apply(new Decision.Place(index, process))
                 : updates,

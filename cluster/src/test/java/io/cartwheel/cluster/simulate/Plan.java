@@ -406,6 +406,32 @@ record Plan(
     return never ? Fsync.NO : drawn;
   }
 
+  /** The same with one more kind of fault. */
+  Plan with(Fault fault) {
+    Set<Fault> more = EnumSet.of(fault);
+    more.addAll(faults);
+    return new Plan(
+        seed,
+        nodes,
+        spares,
+        shards,
+        partitions,
+        steps,
+        keyspaces,
+        limits,
+        more,
+        intensity,
+        flushes,
+        reapFloorMillis,
+        antiEntropyIntervalMillis,
+        bounds,
+        timeouts,
+        layout,
+        collections,
+        transactions,
+        victim);
+  }
+
   boolean has(Fault fault) {
     return faults.contains(fault);
   }

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,6 +53,7 @@ final class Run implements Disks {
   private final VirtualNetwork network;
   private final Fault.Counts counts = new Fault.Counts();
   private final List<Machine> machines = new ArrayList<>();
+  private final VirtualNetwork.Observer observer;
   private final ObservedRing ring;
   private final Calm calm;
   private final Oracle oracle;
@@ -86,7 +88,8 @@ final class Run implements Disks {
     this.counters = new CounterWorkload(this, time);
     this.transactionOracle = new TransactionOracle(plan, oracle.excuses());
     this.transactions = new TransactionWorkload(this, time, transactionOracle);
-    network.observe(plan.collections() ? this::onSent : oracle.merges());
+    this.observer = plan.collections() ? this::onSent : oracle.merges();
+    network.observe(observer);
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < plan.nodes(); i++) {
       seeds.add(Machine.address(i));
@@ -174,15 +177,15 @@ final class Run implements Disks {
    * @param log told what happens, line by line
    */
   static Report of(Plan plan, String engine, Consumer<String> log) {
-    return of(plan, false, engine, log);
+    return of(plan, Set.of(), engine, log);
   }
 
-  /** The same, perhaps with a {@link KeyspaceChanger}. */
-  static Report of(Plan plan, boolean changesKeyspaces, String engine, Consumer<String> log) {
+  /** The same, with an operator at work. */
+  static Report of(Plan plan, Set<Change> changes, String engine, Consumer<String> log) {
     Run run = new Run(plan, engine, Convergence.BY_ITSELF, log);
     String failure = null;
     try {
-      run.run(changesKeyspaces);
+      run.run(changes);
     } catch (Violation violation) {
       failure = run.at() + violation.getMessage();
     } catch (RuntimeException | AssertionError | StackOverflowError broken) {
@@ -226,7 +229,8 @@ final class Run implements Disks {
     return text.toString().lines().limit(12).reduce("", (a, b) -> a + "\n    " + b.strip());
   }
 
-  private void run(boolean changesKeyspaces) {
+  private void run(Set<Change> changes) {
+    Upgrader upgrader = changes.contains(Change.UPGRADES) ? upgrader() : null;
     Remains remains = new Remains(this);
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
@@ -235,7 +239,10 @@ final class Run implements Disks {
     workload.begin(plan.steps());
     faults.begin();
     KeyspaceChanger changer = new KeyspaceChanger(plan, time, machines, oracle.history(), log);
-    if (changesKeyspaces) {
+    if (upgrader != null) {
+      upgrader.begin();
+    }
+    if (changes.contains(Change.KEYSPACES)) {
       oracle.history().keyspaces.follow(changer::latest);
       changer.begin();
     }
@@ -243,6 +250,9 @@ final class Run implements Disks {
       throw new Violation("clients wait for ever");
     }
     changer.end();
+    if (upgrader != null) {
+      upgrader.end();
+    }
     faults.end();
     await(() -> ring.members().stream().allMatch(Machine::takesRequests), "restart of all");
     await(ring::allSeeEachOther, "connections between all after healing");
@@ -254,6 +264,9 @@ final class Run implements Disks {
                 + remains.heldForOthers()
                 + "; "
                 + ring.views());
+    if (upgrader != null) {
+      upgrader.finish();
+    }
     settle();
     log.accept("safety is judged");
     oracle.checkNothingIsLost(nowMillis());
@@ -286,6 +299,21 @@ final class Run implements Disks {
           () -> remains.deadRow() == null, () -> "no end of the dead rows: " + remains.deadRow());
       oracle.checkNothingIsLost(nowMillis());
     }
+  }
+
+  private Upgrader upgrader() {
+    Upgrader upgrader = new Upgrader(this, time, counts, log);
+    network.observe(
+        (from, to, message, arrives) -> {
+          upgrader
+              .oracle()
+              .onSent(
+                  machines.get(ObservedRing.number(from)),
+                  machines.get(ObservedRing.number(to)),
+                  arrives);
+          observer.onSent(from, to, message, arrives);
+        });
+    return upgrader;
   }
 
   /** Until what was lost has been waited for in vain, too. */
@@ -337,6 +365,10 @@ final class Run implements Disks {
 
   ObservedRing ring() {
     return ring;
+  }
+
+  void restart(Machine machine, long downMillis) {
+    faults.restart(machine, downMillis);
   }
 
   void advanceMillis(long millis) {

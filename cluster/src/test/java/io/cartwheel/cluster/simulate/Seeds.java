@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,16 +20,12 @@ import org.slf4j.LoggerFactory;
  * @param engine as in {@link Backing#of}
  * @param twice whether each is run again, to see that it does the same
  * @param log told what happens in the first run of each
- * @param changesKeyspaces whether a {@link KeyspaceChanger} is at work besides the faults
+ * @param changes what an operator does besides the faults
  */
 record Seeds(
-    Plan.Given given,
-    String engine,
-    boolean twice,
-    Consumer<String> log,
-    boolean changesKeyspaces) {
+    Plan.Given given, String engine, boolean twice, Consumer<String> log, Set<Change> changes) {
   Seeds(Plan.Given given, String engine, boolean twice, Consumer<String> log) {
-    this(given, engine, twice, log, false);
+    this(given, engine, twice, log, Set.of());
   }
 
   private static final int AHEAD_PER_CORE = 4;
@@ -64,11 +61,13 @@ record Seeds(
   Report one(long seed) {
     Plan drawn = Plan.draw(seed, given);
     Plan plan = TransactionPlans.covers(seed, given) ? TransactionPlans.of(drawn, given) : drawn;
-    Report once = Run.of(plan, changesKeyspaces, engine, log);
+    // Each upgrade is a restart, which the oracles must expect.
+    plan = changes.contains(Change.UPGRADES) ? plan.with(Fault.KILL) : plan;
+    Report once = Run.of(plan, changes, engine, log);
     if (!twice) {
       return once;
     }
-    Report again = Run.of(plan, changesKeyspaces, engine, Run.SILENT);
+    Report again = Run.of(plan, changes, engine, Run.SILENT);
     if (again.trace() == once.trace()) {
       return once;
     }

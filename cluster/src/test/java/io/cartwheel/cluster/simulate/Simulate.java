@@ -18,7 +18,8 @@ public final class Simulate {
   private static final String USAGE =
       """
       usage: deploy/bin/simulate [--seed S | --seeds FROM..TO] [--nodes N] [--steps M] [--moves] \
-      [--collections] [--transactions] [--keyspaces] [--faults F,...] [--once] [--first] [--engine E] [--log]
+      [--collections] [--transactions] [--keyspaces] [--upgrades] [--faults F,...]
+      [--once] [--first] [--engine E] [--log]
              deploy/bin/simulate mutants [--seeds FROM..TO] [--record] [NAME...]
              deploy/bin/simulate claim""";
 
@@ -35,6 +36,7 @@ public final class Simulate {
                           that end in 3 they always work on counters
         --transactions    clients run transactions across slots in all runs, else in one of five
         --keyspaces       n, r and w change, and keyspaces come and go, besides the faults
+        --upgrades        nodes are upgraded and rolled back, and the upgrade is finalized, besides the faults
             --faults F,...    injects these faults, such as slow-link,kill, instead of drawing some
         --engine E        storage engine behind the logs of the machines, with real files; else all
                           is in memory
@@ -63,7 +65,7 @@ public final class Simulate {
   private boolean moves;
   private boolean collections;
   private boolean transactions;
-  private boolean keyspaces;
+  private final Set<Change> changes = EnumSet.noneOf(Change.class);
   private boolean records;
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
@@ -112,7 +114,8 @@ public final class Simulate {
         case "--moves" -> moves = true;
         case "--collections" -> collections = true;
         case "--transactions" -> transactions = true;
-        case "--keyspaces" -> keyspaces = true;
+        case "--keyspaces" -> changes.add(Change.KEYSPACES);
+        case "--upgrades" -> changes.add(Change.UPGRADES);
         case "--record" -> records = true;
         case "--seed", "--seeds", "--nodes", "--steps", "--engine", "--faults" -> {
           i++;
@@ -215,7 +218,7 @@ public final class Simulate {
             engine,
             !once,
             logs ? System.out::println : Run.SILENT,
-            keyspaces);
+            changes);
     seeds.run(
         from,
         to,
@@ -242,7 +245,8 @@ public final class Simulate {
         + (nodes == 0 ? "" : " --nodes " + nodes)
         + (steps == 0 ? "" : " --steps " + steps)
         + (moves ? " --moves" : "")
-        + (keyspaces ? " --keyspaces" : "")
+        + (changes.contains(Change.KEYSPACES) ? " --keyspaces" : "")
+        + (changes.contains(Change.UPGRADES) ? " --upgrades" : "")
         + (collections ? " --collections" : "")
         + (transactions ? " --transactions" : "")
         + (faults.isEmpty() ? "" : " --faults " + labels(faults))

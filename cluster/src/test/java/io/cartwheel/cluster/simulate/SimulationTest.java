@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,14 +70,16 @@ class SimulationTest {
                 + failed.get(0));
     for (Fault fault : Fault.values()) {
       boolean isTooRare = fault == Fault.EXECUTED_LATE || (fault == Fault.REMOVED && !LONG);
-      assertTrue(reached.of(fault) > 0 || isTooRare, fault.label() + " was never reached");
+      assertTrue(
+          reached.of(fault) > 0 || isTooRare || fault.isOfUpgrades(),
+          fault.label() + " was never reached");
     }
   }
 
   @Test
   @Tag("long")
   void changesOfKeyspaces_keepAllPromises() throws InterruptedException {
-    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, true)
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.KEYSPACES))
         .run(
             0,
             LONG ? 199 : 9,
@@ -86,6 +89,27 @@ class SimulationTest {
                   "repeat by deploy/bin/simulate --keyspaces --seed " + report.plan().seed());
               return true;
             });
+  }
+
+  @Test
+  @Tag("long")
+  void mixedVersions_keepAllPromises() throws InterruptedException {
+    Fault.Counts reached = new Fault.Counts();
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.UPGRADES))
+        .run(
+            0,
+            LONG ? 199 : 19,
+            report -> {
+              assertNull(
+                  report.failure(),
+                  "repeat by deploy/bin/simulate --upgrades --seed " + report.plan().seed());
+              reached.addAll(report.counts());
+              return true;
+            });
+    for (Fault fault : Fault.values()) {
+      assertTrue(
+          reached.of(fault) > 0 || !fault.isOfUpgrades(), fault.label() + " was never reached");
+    }
   }
 
   /** So few plain seeds remove a node that any change could leave the quick tier without one. */

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -175,6 +176,7 @@ class BadWeatherTest {
               PeerSecurity.of("s"),
               member,
               () -> ClusterIdentity.NONE,
+              () -> NodeVersions.FRESH,
               System.nanoTime(),
               new SystemClock());
       byte[] hello = handshake.hello(1, 0, 1);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
@@ -247,6 +248,7 @@ class HandshakeRefusalTest {
             PeerSecurity.of(""),
             a.self,
             () -> ClusterIdentity.NONE,
+            () -> NodeVersions.FRESH,
             99,
             new SystemClock());
     // The node's own card but another process: it must not get past the first frame either.
@@ -295,6 +297,7 @@ class HandshakeRefusalTest {
             PeerSecurity.of(""),
             peer.self,
             () -> ClusterIdentity.NONE,
+            () -> NodeVersions.FRESH,
             7,
             new SystemClock());
     for (int i = 0; i < 300; i++) {

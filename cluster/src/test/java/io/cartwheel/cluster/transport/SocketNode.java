@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
@@ -198,6 +199,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
   final List<Arrived> arrived = new CopyOnWriteArrayList<>();
   final List<Throwable> broken = new CopyOnWriteArrayList<>();
   volatile ClusterIdentity identity = ClusterIdentity.NONE;
+  volatile NodeVersions versions = NodeVersions.FRESH;
   volatile boolean recording = true;
   volatile Runnable onAnyMessage = () -> {};
 
@@ -245,6 +247,16 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
                         new SplittableRandom(System.nanoTime()),
                         metrics))
                 .open(self, hybrid, this, this);
+  }
+
+  @Override
+  public NodeVersions versions() {
+    return versions;
+  }
+
+  @Override
+  public String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
+    return versions.conflict(self.name().value(), theirs, peer.value());
   }
 
   @Override

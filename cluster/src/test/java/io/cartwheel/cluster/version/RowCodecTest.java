@@ -132,7 +132,7 @@ class RowCodecTest {
     for (int i = 0; i < 100_000; i++) {
       byte[] bad = i % 4 == 0 ? Fuzz.random(random) : Fuzz.mutated(good, random);
       if (i % 4 == 0 && bad.length > 2) {
-        bad[0] = RowCodec.STORED_FORMAT;
+        bad[0] = (byte) RowCodec.STORED_FORMAT;
         bad[1] &= 1;
       }
       assertLittleIsAllocated(bad, seed);

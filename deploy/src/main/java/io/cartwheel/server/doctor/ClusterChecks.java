@@ -61,6 +61,13 @@ final class ClusterChecks {
     if (versions.size() > 1) {
       findings.add(warning("the versions differ: " + describe(versions), "Finish the upgrade."));
     }
+    if (survey.nodes().stream().anyMatch(node -> node.info().number("upgrade_pending") == 1)) {
+      findings.add(
+          warning(
+              "an upgrade is not finalized, so the new release's formats are not in use",
+              "Once all nodes run well on it, run cartwheel ring upgrade finalize;"
+                  + " cartwheel ring upgrade status shows who lacks it."));
+    }
     return findings;
   }
 

@@ -44,6 +44,7 @@ class DoctorTest {
           info     | state=no-quorum               | members FAILURE b cannot serve all requests: no-quorum
           info     | members_reachable=2           | members FAILURE b reaches only 2 of 3
           info     | cartwheel_version=2           | members WARNING the versions differ: '1' on a, c; '2' on b
+          info     | upgrade_pending=1             | members WARNING an upgrade is not finalized
           ring     | clock-ahead-ms=1500           | clocks WARNING the clock of b is 1500 ms ahead
           ring     | clock-ahead-ms=-6000          | clocks FAILURE the clock of b is 6000 ms behind
           info     | max_file_descriptors=1024     | descriptors WARNING b may open only 1024 files

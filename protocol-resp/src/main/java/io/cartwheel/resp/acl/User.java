@@ -2,6 +2,7 @@ package io.cartwheel.resp.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -24,7 +25,7 @@ public record User(
 
   static final User NOBODY = new User(0, false, Passwords.NONE, Permissions.NONE);
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.USER.only();
 
   /** A user that cannot log in, and may do nothing. */
   static User created(long nowMillis, RuleContext context) {

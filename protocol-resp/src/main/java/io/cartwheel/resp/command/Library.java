@@ -2,6 +2,7 @@ package io.cartwheel.resp.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sha the SHA-1 of the code
  */
 public record Library(String name, String sha, byte[] code, List<Function> functions) {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.FUNCTION_LIBRARY.only();
 
   /**
    * @param flags in the order in which FUNCTION LIST shows them

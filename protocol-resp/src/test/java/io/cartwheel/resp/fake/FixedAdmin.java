@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.node.UpgradeAdmin;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
@@ -75,6 +76,11 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public KeyspaceAdmin keyspaces() {
     return keyspaces;
+  }
+
+  @Override
+  public UpgradeAdmin upgrade() {
+    return new FixedUpgrade();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.transport.handshake;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.RingCodec;
+import io.cartwheel.cluster.message.VersionCodec;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -57,7 +59,7 @@ public final class Handshake {
    * Who a node is, and what it expects of its peers.
    *
    * @param process random bits that identify this run of the node
-   * @param revision as {@link MessageCodec#REVISION}
+   * @param versions judged by the {@code Network.Gate}
    */
   public record Card(
       boolean hasSecret,
@@ -68,7 +70,7 @@ public final class Handshake {
       List<Setting> settings,
       Member member,
       long process,
-      int revision) {}
+      NodeVersions versions) {}
 
   /**
    * @param link number of the attempt to connect; all lanes of one link carry the same
@@ -81,6 +83,7 @@ public final class Handshake {
   private final ClusterFacts facts;
   private final Member self;
   private final Supplier<ClusterIdentity> identity;
+  private final Supplier<NodeVersions> versions;
   private final long process;
   private final PeerSecurity security;
   private final Clock clock;
@@ -88,17 +91,20 @@ public final class Handshake {
 
   /**
    * @param identity changes when the node becomes part of a cluster; called from any thread
+   * @param versions change when an upgrade is finalized; called from any thread
    */
   public Handshake(
       ClusterFacts facts,
       PeerSecurity security,
       Member self,
       Supplier<ClusterIdentity> identity,
+      Supplier<NodeVersions> versions,
       long process,
       Clock clock) {
     this.facts = facts;
     this.self = self;
     this.identity = identity;
+    this.versions = versions;
     this.process = process;
     this.security = security;
     this.clock = clock;
@@ -110,7 +116,7 @@ public final class Handshake {
 
   /** The same node with other secrets or certificates. */
   public Handshake with(PeerSecurity other) {
-    return new Handshake(facts, other, self, identity, process, clock);
+    return new Handshake(facts, other, self, identity, versions, process, clock);
   }
 
   public PeerSecurity security() {
@@ -127,7 +133,7 @@ public final class Handshake {
         facts.settings(),
         self,
         process,
-        MessageCodec.REVISION);
+        versions.get());
   }
 
   /** Whether it was this very process that answered. */
@@ -158,7 +164,8 @@ public final class Handshake {
               + " at the dialer, "
               + MessageCodec.VERSION
               + " at "
-              + self.name();
+              + self.name()
+              + "; stop all nodes, and start them with one release";
     } catch (MalformedException e) {
       return "it is not a Cartwheel node";
     }
@@ -331,7 +338,7 @@ public final class Handshake {
       out.writeString(setting.name()).writeString(setting.value());
     }
     RingCodec.writeMember(out, card.member());
-    out.writeLong(card.process()).writeVarint(card.revision());
+    VersionCodec.write(out.writeLong(card.process()), card.versions());
   }
 
   private static Card readCard(ByteReader in) {
@@ -359,7 +366,7 @@ public final class Handshake {
         List.copyOf(settings),
         member,
         in.readLong(),
-        in.readVarint(Integer.MAX_VALUE));
+        VersionCodec.readNodeVersions(in));
   }
 
   private static String text(String text) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -36,6 +37,7 @@ class HandshakeTest {
         PeerSecurity.of("secret"),
         member,
         () -> ClusterIdentity.NONE,
+        () -> NodeVersions.FRESH,
         name.hashCode() * 7L,
         new SystemClock());
   }

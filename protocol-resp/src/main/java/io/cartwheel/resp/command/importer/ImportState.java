@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.importer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Database;
@@ -31,7 +32,7 @@ record ImportState(
     String job, boolean isOpen, int lastStream, SortedMap<String, Position> streams) {
   static final Key KEY = new Key(Database.SYSTEM, "import/state".getBytes(US_ASCII));
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.IMPORT_STATE.only();
   private static final ImportState NONE =
       new ImportState("", false, 0, Collections.emptySortedMap());
 

@@ -38,7 +38,7 @@ public final class RingCommands {
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
                     + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action"
-                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | HELP")
+                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -120,6 +120,7 @@ public final class RingCommands {
                             local(RingCommands::compact)),
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
+                    UpgradeCommand.spec(),
                     change("drain", 2)
                         .build(
                             "Has other nodes coordinate all writes, so that this one can stop.",
@@ -184,6 +185,9 @@ public final class RingCommands {
                                 "End that; so does a restart.",
                                 "OKTOSTOP [<node>]",
                                 "Answer OK if it is safe to stop this node, or that one; else say why not.",
+                                "UPGRADE STATUS|FINALIZE",
+                                "Show the cluster versions of the members; or activate the newest one,"
+                                    + " after which no node can be rolled back.",
                                 "HINTS [PAUSE|RESUME|DROP <node> CONFIRM]",
                                 "Show for each node what this one keeps for it; deliver nothing,"
                                     + " deliver again, or drop what is kept for a node.",

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.function.BiFunction;
@@ -19,7 +20,7 @@ public record Opcode(int code, BiFunction<ByteReader, Decoder, CommandUpdate> re
     CommandUpdate decode(byte[] update);
   }
 
-  static final int VERSION = 1;
+  static final int VERSION = DataFormat.UPDATE.only();
 
   /** For an update that contains no others. */
   public Opcode(int code, Function<ByteReader, CommandUpdate> reader) {

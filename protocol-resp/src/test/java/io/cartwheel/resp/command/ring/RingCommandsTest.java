@@ -50,6 +50,16 @@ class RingCommandsTest {
   }
 
   @Test
+  void upgrade_showsWhoSupportsWhat_andWhyItCannotBeFinalized() {
+    String status = console.line("RING UPGRADE STATUS");
+    assertTrue(status.contains("name=a reachable=yes supports=1..2 active=1 required=1\n"), status);
+    assertTrue(status.contains("name=b reachable=no supports=unknown"), status);
+    assertTrue(status.contains("version=1 state=mixed target=2 waiting-for=b"), status);
+    assertEquals("-ERR b is unreachable\r\n", console.line("RING UPGRADE FINALIZE"));
+    assertTrue(console.line("RING UPGRADE NOW").startsWith("-ERR syntax error"));
+  }
+
+  @Test
   void changes_arePlannedTogetherAndThenCommitted() {
     String unknown = console.line("RING JOIN d");
     assertTrue(unknown.startsWith("-ERR no node d is waiting: start it"), unknown);

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.TransactionFormats;
 import io.cartwheel.cluster.version.ByteReader;
@@ -13,7 +14,7 @@ import io.cartwheel.cluster.version.MalformedException;
  * @param sentTime hybrid time at which the executor sent it
  */
 record StoredChunk(Attempt attempt, int index, int count, long sentTime, byte[] bytes) {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = DataFormat.COMMIT_RECORD.only();
 
   /** The chunks of a record follow each other in the order of their names. */
   byte[] name() {

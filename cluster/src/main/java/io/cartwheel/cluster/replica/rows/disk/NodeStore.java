@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.rows.disk;
 
 import io.cartwheel.cluster.environment.Memory;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.StorageEngine;
@@ -50,7 +51,7 @@ public final class NodeStore implements Memory {
    * 0, the system database and the records of transactions, and format 3 the marks of imported
    * rows. Each reads the earlier ones as they are.
    */
-  private static final int FORMAT = 3;
+  private static final int FORMAT = DataFormat.TABLES.only();
 
   private static final String FORMAT_NAME = "directory/stored-format";
 

@@ -1,0 +1,9 @@
+package io.cartwheel.cluster.simulate;
+
+/** What an operator does during a run, besides the faults. Ordinary seeds have none of it. */
+enum Change {
+  /** See {@link KeyspaceChanger}. */
+  KEYSPACES,
+  /** See {@link Upgrader}. */
+  UPGRADES
+}
