@@ -13,6 +13,7 @@ import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Keyspaces;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,27 @@ class PackedCollectionsTest extends OneCollection {
     assertPacked(0);
     restart(0, Pack.Limits.DEFAULTS);
     assertEquals(4, readAll(0));
+  }
+
+  @Test
+  void coldPack_isReadOnceByEachReplica_forAQueryOrAWrite() {
+    start(3);
+    fill(0, 3);
+    for (Runnable command :
+        List.<Runnable>of(() -> assertEquals(3, readAll(0)), () -> fill(1, 2))) {
+      cluster.time.advanceMillis(2_000);
+      nodes.forEach(Machine::kill);
+      nodes.forEach(Machine::start);
+      cluster.time.advanceMillis(2_000);
+      nodes.forEach(node -> node.disk.isCold = true);
+      nodes.forEach(node -> node.disk.coldGets.set(0));
+
+      command.run();
+      cluster.time.advanceMillis(50);
+
+      List<Integer> reads = nodes.stream().map(node -> node.disk.coldGets.get()).toList();
+      assertEquals(1, Collections.max(reads), "reads by node: " + reads);
+    }
   }
 
   @Test

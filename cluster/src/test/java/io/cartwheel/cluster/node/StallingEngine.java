@@ -27,6 +27,12 @@ final class StallingEngine implements StorageEngine {
   /** How often a key has been searched for. */
   final AtomicInteger gets = new AtomicInteger();
 
+  /** Whether all rows are only on the disk. */
+  volatile boolean isCold;
+
+  /** How many of the searches for rows might have gone to the disk. */
+  final AtomicInteger coldGets = new AtomicInteger();
+
   StallingEngine(StorageEngine engine) {
     this.engine = engine;
   }
@@ -44,13 +50,14 @@ final class StallingEngine implements StorageEngine {
   @Override
   public byte[] get(Table table, byte[] key) {
     gets.incrementAndGet();
+    coldGets.incrementAndGet();
     return engine.get(table, key);
   }
 
   @Override
   public byte[] getIfWarm(Table table, byte[] key) {
     gets.incrementAndGet();
-    return engine.getIfWarm(table, key);
+    return isCold ? COLD : engine.getIfWarm(table, key);
   }
 
   @Override

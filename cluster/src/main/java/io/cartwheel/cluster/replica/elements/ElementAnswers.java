@@ -80,6 +80,8 @@ final class ElementAnswers implements ShardService {
   private void check(NodeName from, CheckElements asked) {
     PinnedKey held = keys.apply(asked.key());
     held.open.hold();
+    // First, so that the head of a pack is not read by itself.
+    held.open.load();
     Consumer<StoredRow> reader =
         head -> {
           if (held.open.catchUp()) {

@@ -224,10 +224,16 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
   }
 
   @Override
-  public @Nullable StoredRow findPacked(ElementId id) {
+  public @Nullable StoredRow findPacked(EntryId id) {
     OpenKey key = openUncounted(Key.of(id)).open;
     key.load();
     return key.layout.find(id);
+  }
+
+  @Override
+  public boolean isReadingRecord(Key key) {
+    PinnedKey held = open.get(key);
+    return held != null && held.open.layout.isFetching();
   }
 
   @Override
@@ -237,7 +243,7 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
   }
 
   @Override
-  public void whenFormKnown(ElementId id, Runnable task) {
+  public void whenFormKnown(EntryId id, Runnable task) {
     OpenKey key = openUncounted(Key.of(id)).open;
     key.use();
     key.load();

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.replica.rows.load.RowLoader;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.shard.RowBound;
@@ -59,14 +60,20 @@ public final class RowStore {
      */
     boolean onStaging(EntryId id, StoredRow before, StoredRow after);
 
-    /** The row of an element whose key is packed; null if it is not, or that is not known yet. */
-    @Nullable StoredRow findPacked(ElementId id);
+    /**
+     * The row of an element or a head whose key is packed; null if it is not, or that is not known
+     * yet.
+     */
+    @Nullable StoredRow findPacked(EntryId id);
+
+    /** Whether the key's record is being read to find out whether it is packed. */
+    boolean isReadingRecord(Key key);
 
     /** Whether the element is known to have a record of its own, if it has a row. */
     boolean isUnpacked(ElementId id);
 
-    /** Runs a task, later, when it is known whether the element's key is packed. */
-    void whenFormKnown(ElementId id, Runnable task);
+    /** Runs a task, later, when it is known whether the entry's key is packed. */
+    void whenFormKnown(EntryId id, Runnable task);
 
     /** True only for an element that certainly has no row, unless one is staged. */
     boolean lack(ElementId id);
@@ -437,6 +444,9 @@ public final class RowStore {
         return StoredRow.ABSENT;
       }
     }
+    if (id instanceof Key key && indexes != null && indexes.isReadingRecord(key)) {
+      return null;
+    }
     // A head or a tombstone has no value that could be missing.
     StoredRow versions = table.findDropped(id);
     StoredRow read =
@@ -447,20 +457,26 @@ public final class RowStore {
     return read;
   }
 
-  private @Nullable StoredRow findPacked(ElementId id) {
+  private @Nullable StoredRow findPacked(EntryId id) {
     return indexes == null ? null : indexes.findPacked(id);
   }
 
-  /** The engine is asked for an element only if its key is known to be unpacked. */
+  /**
+   * The engine is asked for an element only if its key is known to be unpacked. A head waits for a
+   * read of its record that is under way, since a pack brings it along.
+   */
   private void load(EntryId id) {
-    if (!(id instanceof ElementId element) || indexes == null || indexes.isUnpacked(element)) {
+    if (indexes == null
+        || (id instanceof ElementId element
+            ? indexes.isUnpacked(element)
+            : !indexes.isReadingRecord((Key) id))) {
       loader.load(id);
       return;
     }
     indexes.whenFormKnown(
-        element,
+        id,
         () -> {
-          StoredRow packed = findPacked(element);
+          StoredRow packed = findPacked(id);
           if (packed == null) {
             loader.load(id);
           } else {
