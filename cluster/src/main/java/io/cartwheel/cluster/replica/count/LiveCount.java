@@ -3,8 +3,7 @@ package io.cartwheel.cluster.replica.count;
 import io.cartwheel.cluster.version.Deadlines;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Arrays;
 
 /**
  * How many rows live, although some die by the mere passing of time. A row counts until its last
@@ -33,8 +32,18 @@ final class LiveCount {
    */
   private static final long FAR_MILLIS = 1L << 52;
 
-  /** Rows by the end (inclusive) of the bucket in which they expire. */
-  private final TreeMap<Long, Long> byEnd = new TreeMap<>();
+  private static final long[] NONE = {};
+
+  /**
+   * The ends (inclusive) of the buckets that have rows, in ascending order. Arrays, because all
+   * partitions together may have a bucket for every key.
+   */
+  private long[] ends = NONE;
+
+  /** How many rows expire in each of these buckets. */
+  private long[] counts = NONE;
+
+  private int buckets;
 
   private final int maxBuckets;
   private long widthMillis = FINEST_WIDTH_MILLIS;
@@ -71,7 +80,7 @@ final class LiveCount {
       forever += rows;
     } else if (liveUntil != DEAD && liveUntil > droppedUpTo) {
       addToBucket(endOf(liveUntil), rows);
-      while (byEnd.size() > maxBuckets) {
+      while (buckets > maxBuckets) {
         widen();
       }
     }
@@ -83,16 +92,19 @@ final class LiveCount {
       widen();
     }
     forever += other.forever;
-    other.byEnd.forEach(this::add);
+    for (int i = 0; i < other.buckets; i++) {
+      add(other.ends[i], other.counts[i]);
+    }
   }
 
   /** How many rows live at this time. Time must not go back between calls. */
   long live(long nowMillis) {
-    while (!byEnd.isEmpty() && byEnd.firstKey() <= nowMillis) {
-      Map.Entry<Long, Long> expired = byEnd.pollFirstEntry();
-      expiring -= expired.getValue();
-      droppedUpTo = expired.getKey();
+    int expired = 0;
+    for (; expired < buckets && ends[expired] <= nowMillis; expired++) {
+      expiring -= counts[expired];
+      droppedUpTo = ends[expired];
     }
+    shift(expired, 0);
     return forever + expiring;
   }
 
@@ -102,22 +114,45 @@ final class LiveCount {
   }
 
   int buckets() {
-    return byEnd.size();
+    return buckets;
   }
 
   private void addToBucket(long end, long rows) {
     expiring += rows;
-    if (byEnd.merge(end, rows, Long::sum) == 0) {
-      byEnd.remove(end);
+    int index = Arrays.binarySearch(ends, 0, buckets, end);
+    if (index < 0) {
+      index = -index - 1;
+      shift(index, index + 1);
+      ends[index] = end;
+      counts[index] = 0;
     }
+    counts[index] += rows;
+    if (counts[index] == 0) {
+      shift(index + 1, index);
+    }
+  }
+
+  /** Moves the buckets from one index on to another index, which opens or closes a gap. */
+  private void shift(int from, int to) {
+    int moved = buckets - from;
+    buckets = to + moved;
+    if (buckets > ends.length) {
+      ends = Arrays.copyOf(ends, buckets + buckets / 2);
+      counts = Arrays.copyOf(counts, ends.length);
+    }
+    System.arraycopy(ends, from, ends, to, moved);
+    System.arraycopy(counts, from, counts, to, moved);
   }
 
   private void widen() {
     widthMillis *= 2;
-    TreeMap<Long, Long> narrow = new TreeMap<>(byEnd);
-    byEnd.clear();
+    long[] narrowEnds = Arrays.copyOf(ends, buckets);
+    long[] narrowCounts = Arrays.copyOf(counts, buckets);
+    buckets = 0;
     expiring = 0;
-    narrow.forEach((end, rows) -> addToBucket(endOf(end), rows));
+    for (int i = 0; i < narrowEnds.length; i++) {
+      addToBucket(endOf(narrowEnds[i]), narrowCounts[i]);
+    }
   }
 
   /** A bucket of width w ends at a multiple of w and begins after the one before. */
