@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import static io.cartwheel.cluster.kit.OneShard.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
@@ -38,5 +39,21 @@ class CachedWorkingSetTest {
     assertEquals(
         0,
         IntStream.range(0, 2 * KEYS).filter(i -> cache.versions(key("key:" + i)) == null).count());
+  }
+
+  /**
+   * These records are longer than the pack of a hash with three fields and 100 bytes. A few keys
+   * find their bucket full; only their versions are cached.
+   */
+  @Test
+  void hundredThousandValuesOf250Bytes_areCachedWhole() {
+    RowCache cache = new RowLimits(1, CACHE_BYTES).newCache();
+    byte[] record = RowCodec.encode(new OneShard(1).overwritten(StoredRow.ABSENT, "x".repeat(250)));
+
+    for (int i = 0; i < 2 * KEYS; i++) {
+      cache.put(key("session:" + i % KEYS), 1, record, 0, record.length);
+    }
+
+    assertTrue(KEYS - cache.size() <= KEYS / 10_000, cache.size() + " rows are cached");
   }
 }
