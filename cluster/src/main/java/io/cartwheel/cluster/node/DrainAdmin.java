@@ -5,6 +5,9 @@ import java.util.List;
 
 /** Prepares a node for maintenance. Safe for use by all threads. */
 public interface DrainAdmin {
+  /** The {@linkplain RingView#unavailableReason reason} why a drained node is not ready. */
+  String DRAINED = "drained: RING UNDRAIN or a restart ends that";
+
   /**
    * Has other nodes coordinate all writes, and makes this one not ready. It stays a replica.
    *

@@ -75,7 +75,7 @@ final class NodeRing implements RingView {
   @Override
   public @Nullable String unavailableReason() {
     if (ring.isDrained(ring.self())) {
-      return "drained: RING UNDRAIN or a restart ends that";
+      return DrainAdmin.DRAINED;
     }
     Ownership ownership = ownership();
     String reason =

@@ -1,6 +1,7 @@
 package io.cartwheel.server.console;
 
 import com.google.gson.annotations.SerializedName;
+import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +30,10 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
   }
 
   /**
-   * @param unavailable why this node cannot serve, or null
+   * @param notReady why this node is not ready, or null
    */
-  static ClusterHealth of(List<ClusterNode> nodes, @Nullable String unavailable) {
+  static ClusterHealth of(List<ClusterNode> nodes, @Nullable String notReady) {
+    String unavailable = isDrained(notReady) ? null : notReady;
     List<ClusterNode> members = nodes.stream().filter(ClusterNode::isMember).toList();
     List<String> problems = problems(members, unavailable);
     if (problems.isEmpty()) {
@@ -53,15 +55,25 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
     String outcome = unavailable == null ? ", but the others serve all requests." : ".";
     add(problems, members, node -> !node.reachable(), "down" + outcome);
     if (unavailable == null) {
-      add(problems, members, has(s -> s.unavailable() != null), "cut off from a quorum.");
+      add(
+          problems,
+          members,
+          has(s -> s.unavailable() != null && !isDrained(s.unavailable())),
+          "cut off from a quorum.");
     }
     add(problems, members, has(NodeStatus::storageStalled), "unable to write to storage.");
     add(problems, members, ClusterNode::diskLow, "low on disk space, and refusing new values.");
     add(problems, members, node -> node.reachable() && node.status() == null, "slow to answer.");
+    add(problems, members, has(s -> isDrained(s.unavailable())), "drained for maintenance.");
     if (members.stream().anyMatch(has(status -> status.wrongClocks() > 0))) {
       problems.add("The nodes' clocks differ by more than clock.tolerance; RING NODES says whose.");
     }
     return problems;
+  }
+
+  /** A drained node is not ready, but answers all requests. */
+  private static boolean isDrained(@Nullable String notReady) {
+    return DrainAdmin.DRAINED.equals(notReady);
   }
 
   private static Predicate<ClusterNode> has(Predicate<NodeStatus> condition) {

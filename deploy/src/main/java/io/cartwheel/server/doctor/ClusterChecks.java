@@ -39,7 +39,12 @@ final class ClusterChecks {
     List<Finding> findings = new ArrayList<>();
     for (NodeReport node : survey.nodes()) {
       String state = node.info().text("state");
-      if (!state.equals("ok")) {
+      if (state.startsWith("drained")) {
+        findings.add(
+            warning(
+                node.name() + " is drained",
+                "When its maintenance is over, restart it or run cartwheel ring undrain there."));
+      } else if (!state.equals("ok")) {
         findings.add(
             failure(
                 node.name() + " cannot serve all requests: " + state,

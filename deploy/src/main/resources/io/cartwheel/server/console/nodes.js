@@ -27,7 +27,7 @@ export function stateOf(node) {
     return { label: "Down", tone: "critical" };
   }
   if (node.status?.unavailable) {
-    return { label: "No quorum", tone: "warning" };
+    return { label: node.status.unavailable.startsWith("drained") ? "Drained" : "No quorum", tone: "warning" };
   }
   if (node.diskLow) {
     return { label: "Disk low", tone: "warning" };

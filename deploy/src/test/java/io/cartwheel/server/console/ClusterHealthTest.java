@@ -2,6 +2,7 @@ package io.cartwheel.server.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.server.console.ClusterHealth.Level;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import java.util.ArrayList;
@@ -40,6 +41,19 @@ class ClusterHealthTest {
     assertEquals("Node n0 is" + rest, ClusterHealth.of(nodes(3, 1), null).summary());
     assertEquals("Nodes n0, n1 and n2 are" + rest, ClusterHealth.of(nodes(100, 3), null).summary());
     assertEquals("4 of 100 nodes are" + rest, ClusterHealth.of(nodes(100, 4), null).summary());
+  }
+
+  @Test
+  void drainedNode_isAWarning_atItselfAndAtOthers() {
+    NodeStatus drained =
+        new NodeStatus("1", 1, DrainAdmin.DRAINED, 0, 1, 1, false, 0, 0, 0, 0, null);
+    List<ClusterNode> nodes = nodes(2, 0);
+    nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained));
+    ClusterHealth expected =
+        new ClusterHealth(Level.WARNING, "Node n2 is drained for maintenance.", List.of());
+
+    assertEquals(expected, ClusterHealth.of(nodes, null));
+    assertEquals(expected, ClusterHealth.of(nodes, DrainAdmin.DRAINED));
   }
 
   @Test
