@@ -33,7 +33,8 @@ enum Excuse {
 
   STALE_WAITER(
       "using/collections.md",
-      "So does, once, a node whose client stopped waiting while the coordinator could not be told."),
+      "The same delay occurs once if a client has stopped waiting and its node could not tell the"
+          + " coordinator."),
 
   POP_IN_DOUBT(
       "using/collections.md",
