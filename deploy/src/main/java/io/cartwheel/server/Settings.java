@@ -233,7 +233,8 @@ final class Settings {
 
   /**
    * How much peers and writes may make the node keep: three eighths of the heap. What versions get
-   * is taken from that, down to one eighth, so that all shares together fit.
+   * is taken from that, down to one eighth, so that a larger version cache does not raise the sum
+   * of the budgets.
    */
   long waitingBytes(long heapBytes) {
     long eighth = heapBytes / 8;
