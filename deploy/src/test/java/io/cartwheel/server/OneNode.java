@@ -45,6 +45,10 @@ final class OneNode implements AutoCloseable {
     server = Server.start(new Settings(texts), "");
   }
 
+  int port() {
+    return port;
+  }
+
   int httpPort() {
     return port + 2_000;
   }

@@ -106,7 +106,8 @@ class ArchitectureTest {
   /**
    * Order, slots and coordination go by the same {@code Key}. Keys that are not among the arguments
    * come from {@code Call.keyNamed}, from the database argument of MOVE and COPY, from a pattern of
-   * SORT, or from a script: its KEYS, and guesses at its other keys. An import has a ring key.
+   * SORT, or from a script: its KEYS, and guesses at its other keys. An import and a restore have a
+   * ring key each.
    */
   @Test
   void aKeyIsHashedOnce_whenItsCommandArrives() {
@@ -115,7 +116,7 @@ class ArchitectureTest {
         .doNotBelongToAnyOf(CommandSpec.class, Call.class)
         .and()
         .haveNameNotMatching(
-            ".*\\.(ImportState|MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyReadAhead\\$KeyPattern)")
+            ".*\\.(ImportState|RestorerCommands|MoveCommands|KeyPattern|ScriptCall|ScriptHistory\\$Derivation|KeyReadAhead\\$KeyPattern)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -48,6 +48,11 @@ public final class ReplicaSyncState implements InSyncState {
     return isEmptied;
   }
 
+  /** Whether the data directory has ever held all that it should; from any thread. */
+  public boolean isFilled() {
+    return !isEmptied || unfilled.get() == 0;
+  }
+
   /** For use on that shard's loop. */
   public ShardSyncState ofShard(int index) {
     return shards.get(index);

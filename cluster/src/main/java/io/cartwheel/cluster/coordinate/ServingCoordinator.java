@@ -26,6 +26,7 @@ public final class ServingCoordinator implements Coordinator {
   private final Transactions transactions;
   private final Shard.Node node;
   private final Supplier<@Nullable String> notReadyReason;
+  private final WriteHold hold;
   private volatile boolean stopping;
 
   /**
@@ -35,10 +36,12 @@ public final class ServingCoordinator implements Coordinator {
       ShardedCoordinator behind,
       Transactions transactions,
       Shard.Node node,
+      WriteHold hold,
       Supplier<@Nullable String> notReadyReason) {
     this.behind = behind;
     this.transactions = transactions;
     this.node = node;
+    this.hold = hold;
     this.notReadyReason = notReadyReason;
   }
 
@@ -101,11 +104,22 @@ public final class ServingCoordinator implements Coordinator {
     if (!admits(done)) {
       return;
     }
-    if (Transactions.areNeededFor(request.entries(), request.update())) {
-      transactions.write(request, done);
-    } else {
+    if (!WriteHold.appliesTo(request)) {
       behind.write(request, done);
+    } else if (!hold.tryBegin()) {
+      hold.defer(() -> write(request, done));
+    } else if (Transactions.areNeededFor(request.entries(), request.update())) {
+      transactions.write(request, counted(done));
+    } else {
+      behind.write(request, counted(done));
     }
+  }
+
+  private <R> Consumer<Result<R>> counted(Consumer<Result<R>> done) {
+    return result -> {
+      hold.onEnded();
+      done.accept(result);
+    };
   }
 
   @Override
@@ -122,8 +136,13 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
-    if (admits(done)) {
-      transactions.transact(request, done);
+    if (!admits(done)) {
+      return;
+    }
+    if (hold.tryBegin()) {
+      transactions.transact(request, counted(done));
+    } else {
+      hold.defer(() -> transact(request, done));
     }
   }
 

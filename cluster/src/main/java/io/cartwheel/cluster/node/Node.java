@@ -10,6 +10,7 @@ import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
+import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.handoff.Handoff;
@@ -205,6 +206,7 @@ public final class Node {
     this.inspector =
         new Inspector(all, replica, settings.partitions(), settings.timeouts().request());
     metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
+    WriteHold hold = new WriteHold();
     this.ring =
         new NodeRing(
             settings.clusterName(),
@@ -215,6 +217,7 @@ public final class Node {
                 membership,
                 ports.control(),
                 ports.clock(),
+                assembly.snapshots(ports.io(), hold, transactions, disk),
                 new NodeKeyspaces(membership, ports.control(), settings.keyspaces()),
                 new NodeDrain(
                     ports,
@@ -255,6 +258,7 @@ public final class Node {
             new ShardedCoordinator(coordinators, seen, clock),
             transactions,
             common,
+            hold,
             () -> membership.view().notReadyReason());
   }
 

@@ -20,6 +20,7 @@ record NodeAdmin(
     Membership membership,
     EventLoop control,
     Clock clock,
+    SnapshotAdmin snapshots,
     KeyspaceAdmin keyspaces,
     DrainAdmin drain,
     UpgradeAdmin upgrade)

@@ -53,4 +53,7 @@ public interface RingAdmin {
 
   /** The cluster version. */
   UpgradeAdmin upgrade();
+
+  /** This node's part in backups. */
+  SnapshotAdmin snapshots();
 }

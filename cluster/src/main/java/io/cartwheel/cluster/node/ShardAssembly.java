@@ -8,6 +8,7 @@ import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
@@ -20,8 +21,10 @@ import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.reap.ReapPorts;
 import io.cartwheel.cluster.reap.ReapShard;
+import io.cartwheel.cluster.replica.HandedOffRows;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
@@ -85,6 +88,16 @@ record ShardAssembly(
               return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
             });
     return new Transactions(ports, settings.limits().transactionBytes(), workers);
+  }
+
+  SnapshotAdmin snapshots(Executor io, WriteHold hold, Transactions transactions, Disk disk) {
+    Shard first = shards.get(0);
+    HandedOffRows handedOff = new HandedOffRows(first.ring()::isForeign);
+    shards.forEach(shard -> replica.rows(shard.index()).listen(handedOff));
+    return new NodeSnapshots(
+        first,
+        io,
+        new NodeSnapshots.Parts(hold, transactions, handedOff, disk, freshness::isFilled));
   }
 
   private CoordinatorSettings coordination(NodeBudgets budgets) {

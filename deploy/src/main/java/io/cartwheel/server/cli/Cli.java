@@ -50,6 +50,8 @@ public final class Cli {
         new RingCommand(),
         new ImportCommand(scratch),
         new ExportCommand(),
+        new BackupCommand(),
+        new RestoreCommand(),
         new DoctorCommand(clusterWideSettings),
         new CompletionCommand(this::everything),
         new ManPageCommand(this::everything));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Shows a migration to its user. Progress and warnings go to standard error. Problems, as JSON
@@ -45,14 +46,18 @@ final class MigrationOutput {
   }
 
   /** Shows the progress, unless it was shown a moment ago. */
-  synchronized void onProgress(Status.Line line) {
+  void onProgress(Status.Line line) {
+    onProgress(() -> progress(line));
+  }
+
+  synchronized void onProgress(Supplier<String> line) {
     if (System.nanoTime() - dueNanos < 0) {
       return;
     }
     dueNanos =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(isTerminal ? TERMINAL_MILLIS : LOG_MILLIS);
-    String text = progress(line);
+    String text = line.get();
     clearProgress();
     System.err.print(isTerminal ? text : text + "\n");
     shownChars = isTerminal ? text.length() : 0;
@@ -132,7 +137,7 @@ final class MigrationOutput {
     }
   }
 
-  private static String size(long bytes) {
+  static String size(long bytes) {
     int unit = Math.min(4, (Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10);
     return unit == 0
         ? bytes + " B"

@@ -125,6 +125,15 @@ final class NodeOptions {
     return NodeClient.connect(url(other));
   }
 
+  /** Fails at once for a wrong address, certificate or password, before long work begins. */
+  void requireAnswer() {
+    try (NodeClient client = connect()) {
+      client.text("PING");
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
   /** What the user is told when a request to the node has failed. */
   UserError failure(IOException cause) {
     if (cause instanceof SSLException) {

@@ -25,7 +25,7 @@ public final class LinkException extends IOException {
   }
 
   /** The failure itself, whose message does not name the server. */
-  IOException reason() {
+  public IOException reason() {
     return (IOException) Objects.requireNonNull(getCause());
   }
 }

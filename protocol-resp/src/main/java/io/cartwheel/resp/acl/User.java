@@ -159,4 +159,9 @@ public record User(
       throw new MalformedException("an unknown kind of passwords");
     }
   }
+
+  /** Whether it has the rules of a default user that no command or file has changed. */
+  public boolean isBuiltIn() {
+    return hasSameRules(DEFAULT);
+  }
 }

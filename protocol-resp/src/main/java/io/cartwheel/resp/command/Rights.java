@@ -66,7 +66,7 @@ public final class Rights {
       case "sunsubscribe", "txn" -> {
         // The first names only channels. The keys of the second are those of its inner commands.
       }
-      case "sync" -> needAllKeys(needs, KeyAccess.READ, "%R~*");
+      case "sync", "snapshot|take", "snapshot|read" -> needAllKeys(needs, KeyAccess.READ, "%R~*");
       case "replicaof",
           "slaveof",
           "importer|open",
@@ -74,6 +74,8 @@ public final class Rights {
           "importer|advance",
           "importer|prune",
           "importer|close",
+          "restorer|load",
+          "restorer|progress",
           "importer|release" ->
           needAllKeys(needs, KeyAccess.READ_WRITE, "~*");
       case "ring|import" -> {

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -190,6 +191,11 @@ public final class ScriptCache {
 
   public int count() {
     return all().size();
+  }
+
+  /** The sources of all scripts, in order of their digests. */
+  public List<byte[]> sources() {
+    return List.copyOf(new TreeMap<>(all()).values());
   }
 
   public long sizeBytes() {

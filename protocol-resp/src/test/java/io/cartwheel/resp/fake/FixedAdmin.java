@@ -4,6 +4,8 @@ import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.UpgradeAdmin;
+
+import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
@@ -86,5 +88,10 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public DrainAdmin drain() {
     return drain;
+  }
+
+  @Override
+  public SnapshotAdmin snapshots() {
+    throw new UnsupportedOperationException("a fixed ring has no rows");
   }
 }

@@ -53,6 +53,7 @@ public final class Transactions {
   private final List<TransactionShard> shards = new ArrayList<>();
   private final List<ShardService> gates = new ArrayList<>();
   private final AtomicInteger overdueRecords = new AtomicInteger();
+  private final ByteBudget records;
   private final BatchScheduler scheduler;
 
   /**
@@ -63,7 +64,7 @@ public final class Transactions {
   public Transactions(List<Ports> ports, long limitBytes, Executor workers) {
     ExecutorMemory memory = new ExecutorMemory(limitBytes);
     ByteBudget locks = new ByteBudget(limitBytes);
-    ByteBudget records = new ByteBudget(limitBytes);
+    this.records = new ByteBudget(limitBytes);
     for (Ports of : ports) {
       shards.add(
           new TransactionShard(
@@ -83,8 +84,8 @@ public final class Transactions {
   public void restore(List<byte[]> chunks, int partitions) {
     record Held(Attempt attempt, int copies) {}
     Map<Key, Held> locks = new LinkedHashMap<>();
-    List<StoredRecord> records = StoredRecord.load(chunks);
-    for (StoredRecord record : records) {
+    List<StoredRecord> stored = StoredRecord.load(chunks);
+    for (StoredRecord record : stored) {
       Attempt attempt = record.attempt();
       // It has committed alone, so no other node has a lock that hides a half-delivered record.
       if (record.isComplete() && attempt.witnesses().contains(attempt.executor())) {
@@ -98,8 +99,8 @@ public final class Transactions {
               Share.shardOf(partition, shards.size()),
               shard -> shard.locks().restore(held.attempt, partition, key, held.copies));
         });
-    overdueRecords.addAndGet(records.size());
-    for (StoredRecord record : records) {
+    overdueRecords.addAndGet(stored.size());
+    for (StoredRecord record : stored) {
       onShard(
           Message.AboutAttempt.shardOf(record.attempt().id(), shards.size()),
           shard -> shard.witness().restore(record));
@@ -126,6 +127,16 @@ public final class Transactions {
    */
   public boolean hasOverdueRecords() {
     return overdueRecords.get() > 0;
+  }
+
+  /** Whether this node holds any record, so that a transaction may be stored only in part. */
+  public boolean hasRecords() {
+    return records.bytes() > 0 || hasOverdueRecords();
+  }
+
+  /** How many records this node has delivered in place of their executors. */
+  public long recoveredRecords() {
+    return shards.get(0).executor().shard().metrics().transactions.recovered.getCount();
   }
 
   /** Whether an update on these keys cannot be one step at one coordinator. */

@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.catalogue;
 
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.backup.RestorerCommands;
+import io.cartwheel.resp.command.backup.SnapshotCommand;
 import io.cartwheel.resp.command.bitmap.BitmapCommands;
 import io.cartwheel.resp.command.cluster.ClusterCommands;
 import io.cartwheel.resp.command.collection.CollectionCommand;
@@ -83,6 +85,8 @@ public final class Commands {
     all.addAll(DumpCommands.specs());
     all.addAll(SnapshotCommands.specs());
     all.add(ImporterCommands.spec());
+    all.add(SnapshotCommand.spec());
+    all.add(RestorerCommands.spec());
     all.addAll(ImportCommand.shortForms());
     all.addAll(ServerCommands.specs());
     all.addAll(ClusterCommands.specs());
@@ -97,6 +101,7 @@ public final class Commands {
     all.addAll(HyperLogLogCommands.opcodes());
     all.addAll(KeyCommands.opcodes());
     all.addAll(DumpCommands.opcodes());
+    all.addAll(RestorerCommands.opcodes());
     all.addAll(TransactionCommands.opcodes());
     return all;
   }

@@ -42,9 +42,13 @@ final class Authorization {
           "latency|histogram",
           "latency|history",
           "latency|latest",
+          "restorer|load",
+          "restorer|progress",
           "role",
           "slowlog|get",
-          "slowlog|len");
+          "slowlog|len",
+          "snapshot|keep",
+          "snapshot|read");
 
   private Authorization() {}
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandsTest {
   /** Not Redis's. */
-  private static final Set<String> OURS = Set.of("importer", "ring", "txn");
+  private static final Set<String> OURS = Set.of("importer", "restorer", "ring", "snapshot", "txn");
 
   /** Redis's, but not in every version that may be installed. */
   private static final Set<String> NEWER_THAN_7_0 =

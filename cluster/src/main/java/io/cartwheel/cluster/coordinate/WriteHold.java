@@ -1,0 +1,73 @@
+package io.cartwheel.cluster.coordinate;
+
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Lets a backup pause the writes of this node's clients that can change more than one row, so that
+ * its snapshots contain no half of one. Held writes have not begun, so they hold no lock and their
+ * timeouts do not run. The front end's admission limits bound their number. Safe for use by all
+ * threads.
+ */
+public final class WriteHold {
+  private final AtomicInteger running = new AtomicInteger();
+  private final List<Runnable> held = new ArrayList<>();
+  private volatile boolean isHolding;
+
+  /** A write of one row is whole wherever it is stored, and is never held. */
+  static boolean appliesTo(WriteRequest<?> request) {
+    return request.entries().size() > 1
+        || request.update().usesElements()
+        || request.update().usesUndeclaredKeys();
+  }
+
+  /**
+   * Whether a write may begin. If so, {@link #onEnded} must follow, and otherwise {@link #defer}.
+   */
+  boolean tryBegin() {
+    // Counted before the flag is read, so that a write either sees the hold or is seen by it.
+    running.incrementAndGet();
+    if (isHolding) {
+      running.decrementAndGet();
+      return false;
+    }
+    return true;
+  }
+
+  void onEnded() {
+    running.decrementAndGet();
+  }
+
+  /** Submits a write again when the hold ends. */
+  void defer(Runnable resubmit) {
+    synchronized (this) {
+      if (isHolding) {
+        held.add(resubmit);
+        return;
+      }
+    }
+    resubmit.run();
+  }
+
+  public void hold() {
+    isHolding = true;
+  }
+
+  /** Whether every write that began before the hold has been answered. */
+  public boolean isDrained() {
+    return running.get() == 0;
+  }
+
+  /** Ends the hold, if there is one, and starts the held writes in the order of their arrival. */
+  public void release() {
+    List<Runnable> due;
+    synchronized (this) {
+      isHolding = false;
+      due = List.copyOf(held);
+      held.clear();
+    }
+    due.forEach(Runnable::run);
+  }
+}

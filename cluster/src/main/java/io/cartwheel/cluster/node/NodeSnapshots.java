@@ -1,0 +1,279 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.coordinate.WriteHold;
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.HandedOffRows;
+import io.cartwheel.cluster.replica.RowSnapshot;
+import io.cartwheel.cluster.replica.rows.disk.Disk;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.storage.StorageException;
+import io.cartwheel.storage.StorageIterator;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@link SnapshotAdmin} on the loop of the first shard. */
+final class NodeSnapshots implements SnapshotAdmin {
+  /**
+   * A snapshot keeps the engine from freeing what has changed since, so a dead backup's must go.
+   */
+  static final long ABANDONED_MILLIS = 60_000;
+
+  /** A backup that has been silent for this long gives way to a new one. */
+  static final long SUPERSEDED_MILLIS = 10_000;
+
+  private static final long POLL_MILLIS = 1;
+  private static final String HOLD_ENDED = "the writes under way did not end within the pause";
+  private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
+
+  /**
+   * @param isFilled as in {@link Status}
+   */
+  record Parts(
+      WriteHold writes,
+      Transactions transactions,
+      HandedOffRows handedOff,
+      Disk disk,
+      BooleanSupplier isFilled) {}
+
+  /** One attempt at a backup. */
+  private static final class Session {
+    private final String id;
+    private long heardNanos;
+
+    /** Ends the hold; null once that has ended. */
+    private EventLoop.@Nullable Timer lease;
+
+    private @Nullable RowSnapshot rows;
+
+    Session(String id) {
+      this.id = id;
+    }
+  }
+
+  private final Shard shard;
+  private final Executor io;
+  private final Parts parts;
+  private @Nullable Session current;
+
+  NodeSnapshots(Shard shard, Executor io, Parts parts) {
+    this.shard = shard;
+    this.io = io;
+    this.parts = parts;
+  }
+
+  @Override
+  public Status status() {
+    return new Status(
+        parts.isFilled.getAsBoolean(),
+        List.copyOf(shard.ring().reachable()),
+        parts.transactions.recoveredRecords());
+  }
+
+  @Override
+  public List<Integer> uncovered(Collection<NodeName> nodes) {
+    Ring ring = shard.ring();
+    List<Keyspace> keyspaces = ring.keyspaces().all();
+    return IntStream.range(0, ring.requireTable().partitions())
+        .filter(p -> !keyspaces.stream().allMatch(k -> covers(nodes, k, ring.owners(p, k.n()))))
+        .boxed()
+        .toList();
+  }
+
+  /** Whether the nodes have an owner in common with every write quorum. */
+  private static boolean covers(Collection<NodeName> nodes, Keyspace keyspace, Owners owners) {
+    List<NodeName> all = owners.committed();
+    return keyspace
+        .quorums(owners.copies())
+        .overlap()
+        .isMetBy(all, i -> nodes.contains(all.get(i)));
+  }
+
+  @Override
+  public void hold(String id, int millis, Callback<Status> done) {
+    shard.loop().execute(() -> begin(new Session(id), Math.min(millis, MAX_HOLD_MILLIS), done));
+  }
+
+  private void begin(Session session, int millis, Callback<Status> done) {
+    if (current != null) {
+      if (silentMillis(current) < SUPERSEDED_MILLIS) {
+        done.onFailed("another backup is running");
+        return;
+      }
+      end(current);
+    }
+    current = session;
+    session.heardNanos = shard.clock().monotonicNanos();
+    session.lease = shard.loop().schedule(millis, () -> onLeaseEnded(session, millis));
+    parts.writes.hold();
+    parts.handedOff.start();
+    endWhenAbandoned(session);
+    await(session, parts.writes::isDrained, done);
+  }
+
+  private void onLeaseEnded(Session session, int millis) {
+    log.warn("a backup has held writes for {} ms; they continue without it", millis);
+    end(session);
+  }
+
+  private long silentMillis(Session session) {
+    return TimeUnit.NANOSECONDS.toMillis(shard.clock().monotonicNanos() - session.heardNanos);
+  }
+
+  private void endWhenAbandoned(Session session) {
+    if (session != current) {
+      return;
+    }
+    long leftMillis = ABANDONED_MILLIS - silentMillis(session);
+    if (leftMillis > 0) {
+      shard.loop().schedule(leftMillis, () -> endWhenAbandoned(session));
+    } else {
+      log.warn("dropping the snapshot of a backup that has stopped reading");
+      end(session);
+    }
+  }
+
+  /** Polls, which spares every write and every record a notification. */
+  private void await(Session session, BooleanSupplier condition, Callback<Status> done) {
+    if (session.lease == null) {
+      done.onFailed(HOLD_ENDED);
+    } else if (condition.getAsBoolean()) {
+      done.onDone(status());
+    } else {
+      shard.loop().schedule(POLL_MILLIS, () -> await(session, condition, done));
+    }
+  }
+
+  @Override
+  public void settle(String id, Callback<Status> done) {
+    on(id, done, session -> await(session, () -> !parts.transactions.hasRecords(), done));
+  }
+
+  @Override
+  public void take(String id, Callback<Status> done) {
+    on(id, done, session -> take(session, done));
+  }
+
+  private void take(Session session, Callback<Status> done) {
+    if (session.lease == null || session.rows != null) {
+      done.onFailed("a snapshot is taken once, while writes are held");
+      return;
+    }
+    try {
+      StorageIterator stored = parts.disk.snapshot(StorageKey.startOf(0), StorageKey.END);
+      // After the engine's snapshot, so that a row that is dropped in between is in one of the two.
+      NavigableMap<byte[], byte[]> handedOff = parts.handedOff.stop();
+      if (handedOff == null) {
+        stored.close();
+        done.onFailed("too many rows have moved to other nodes during the pause");
+        return;
+      }
+      session.rows = new RowSnapshot(stored, handedOff);
+      done.onDone(status());
+    } catch (StorageException e) {
+      done.onFailed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public void release(String id, Callback<Status> done) {
+    on(
+        id,
+        done,
+        session -> {
+          endHold(session);
+          done.onDone(status());
+        });
+  }
+
+  @Override
+  public void read(String id, Callback<byte[]> done) {
+    on(
+        id,
+        done,
+        session -> {
+          RowSnapshot rows = session.rows;
+          if (rows == null) {
+            done.onFailed("no snapshot has been taken");
+          } else {
+            io.execute(() -> readPage(rows, done));
+          }
+        });
+  }
+
+  private static void readPage(RowSnapshot rows, Callback<byte[]> done) {
+    byte[] page;
+    try {
+      page = rows.nextPage();
+    } catch (StorageException | IllegalStateException failedOrClosed) {
+      done.onFailed("cannot read the snapshot: " + failedOrClosed.getMessage());
+      return;
+    }
+    done.onDone(page);
+  }
+
+  @Override
+  public void keep(String id, Callback<Status> done) {
+    on(id, done, session -> done.onDone(status()));
+  }
+
+  @Override
+  public void close(String id, Callback<Status> done) {
+    on(
+        id,
+        done,
+        session -> {
+          end(session);
+          done.onDone(status());
+        });
+  }
+
+  private void on(String id, Callback<?> done, Consumer<Session> step) {
+    shard
+        .loop()
+        .execute(
+            () -> {
+              Session session = current;
+              if (session == null || !session.id.equals(id)) {
+                done.onFailed("the backup's hold or snapshot has expired");
+              } else {
+                session.heardNanos = shard.clock().monotonicNanos();
+                step.accept(session);
+              }
+            });
+  }
+
+  private void endHold(Session session) {
+    if (session.lease != null) {
+      session.lease.cancel();
+      session.lease = null;
+      parts.handedOff.stop();
+      parts.writes.release();
+    }
+  }
+
+  private void end(Session session) {
+    endHold(session);
+    current = null;
+    RowSnapshot rows = session.rows;
+    if (rows != null) {
+      session.rows = null;
+      io.execute(rows::close);
+    }
+  }
+}

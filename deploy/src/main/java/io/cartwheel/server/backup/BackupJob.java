@@ -1,0 +1,139 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.cluster.node.SnapshotAdmin;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ServerUrl;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+
+/** Adds a backup of a running cluster to a repository. */
+public final class BackupJob {
+  /** The first attempt holds writes for at most so long, and each further one for twice that. */
+  private static final int FIRST_HOLD_MILLIS = 1_000;
+
+  private static final long RETRY_MILLIS = 500;
+
+  /** So often it starts over after losing a node whose snapshot it was reading. */
+  private static final int MAX_RESTARTS = 3;
+
+  private final Repository repository;
+  private final Listener listener;
+  private final Set<ServerUrl> seeds = new LinkedHashSet<>();
+  private int holdMillis = FIRST_HOLD_MILLIS;
+  private boolean isReading;
+
+  public BackupJob(Repository repository, ServerUrl seed, Listener listener) {
+    this.repository = repository;
+    this.listener = listener;
+    seeds.add(seed);
+  }
+
+  /**
+   * @param patience for how long it tries again while the cluster cannot be backed up
+   */
+  public Manifest run(Duration patience) throws IOException {
+    long deadlineNanos = System.nanoTime() + patience.toNanos();
+    int restarts = 0;
+    String lastReason = "";
+    while (true) {
+      long begunNanos = System.nanoTime();
+      try {
+        return attempt();
+      } catch (RetryException e) {
+        if (isReading ? ++restarts > MAX_RESTARTS : System.nanoTime() - deadlineNanos >= 0) {
+          throw new IOException("no backup was made: " + e.getMessage(), e);
+        }
+        String reason = String.valueOf(e.getMessage());
+        if (!reason.equals(lastReason)) {
+          listener.note("trying again: " + reason);
+        }
+        lastReason = reason;
+        if (isReading) {
+          deadlineNanos = System.nanoTime() + patience.toNanos();
+        }
+        // Clients get at least as much time as the attempt may have taken from them.
+        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+        Backoff.sleep(RETRY_MILLIS + Math.min(tookMillis, holdMillis));
+      } catch (MalformedException e) {
+        throw new IOException(
+            "a node has sent " + e.getMessage() + "; is it of a later release?", e);
+      }
+    }
+  }
+
+  private Manifest attempt() throws IOException {
+    isReading = false;
+    try (Participants nodes = Participants.find(List.copyOf(seeds));
+        ClusterSnapshot snapshot = new ClusterSnapshot(nodes)) {
+      seeds.addAll(nodes.urls());
+      nodes.requireCoverage();
+      take(snapshot);
+      // Owners may have changed since the first check, whose purpose is to spare clients a pause.
+      nodes.requireCoverage();
+      isReading = true;
+      return store(nodes, snapshot);
+    }
+  }
+
+  private void take(ClusterSnapshot snapshot) throws IOException {
+    long begunNanos = System.nanoTime();
+    try {
+      snapshot.take(holdMillis);
+    } catch (RetryException e) {
+      if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) >= holdMillis) {
+        listener.note("writes of several rows were paused for " + holdMillis + " ms, in vain");
+        holdMillis = Math.min(2 * holdMillis, SnapshotAdmin.MAX_HOLD_MILLIS);
+      }
+      throw e;
+    }
+  }
+
+  private Manifest store(Participants nodes, ClusterSnapshot snapshot) throws IOException {
+    Definitions definitions = nodes.first().exchange(Definitions::of);
+    RingInfo ring = nodes.first().exchange(RingInfo::of);
+    Instant time = Instant.ofEpochMilli(snapshot.timeMillis());
+    String id = repository.nextId(time);
+    ChunkStore chunks = repository.chunks();
+    try (Manifest.Writer manifest = repository.begin(id)) {
+      KeyAssembler keys =
+          new KeyAssembler(
+              new Keyspaces(
+                  KeyspaceLine.parse(definitions.keyspaces()).stream()
+                      .map(KeyspaceLine::forReading)
+                      .toList()),
+              snapshot.timeMillis(),
+              new ChunkWriter((content, length) -> manifest.add(chunks.put(content, length))));
+      snapshot
+          .rows()
+          .forEach(
+              (entry, row) -> {
+                keys.add(entry, row);
+                // Keys are spread evenly over the positions.
+                listener.onProgress("copying", (entry.position() >>> 1) / 0x1p63, keys.keys());
+              });
+      SortedMap<Integer, Long> counts = keys.finish();
+      byte[] encoded = definitions.encode();
+      Chunk stored = chunks.put(encoded, encoded.length);
+      manifest.finish(
+          new Manifest.Facts(
+              time,
+              ring.clusterName(),
+              ring.clusterVersion(),
+              String.join(",", nodes.absent()),
+              snapshot.pauseMillis(),
+              counts,
+              chunks.addedBytes()),
+          stored);
+    }
+    repository.commit(id);
+    return repository.manifest(id);
+  }
+}

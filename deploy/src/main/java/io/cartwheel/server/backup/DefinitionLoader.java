@@ -1,0 +1,147 @@
+package io.cartwheel.server.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cartwheel.resp.acl.User;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Restores {@link Definitions} with the commands that an operator would use. Each step may be
+ * repeated. In a merge, what the target has under the same name stays.
+ */
+final class DefinitionLoader {
+  private static final long POLL_MILLIS = 100;
+
+  private final RedisConnection target;
+  private final Definitions definitions;
+  private final boolean keepsExisting;
+  private final Listener listener;
+
+  DefinitionLoader(
+      RedisConnection target, Definitions definitions, boolean keepsExisting, Listener listener) {
+    this.target = target;
+    this.definitions = definitions;
+    this.keepsExisting = keepsExisting;
+    this.listener = listener;
+  }
+
+  void loadKeyspaces() throws IOException {
+    Map<String, KeyspaceLine> existing = new HashMap<>();
+    String lines = Replies.text(Backoff.call(target, "RING", "KEYSPACE", "LIST"));
+    KeyspaceLine.parse(lines.lines().toList()).forEach(line -> existing.put(line.name(), line));
+    for (KeyspaceLine wanted : KeyspaceLine.parse(definitions.keyspaces())) {
+      KeyspaceLine found = existing.get(wanted.name());
+      if (found == null || !(keepsExisting || found.settings().equals(wanted.settings()))) {
+        listener.note("keyspace " + wanted.name() + ": " + String.join(" ", wanted.settings()));
+        awaitKeyspaces();
+        call("keyspace " + wanted.name(), "keyspaces", wanted.setCommand());
+      }
+    }
+    awaitKeyspaces();
+  }
+
+  private void awaitKeyspaces() throws IOException {
+    String awaited = "";
+    for (int polls = 1; true; polls++) {
+      List<Map<String, String>> lines =
+          Replies.pairs(Replies.text(Backoff.call(target, "RING", "KEYSPACE", "STATUS")));
+      Map<String, String> change = lines.get(lines.size() - 1);
+      if ("done".equals(change.get("step"))) {
+        return;
+      }
+      String nodes = change.getOrDefault("waiting-for", "");
+      if (polls % 50 == 0 && !nodes.equals(awaited)) {
+        listener.note("the change of keyspaces waits for " + nodes + "; see RING KEYSPACE STATUS");
+        awaited = nodes;
+      }
+      Backoff.sleep(POLL_MILLIS);
+    }
+  }
+
+  void loadFunctions() throws IOException {
+    for (byte[] code : definitions.libraries()) {
+      try {
+        Backoff.call(
+            target,
+            keepsExisting
+                ? new Object[] {"FUNCTION", "LOAD", code}
+                : new Object[] {"FUNCTION", "LOAD", "REPLACE", code});
+      } catch (ErrorReplyException e) {
+        if (!keepsExisting || !e.text().contains("already exists")) {
+          throw refused("a library", "functions", e);
+        }
+      }
+    }
+  }
+
+  void loadScripts() throws IOException {
+    for (byte[] source : definitions.scripts()) {
+      call("a script", "scripts", List.of("SCRIPT", "LOAD", source));
+    }
+  }
+
+  /**
+   * @param own whether to restore only the user of this connection, or only the others. The former
+   *     may take away the right to continue
+   */
+  void loadUsers(boolean own) throws IOException {
+    String self = Objects.requireNonNullElse(target.url().user(), User.DEFAULT_NAME);
+    String selfAsSent = new String(self.getBytes(StandardCharsets.UTF_8), ISO_8859_1);
+    for (byte[] line : definitions.users()) {
+      // user NAME RULE...
+      List<String> words = List.of(new String(line, ISO_8859_1).split(" ", -1));
+      String name = words.get(1);
+      if (name.equals(selfAsSent) == own && !staysAsItIs(name, words)) {
+        List<Object> command =
+            new ArrayList<>(List.of("ACL", "SETUSER", name.getBytes(ISO_8859_1), "reset"));
+        words.stream().skip(2).forEach(rule -> command.add(rule.getBytes(ISO_8859_1)));
+        call("user " + name, "users", command);
+      }
+    }
+  }
+
+  private boolean staysAsItIs(String name, List<String> rules) throws IOException {
+    boolean opensCluster =
+        name.equals(User.DEFAULT_NAME) && rules.contains("on") && rules.contains("nopass");
+    if (!keepsExisting && !opensCluster) {
+      return false;
+    }
+    Reply user = Backoff.call(target, "ACL", "GETUSER", name.getBytes(ISO_8859_1));
+    if (Replies.isNull(user) || keepsExisting) {
+      return !Replies.isNull(user);
+    }
+    List<String> flags = new ArrayList<>();
+    for (Reply flag : Replies.items(Replies.field(Replies.fields(user), "flags"))) {
+      flags.add(Replies.text(flag));
+    }
+    if (flags.contains("on") && flags.contains("nopass")) {
+      return false;
+    }
+    listener.note("the default user stays as it is, because that of the backup needs no password");
+    return true;
+  }
+
+  private void call(String what, String kind, List<?> command) throws IOException {
+    try {
+      Backoff.call(target, command.toArray());
+    } catch (ErrorReplyException e) {
+      throw refused(what, kind, e);
+    }
+  }
+
+  private static IOException refused(String what, String kind, ErrorReplyException e) {
+    return new IOException(
+        "cannot restore %s: %s; --skip %s leaves them out".formatted(what, e.text(), kind), e);
+  }
+}

@@ -1,0 +1,47 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What a cluster has besides keys.
+ *
+ * @param keyspaces lines of RING KEYSPACE LIST
+ * @param users lines of ACL LIST
+ * @param libraries the code of each
+ * @param scripts the source of each
+ */
+record Definitions(
+    List<String> keyspaces, List<byte[]> users, List<byte[]> libraries, List<byte[]> scripts) {
+  static Definitions of(RedisConnection node) throws IOException {
+    List<Reply> lists = Replies.items(node.call("SNAPSHOT", "DEFINITIONS"), 3);
+    return new Definitions(
+        Replies.text(node.call("RING", "KEYSPACE", "LIST")).lines().toList(),
+        Replies.strings(lists.get(0)),
+        Replies.strings(lists.get(1)),
+        Replies.strings(lists.get(2)));
+  }
+
+  byte[] encode() {
+    return new ByteWriter()
+        .writeList(keyspaces, ByteWriter::writeString)
+        .writeList(users, ByteWriter::writeBytes)
+        .writeList(libraries, ByteWriter::writeBytes)
+        .writeList(scripts, ByteWriter::writeBytes)
+        .finish();
+  }
+
+  static Definitions decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    return new Definitions(
+        in.readList(ByteReader::readString),
+        in.readList(ByteReader::readBytes),
+        in.readList(ByteReader::readBytes),
+        in.readList(ByteReader::readBytes));
+  }
+}

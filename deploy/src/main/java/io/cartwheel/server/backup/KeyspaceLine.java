@@ -1,0 +1,72 @@
+package io.cartwheel.server.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.server.client.Replies;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A line of RING KEYSPACE LIST. */
+record KeyspaceLine(Map<String, String> pairs) {
+  private static final List<String> SETTINGS =
+      List.of("n", "r", "w", "conflicts", "default-ttl", "fsync", "durable-replicas");
+
+  static List<KeyspaceLine> parse(List<String> lines) {
+    return Replies.pairs(String.join("\n", lines)).stream().map(KeyspaceLine::new).toList();
+  }
+
+  private String get(String name) {
+    return pairs.getOrDefault(name, "");
+  }
+
+  private boolean isOfAllDatabases() {
+    return get("db").equals("all");
+  }
+
+  /** Tells it from the other keyspaces of its cluster. */
+  String name() {
+    return get("keyspace") + (isOfAllDatabases() ? "" : " of database " + get("db"));
+  }
+
+  /** The line has {@code \xNN} for special bytes, and nothing else after a backslash. */
+  private String prefix() {
+    String shown = get("keyspace");
+    return shown.equals("default")
+        ? ""
+        : URLDecoder.decode(
+            shown.replace("%", "%25").replace("+", "%2B").replace("\\x", "%"), UTF_8);
+  }
+
+  /** The options of RING KEYSPACE SET that make it. */
+  List<String> settings() {
+    return SETTINGS.stream().flatMap(name -> Stream.of(name, get(name))).toList();
+  }
+
+  List<String> setCommand() {
+    List<String> words = new ArrayList<>(List.of("RING", "KEYSPACE", "SET", prefix()));
+    if (!isOfAllDatabases()) {
+      words.addAll(List.of("db", get("db")));
+    }
+    words.addAll(settings());
+    return words;
+  }
+
+  /** Only as much of it as decides what a key shows. */
+  Keyspace forReading() {
+    return new Keyspace(
+        isOfAllDatabases() ? Database.ALL : Integer.parseInt(get("db")),
+        prefix(),
+        1,
+        1,
+        1,
+        Keyspace.Conflicts.valueOf(get("conflicts").toUpperCase(Locale.ROOT)),
+        0,
+        Keyspace.Fsync.NO);
+  }
+}

@@ -1,0 +1,111 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.support.Address;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** A backup's connection to one node. A failure that may pass is a {@link RetryException}. */
+final class NodeLink implements Closeable {
+  /** Longer than the longest hold. */
+  private static final int REPLY_MILLIS = 15_000;
+
+  /** The answer to SNAPSHOT STATUS, and to each step. */
+  record Status(
+      String name,
+      String clusterId,
+      boolean isFilled,
+      List<String> reachable,
+      String recoveredRecords,
+      long nowMillis) {
+    static Status of(Reply reply) throws IOException {
+      Map<String, String> pairs = Replies.pairs(Replies.text(reply)).get(0);
+      String reachable = pairs.getOrDefault("reachable", "");
+      return new Status(
+          pairs.getOrDefault("name", ""),
+          pairs.getOrDefault("cluster-id", ""),
+          "yes".equals(pairs.get("filled")),
+          reachable.isEmpty() ? List.of() : List.of(reachable.split(",", -1)),
+          pairs.getOrDefault("recovered-records", ""),
+          Long.parseLong(pairs.getOrDefault("now-ms", "0")));
+    }
+  }
+
+  @FunctionalInterface
+  interface Exchange<T> {
+    T with(RedisConnection connection) throws IOException;
+  }
+
+  private final String label;
+  private final RedisConnection connection;
+
+  private NodeLink(String label, RedisConnection connection) {
+    this.label = label;
+    this.connection = connection;
+  }
+
+  static NodeLink connect(ServerUrl url) throws IOException {
+    String label = "the node at " + new Address(url.host(), url.port());
+    try {
+      return new NodeLink(label, RedisConnection.connect(url, REPLY_MILLIS));
+    } catch (IOException e) {
+      throw failure(label, e);
+    }
+  }
+
+  <T> T exchange(Exchange<T> exchange) throws IOException {
+    try {
+      return exchange.with(connection);
+    } catch (IOException e) {
+      if (!(e instanceof ErrorReplyException)) {
+        // A late answer must not be taken for that of the next command.
+        connection.close();
+      }
+      throw failure(label, e);
+    }
+  }
+
+  private static IOException failure(String label, IOException cause) {
+    if (cause instanceof ErrorReplyException error) {
+      String text = label + " answers: " + error.withoutArguments();
+      return error.isTransient() ? new RetryException(text) : new IOException(text);
+    }
+    IOException reason = cause instanceof LinkException link ? link.reason() : cause;
+    return new RetryException(label + " does not answer (" + FailureText.of(reason) + ")");
+  }
+
+  Reply call(Object... words) throws IOException {
+    return exchange(node -> node.call(words));
+  }
+
+  Status status() throws IOException {
+    return Status.of(call("SNAPSHOT", "STATUS"));
+  }
+
+  /** A failure shows when the answer is to be received. */
+  void send(Object... words) throws IOException {
+    try {
+      connection.send(words);
+      connection.flush();
+    } catch (LinkException e) {
+      connection.close();
+    }
+  }
+
+  Status receiveStatus() throws IOException {
+    return exchange(node -> Status.of(node.receive()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    connection.close();
+  }
+}

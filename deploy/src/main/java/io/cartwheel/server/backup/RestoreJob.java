@@ -1,0 +1,164 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.backup.RestoreOptions.Kind;
+import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.ServerUrl;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Writes a backup to a cluster, through one of its nodes. It knows no address of the original. */
+public final class RestoreJob {
+  private final Repository repository;
+  private final ServerUrl url;
+  private final RestoreOptions options;
+  private final Listener listener;
+
+  public RestoreJob(
+      Repository repository, ServerUrl target, RestoreOptions options, Listener listener) {
+    this.repository = repository;
+    this.url = target;
+    this.options = options;
+    this.listener = listener;
+  }
+
+  /** Changes nothing in the target unless the backup is whole and fits it. */
+  public Counts run(String id) throws IOException {
+    if (!new Verifier(repository, listener).verify(id, listener::note)) {
+      throw new IOException("backup " + id + " is damaged; nothing was restored");
+    }
+    Manifest manifest = repository.manifest(id);
+    try (RedisConnection target = RedisConnection.open(url)) {
+      requireFit(manifest, target);
+      begin(jobOf(manifest), target);
+    }
+    try {
+      return persist(manifest);
+    } catch (IOException | MalformedException e) {
+      throw new IOException(
+          "the restore is unfinished: " + e.getMessage() + "; --resume continues it", e);
+    }
+  }
+
+  private void requireFit(Manifest manifest, RedisConnection target) throws IOException {
+    int version = manifest.facts().clusterVersion();
+    if (version > RingInfo.of(target).clusterVersion()) {
+      throw new IOException(
+          "the backup is of cluster version " + version + "; upgrade the target first");
+    }
+    for (int database : manifest.facts().keys().keySet()) {
+      if (options.selects(database) && target.ask("SELECT", database) instanceof Reply.Error e) {
+        throw new IOException(
+            "the backup has keys in database %s, but the target answers: %s; see --db"
+                .formatted(database, e.text()));
+      }
+    }
+    target.call("SELECT", 0);
+  }
+
+  /** Tells this backup and selection from all others. */
+  private String jobOf(Manifest manifest) {
+    String what = manifest.facts() + " " + options.databases() + Arrays.toString(options.prefix());
+    return manifest.id() + "/" + Chunk.of(what.getBytes(StandardCharsets.UTF_8)).sha256();
+  }
+
+  /** Decides where to start, and leaves that position in the target. */
+  private void begin(String job, RedisConnection target) throws IOException {
+    RestorePosition stored = RestorePosition.load(target);
+    boolean isSameJob = stored != null && stored.job().equals(job);
+    boolean hasKeys = options.mode() == Mode.EMPTY || options.resumes();
+    hasKeys = hasKeys && new TargetKeys(target, options).exist();
+    if (options.resumes() && stored != null && hasKeys) {
+      if (!isSameJob || (options.mode() != Mode.EMPTY && options.mode() != stored.mode())) {
+        throw new IOException(
+            "the target's unfinished restore is of another backup, or has other options: it is of "
+                + stored.job().substring(0, Math.max(0, stored.job().indexOf('/'))));
+      }
+      listener.note("resuming after " + stored.counts().written() + " keys");
+      return;
+    }
+    if (hasKeys && options.mode() == Mode.EMPTY) {
+      throw new IOException(
+          "the target has data; nothing was restored. "
+              + (isSameJob ? "--resume continues its unfinished restore, " : "")
+              + "--merge keeps its keys and adds the others, --replace deletes them first");
+    }
+    new RestorePosition(job, options.mode(), RestorePosition.PREPARING, 0, false, Counts.NONE)
+        .store(target);
+  }
+
+  /** Goes on from the stored position after each failure that may pass, while that advances. */
+  private Counts persist(Manifest manifest) throws IOException {
+    Backoff backoff = new Backoff();
+    RestorePosition last = null;
+    while (true) {
+      try (RedisConnection target = RedisConnection.open(url)) {
+        RestorePosition position = RestorePosition.load(target);
+        if (position == null || !position.job().equals(jobOf(manifest))) {
+          throw new IOException("another restore has taken over");
+        }
+        backoff = position.equals(last) ? backoff : new Backoff();
+        last = position;
+        return load(manifest, position, target);
+      } catch (LinkException | ErrorReplyException e) {
+        if (e instanceof ErrorReplyException error && !error.isTransient()) {
+          throw e;
+        }
+        listener.note("trying again: " + e.getMessage());
+        backoff.awaitRetry(e);
+      }
+    }
+  }
+
+  private Counts load(Manifest manifest, RestorePosition stored, RedisConnection target)
+      throws IOException {
+    DefinitionLoader definitions =
+        new DefinitionLoader(
+            target,
+            Definitions.decode(repository.chunks().get(manifest.definitions())),
+            stored.mode() == Mode.MERGE,
+            listener);
+    RestorePosition position = stored;
+    if (position.chunk() == RestorePosition.PREPARING) {
+      prepare(position.mode(), definitions, target);
+      position = position.at(0, 0, false, Counts.NONE);
+      position.store(target);
+    }
+    Counts counts =
+        new KeyLoader(target, options, position).load(manifest, repository.chunks(), listener);
+    if (options.restores(Kind.USERS)) {
+      definitions.loadUsers(false);
+    }
+    RestorePosition.clear(target);
+    if (options.restores(Kind.USERS)) {
+      definitions.loadUsers(true);
+    }
+    return counts;
+  }
+
+  /** What the target may refuse comes first, before any key is deleted. */
+  private void prepare(Mode mode, DefinitionLoader definitions, RedisConnection target)
+      throws IOException {
+    if (options.restores(Kind.KEYSPACES)) {
+      definitions.loadKeyspaces();
+    }
+    if (options.restores(Kind.FUNCTIONS)) {
+      if (mode == Mode.REPLACE) {
+        Backoff.call(target, "FUNCTION", "FLUSH");
+      }
+      definitions.loadFunctions();
+    }
+    if (options.restores(Kind.SCRIPTS)) {
+      definitions.loadScripts();
+    }
+    if (mode == Mode.REPLACE) {
+      new TargetKeys(target, options).delete(listener);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.cartwheel.server.backup;
+
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+
+/**
+ * A record of a chunk.
+ *
+ * @param part an encoded {@link KeyPart}
+ */
+record StoredPart(int database, byte[] key, byte[] part) {
+  void write(ByteWriter out) {
+    out.writeVarint(database).writeBytes(key).writeBytes(part);
+  }
+
+  static StoredPart read(ByteReader in) {
+    return new StoredPart(in.readVarint(Integer.MAX_VALUE), in.readBytes(), in.readBytes());
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * Backups of a whole cluster, and restores; docs/internals/backup.md has the design. All of it runs
+ * in the command line's process, as a client of the nodes.
+ *
+ * <p>{@link io.cartwheel.server.backup.BackupJob} has the nodes fix a {@code ClusterSnapshot},
+ * merges their rows ({@code MergedRows}), turns those into keys without versions ({@code
+ * KeyAssembler}), and stores them as chunks in a {@link io.cartwheel.server.backup.Repository}.
+ * {@link io.cartwheel.server.backup.RestoreJob} writes them to any cluster.
+ *
+ * <p>May import {@code client}, {@code migration.report} and {@code support}.
+ */
+@NullMarked
+package io.cartwheel.server.backup;
+
+import org.jspecify.annotations.NullMarked;

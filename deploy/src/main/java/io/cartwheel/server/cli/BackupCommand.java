@@ -1,0 +1,223 @@
+package io.cartwheel.server.cli;
+
+import static io.cartwheel.server.cli.MigrationOutput.format;
+import static io.cartwheel.server.cli.MigrationOutput.size;
+
+import io.cartwheel.server.backup.BackupJob;
+import io.cartwheel.server.backup.Manifest;
+import io.cartwheel.server.backup.Pruner;
+import io.cartwheel.server.backup.Repository;
+import io.cartwheel.server.backup.Verifier;
+import io.cartwheel.server.migration.report.FailureText;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code cartwheel backup}: makes, lists, checks and deletes the backups in a directory. */
+@Command(
+    name = "backup",
+    customSynopsis = {
+      "cartwheel backup create DIR [OPTION...]",
+      "       cartwheel backup list DIR",
+      "       cartwheel backup verify DIR [ID]",
+      "       cartwheel backup prune DIR [--keep COUNT] [--keep-days DAYS]"
+    },
+    description = {
+      "Back up the whole cluster while it serves, and look after the backups.",
+      NodeOptions.PASSWORD_HELP
+    })
+final class BackupCommand implements Callable<Integer> {
+  private static final String ACTIONS = "create, list, verify, prune";
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ACTION",
+      description = "One of: " + ACTIONS + ".")
+  private String action = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "The directory of the backups. They share the files that have not changed.")
+  private String directory = "";
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The backup to verify. Default: all.")
+  private @Nullable String id;
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      converter = MigrationOptions.Natural.class,
+      description = "For how long create tries again while it cannot begin. Default: 20.")
+  private int waitSeconds = 20;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "COUNT",
+      converter = Positive.class,
+      description = "Prune keeps so many of the latest backups.")
+  private @Nullable Integer keptCount;
+
+  @Option(
+      names = "--keep-days",
+      paramLabel = "DAYS",
+      converter = Positive.class,
+      description =
+          "Prune keeps the backups of so many days, and the latest. Without either option it"
+              + " deletes only what interrupted backups have left.")
+  private @Nullable Integer keptDays;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final BackupOutput output = new BackupOutput();
+
+  static final class Positive extends WholeNumber {
+    Positive() {
+      super(1, 999_999);
+    }
+  }
+
+  @Override
+  public Integer call() {
+    try {
+      return switch (action) {
+        case "create" -> create();
+        case "list" -> list();
+        case "verify" -> verify();
+        case "prune" -> prune();
+        default ->
+            throw UserError.usage(
+                "backup: %s; allowed: %s"
+                    .formatted(action.isEmpty() ? "no action given" : "unknown action", ACTIONS));
+      };
+    } catch (IOException e) {
+      throw output.failure(e);
+    }
+  }
+
+  /** Refuses arguments that would have no effect. */
+  private Path checkedDirectory(List<String> allowed) {
+    if (directory.isEmpty()) {
+      throw UserError.usage("backup " + action + ": no directory given");
+    } else if (id != null && !action.equals("verify")) {
+      throw UserError.usage("backup " + action + ": only one directory can be given");
+    }
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!allowed.contains(option.longestName())) {
+        throw UserError.usage(
+            "option " + option.longestName() + " does not apply to backup " + action);
+      }
+    }
+    return Path.of(directory);
+  }
+
+  private int create() throws IOException {
+    Path path =
+        checkedDirectory(Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait")).toList());
+    node.requireAnswer();
+    try (Repository repository = Repository.open(path, Repository.Use.ADD)) {
+      Manifest made =
+          new BackupJob(repository, node.url(node.address()), output)
+              .run(Duration.ofSeconds(waitSeconds));
+      Manifest.Facts facts = made.facts();
+      if (!facts.absentNodes().isEmpty()) {
+        output.note("made without these nodes, which are down: " + facts.absentNodes());
+      }
+      output.print("backup: " + made.id());
+      output.print(format("keys: %,d", facts.allKeys()));
+      output.print("size: " + size(made.bytes()) + ", of which new: " + size(facts.addedBytes()));
+      output.print("pause of transactions and collection writes: " + facts.pauseMillis() + " ms");
+    }
+    return 0;
+  }
+
+  private int list() throws IOException {
+    try (Repository repository =
+        Repository.open(checkedDirectory(List.of()), Repository.Use.READ)) {
+      List<List<String>> rows = new ArrayList<>();
+      for (String one : repository.ids()) {
+        rows.add(describe(repository, one));
+      }
+      repository.unfinishedIds().forEach(one -> rows.add(withoutFacts(one, "unfinished")));
+      output.print(
+          TextTable.of(List.of("id", "state", "cluster", "keys", "size", "new", "pause"), rows));
+    }
+    return 0;
+  }
+
+  private List<String> describe(Repository repository, String one) {
+    try {
+      Manifest manifest = repository.manifest(one);
+      Manifest.Facts facts = manifest.facts();
+      return List.of(
+          one,
+          "finished",
+          facts.clusterName(),
+          format("%,d", facts.allKeys()),
+          size(manifest.bytes()),
+          size(facts.addedBytes()),
+          facts.pauseMillis() + " ms");
+    } catch (IOException e) {
+      output.note(FailureText.of(e));
+      return withoutFacts(one, "unreadable");
+    }
+  }
+
+  private static List<String> withoutFacts(String one, String state) {
+    return List.of(one, state, "-", "-", "-", "-", "-");
+  }
+
+  private int verify() throws IOException {
+    try (Repository repository =
+        Repository.open(checkedDirectory(List.of()), Repository.Use.READ)) {
+      if (id == null) {
+        repository.unfinishedIds().forEach(one -> output.note(one + ": unfinished, so no backup"));
+      }
+      String found = repository.find(id);
+      Verifier verifier = new Verifier(repository, output);
+      boolean areWhole = true;
+      for (String one : id == null ? repository.ids() : List.of(found)) {
+        boolean isWhole = verifier.verify(one, output::print);
+        output.print(one + (isWhole ? ": ok" : ": DAMAGED"));
+        areWhole &= isWhole;
+      }
+      return areWhole ? 0 : UserError.OTHER;
+    }
+  }
+
+  private int prune() throws IOException {
+    Path path = checkedDirectory(List.of("--keep", "--keep-days"));
+    int count = keptCount != null ? keptCount : keptDays != null ? 1 : Integer.MAX_VALUE;
+    Instant since = keptDays == null ? Instant.MAX : Instant.now().minus(keptDays, ChronoUnit.DAYS);
+    try (Repository repository = Repository.open(path, Repository.Use.PRUNE)) {
+      Pruner.Outcome outcome = Pruner.prune(repository, count, since, output);
+      outcome.deleted().forEach(one -> output.print("deleted: " + one));
+      output.print("backups kept: " + outcome.kept());
+      output.print("freed: " + size(outcome.freedBytes()));
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,127 @@
+package io.cartwheel.server.cli;
+
+import static io.cartwheel.server.cli.MigrationOutput.format;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cartwheel.server.backup.Counts;
+import io.cartwheel.server.backup.Repository;
+import io.cartwheel.server.backup.RestoreJob;
+import io.cartwheel.server.backup.RestoreOptions;
+import io.cartwheel.server.backup.RestoreOptions.Kind;
+import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code cartwheel restore}: loads a backup into a running cluster. */
+@Command(
+    name = "restore",
+    customSynopsis = "cartwheel restore DIR [ID] [OPTION...]",
+    description = {"Load a backup into a running cluster of any size.", NodeOptions.PASSWORD_HELP})
+final class RestoreCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "The directory of the backups.")
+  private String directory = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The backup, as backup list names it. Default: the latest.")
+  private @Nullable String id;
+
+  @Mixin private NodeOptions node = new NodeOptions();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Only the keys that begin with this, and nothing but keys.")
+  private String prefix = "";
+
+  @Option(
+      names = "--db",
+      paramLabel = "N",
+      split = ",",
+      converter = MigrationOptions.Natural.class,
+      description = "Only the keys of this database, and nothing but keys; can be repeated.")
+  private List<Integer> databases = new ArrayList<>();
+
+  @Option(names = "--merge", description = "Keep what the target has, and add what it lacks.")
+  private boolean merges;
+
+  @Option(names = "--replace", description = "Delete the target's selected keys first.")
+  private boolean replaces;
+
+  @Option(names = "--resume", description = "Continue the target's interrupted restore, if any.")
+  private boolean resumes;
+
+  @Option(
+      names = "--skip",
+      paramLabel = "KIND",
+      split = ",",
+      converter = KindName.class,
+      description = "Leave the target's keyspaces, functions, scripts or users as they are.")
+  private List<Kind> skipped = new ArrayList<>();
+
+  static final class KindName implements ITypeConverter<Kind> {
+    @Override
+    public Kind convert(String text) {
+      return Stream.of(Kind.values())
+          .filter(kind -> kind.name().equalsIgnoreCase(text))
+          .findFirst()
+          .orElseThrow(
+              () -> new TypeConversionException("allowed: keyspaces, functions, scripts, users"));
+    }
+  }
+
+  @Override
+  public Integer call() {
+    if (directory.isEmpty()) {
+      throw UserError.usage("restore: no directory given");
+    } else if (merges && replaces) {
+      throw UserError.usage("restore: --merge and --replace exclude each other");
+    }
+    UserError.requireDecoded("option --prefix", prefix);
+    RestoreOptions options =
+        new RestoreOptions(
+            merges ? Mode.MERGE : replaces ? Mode.REPLACE : Mode.EMPTY,
+            prefix.getBytes(UTF_8),
+            new TreeSet<>(databases),
+            Set.copyOf(skipped),
+            resumes);
+    BackupOutput output = new BackupOutput();
+    try (Repository repository = Repository.open(Path.of(directory), Repository.Use.READ)) {
+      String found = repository.find(id);
+      node.requireAnswer();
+      Counts counts =
+          new RestoreJob(repository, node.url(node.address()), options, output).run(found);
+      output.print("backup: " + found);
+      output.print(format("keys restored: %,d", counts.written()));
+      if (counts.kept() > 0) {
+        output.print(format("keys kept, because the target had them: %,d", counts.kept()));
+      }
+      if (counts.expired() > 0) {
+        output.print(format("keys left out, because they have expired: %,d", counts.expired()));
+      }
+      return 0;
+    } catch (IOException e) {
+      throw output.failure(e);
+    }
+  }
+}
