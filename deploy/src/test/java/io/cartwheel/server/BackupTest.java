@@ -1,6 +1,5 @@
 package io.cartwheel.server;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,6 +36,7 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.DoubleConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -407,7 +407,8 @@ class BackupTest {
   }
 
   /** Adds items of about a kilobyte. */
-  private static void fill(RedisConnection node, String adding, String key, int items) throws IOException {
+  private static void fill(RedisConnection node, String adding, String key, int items)
+      throws IOException {
     SplittableRandom random = new SplittableRandom(1);
     for (int done = 0; done < items; done += 1_000) {
       List<Object> command = new ArrayList<>(List.of(adding, key));
