@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,7 +35,22 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private final Checkpoints others;
   private final Migrations migrations;
   private final Runnable exit;
+
+  /** What LASTSAVE shows while a member has no checkpoint. A restart must not advance it. */
+  private final long createdMillis;
+
+  /** Peers that have asked during a copy, which began too early for them. */
+  private final List<Consumer<Boolean>> waitingPeers = new ArrayList<>();
+
   private Saves saves;
+  private boolean hasCopy;
+
+  /** This node's BGSAVE commands that wait for other nodes. */
+  private int awaitedRounds;
+
+  /** Whether the latest BGSAVE is known to lack another member's checkpoint. */
+  private boolean lacksOthers;
+
   private boolean copying;
   private long begunNanos;
 
@@ -57,16 +73,27 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
     this.others = others;
     this.migrations = migrations;
     this.exit = exit;
-    this.saves = new Saves(-1, latestMillis(startMillis), -1, false, 0);
+    this.createdMillis = Math.min(startMillis, createdMillis(data));
+    long latestMillis = latestMillis();
+    this.hasCopy = latestMillis != Checkpoints.NONE;
+    this.saves = new Saves(-1, hasCopy ? latestMillis : createdMillis, -1, false, 0);
   }
 
-  private long latestMillis(long startMillis) {
+  private static long createdMillis(Path data) {
+    try {
+      return Files.getLastModifiedTime(data.resolve("FORMAT")).toMillis();
+    } catch (IOException storesNothing) {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  private long latestMillis() {
     return copies().stream()
         .map(copied -> copied.getFileName().toString())
         .filter(name -> name.matches("\\d{1,18}"))
         .mapToLong(Long::parseLong)
         .max()
-        .orElse(startMillis);
+        .orElse(Checkpoints.NONE);
   }
 
   private List<Path> copies() {
@@ -95,10 +122,10 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   @Override
   public synchronized Saves saves() {
     return new Saves(
-        copying ? (System.nanoTime() - begunNanos) / NANOS_PER_MILLI : -1,
+        copying || awaitedRounds > 0 ? (System.nanoTime() - begunNanos) / NANOS_PER_MILLI : -1,
         saves.lastMillis(),
         saves.lastTookMillis(),
-        saves.lastFailed(),
+        saves.lastFailed() || lacksOthers,
         saves.count());
   }
 
@@ -116,25 +143,43 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   }
 
   @Override
-  public boolean saveEverywhere() {
-    others.beginElsewhere();
-    return save(failure -> {});
+  public synchronized boolean saveEverywhere() {
+    if (!save(failure -> {})) {
+      return false;
+    }
+    awaitedRounds++;
+    others.makeElsewhere(this::onOthersEnded);
+    return true;
+  }
+
+  private synchronized void onOthersEnded(boolean haveAllMadeOne) {
+    awaitedRounds--;
+    lacksOthers = !haveAllMadeOne;
   }
 
   @Override
-  public void begin() {
-    // Whether one is being made already is all the same to whoever asks.
-    boolean unused = save(failure -> {});
+  public synchronized void make(boolean areAllReachable, Consumer<Boolean> done) {
+    lacksOthers = !areAllReachable;
+    waitingPeers.add(done);
+    serveWaitingPeers();
+  }
+
+  private void serveWaitingPeers() {
+    List<Consumer<Boolean>> peers = List.copyOf(waitingPeers);
+    if (!peers.isEmpty() && save(failure -> peers.forEach(peer -> peer.accept(failure == null)))) {
+      waitingPeers.clear();
+    }
   }
 
   @Override
   public synchronized long lastMillis() {
-    return saves.lastMillis();
+    return hasCopy ? saves.lastMillis() : Checkpoints.NONE;
   }
 
   @Override
   public void oldestSave(LongConsumer done) {
-    others.oldest(lastMillis(), done);
+    others.oldest(
+        lastMillis(), millis -> done.accept(millis == Checkpoints.NONE ? createdMillis : millis));
   }
 
   /** Returns null, or why it has failed. */
@@ -174,6 +219,8 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
             tookMillis,
             failed,
             saves.count() + (failed ? 0 : 1));
+    hasCopy |= !failed;
+    serveWaitingPeers();
   }
 
   private static void deleteTree(Path root) throws IOException {

@@ -331,6 +331,20 @@ class BackupTest {
     assertTrue(notes.get(0).startsWith("the default user stays"), notes.toString());
   }
 
+  @Test
+  @Tag("long")
+  @Tag("backup")
+  void backup_needsTheRightsThatTheManualNames() throws IOException {
+    RedisConnection node = node();
+    run(node, "SET a 1", "ACL SETUSER b on >pw +snapshot +ring|nodes +ring|keyspace +info +ping");
+
+    try (RedisConnection user = RedisConnection.open(node.url().withUser("b").withPassword("pw"))) {
+      assertFails("NOPERM", () -> create(user));
+      run(node, "ACL SETUSER b %R~*");
+      assertEquals(1, create(user).facts().allKeys());
+    }
+  }
+
   private static void interrupt() {
     throw new UncheckedIOException(new IOException("interrupted by the test"));
   }

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.Checkpoints;
 import io.cartwheel.resp.command.NodeProcess.Saves;
 import io.cartwheel.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -121,5 +123,27 @@ class ServerProcessTest {
             () -> exited.complete(Thread.currentThread()))
         .stop();
     assertFalse(exited.get(10, TimeUnit.SECONDS) == Thread.currentThread());
+  }
+
+  @Test
+  void withoutACopy_aRestartDoesNotAdvanceTheTime() throws IOException {
+    Path format = Files.createFile(data.resolve("FORMAT"));
+    Files.setLastModifiedTime(format, FileTime.fromMillis(START_MILLIS - 60_000));
+
+    ServerProcess process = process(ServerProcessTest::copy);
+
+    assertEquals(START_MILLIS - 60_000, process.saves().lastMillis());
+    assertEquals(Checkpoints.NONE, process.lastMillis());
+  }
+
+  @Test
+  void peersBgsave_withAMemberDown_isNoSuccess() throws Exception {
+    ServerProcess process = process(ServerProcessTest::copy);
+    CompletableFuture<Boolean> isMade = new CompletableFuture<>();
+
+    process.make(false, isMade::complete);
+
+    assertTrue(isMade.get(10, TimeUnit.SECONDS));
+    assertTrue(process.saves().lastFailed());
   }
 }

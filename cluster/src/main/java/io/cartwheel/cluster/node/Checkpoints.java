@@ -8,24 +8,41 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of what the nodes store: has the others make theirs, has this one's made when they ask,
- * and finds out who has the oldest. Safe for use by all threads.
+ * Checkpoints of all nodes: has the others make theirs, has this one's made when they ask, and
+ * finds out who has the oldest. Safe for use by all threads.
  */
 public final class Checkpoints {
+  /** In place of a time: there is no checkpoint, or none is known. */
+  public static final long NONE = 0;
+
   private final Shard shard;
   private final int timeoutMillis;
+  private final Supplier<List<NodeName>> members;
+
+  /** What each peer has last said of its latest checkpoint; on the shard's loop. */
+  private final Map<NodeName, Long> lastTold = new TreeMap<>();
+
   private volatile @Nullable Maker maker;
 
-  /** Makes the copies of this node; called on a loop, so it must not wait. */
+  /** Makes the checkpoints of this node; called on a loop, so it must not wait. */
   public interface Maker {
-    /** Begins one, unless one is being made. */
-    void begin();
+    /**
+     * Makes one that begins no earlier than now.
+     *
+     * @param areAllReachable false if some member is going to make none
+     * @param done told on any thread whether it was made
+     */
+    void make(boolean areAllReachable, Consumer<Boolean> done);
 
-    /** When the latest was complete, since 1970. */
+    /** When the latest was complete, since 1970; or {@link #NONE}. */
     long lastMillis();
   }
 
@@ -33,36 +50,49 @@ public final class Checkpoints {
    * @param shard that gets the messages which name none
    * @param timeoutMillis how long to wait for what others tell
    */
-  Checkpoints(Shard shard, int timeoutMillis) {
+  Checkpoints(Shard shard, int timeoutMillis, Supplier<List<NodeName>> members) {
     this.shard = shard;
     this.timeoutMillis = timeoutMillis;
+    this.members = members;
   }
 
-  /** From now on others may ask for copies; before, they get no answer. */
+  /** From now on others may ask for checkpoints; before, they hear that there are none. */
   public void serve(Maker own) {
     maker = own;
   }
 
-  /** Asks all peers that can be reached to begin a copy. */
-  public void beginElsewhere() {
-    shard
-        .loop()
-        .execute(
-            () -> {
-              for (NodeName peer : shard.ring().reachable()) {
-                shard.calls().tell(peer, id -> new Message.Checkpoint(id, true));
-              }
-            });
+  /**
+   * Has all peers that can be reached make a checkpoint.
+   *
+   * @param done told on a loop, when all have ended, whether every other member has made one
+   */
+  public void makeElsewhere(Consumer<Boolean> done) {
+    Consumer<Map<NodeName, Long>> judge =
+        told -> done.accept(oldestOfOthers(told, Long.MAX_VALUE) != NONE);
+    shard.loop().execute(() -> new Asking(judge).start(true));
   }
 
   /**
-   * Finds the oldest of the latest copies of all nodes that can be reached.
+   * Finds the oldest of the members' latest checkpoints. For a member that does not answer, what it
+   * has said before counts.
    *
-   * @param ownMillis when this node's was complete, since 1970
-   * @param done told on a loop, at the latest when the others have been silent for too long
+   * @param ownMillis as {@link Maker#lastMillis}
+   * @param done told on a loop; {@link #NONE} if any member is not known to have one
    */
   public void oldest(long ownMillis, LongConsumer done) {
-    shard.loop().execute(() -> new Asking(ownMillis, done).start());
+    Consumer<Map<NodeName, Long>> judge =
+        told -> {
+          lastTold.putAll(told);
+          done.accept(oldestOfOthers(lastTold, ownMillis));
+        };
+    shard.loop().execute(() -> new Asking(judge).start(false));
+  }
+
+  private long oldestOfOthers(Map<NodeName, Long> times, long atMost) {
+    return members.get().stream()
+        .filter(member -> !member.equals(shard.self()))
+        .mapToLong(member -> times.getOrDefault(member, NONE))
+        .reduce(atMost, Math::min);
   }
 
   /** The part of the shard that answers others. */
@@ -71,12 +101,17 @@ public final class Checkpoints {
       if (!(message instanceof Message.Checkpoint asked)) {
         return false;
       }
+      LongConsumer tell =
+          millis -> shard.send(from, new Message.CheckpointTold(asked.id(), millis));
       Maker own = maker;
-      if (own != null) {
-        if (asked.begin()) {
-          own.begin();
-        }
-        shard.send(from, new Message.CheckpointTold(asked.id(), own.lastMillis()));
+      if (own == null) {
+        tell.accept(NONE);
+      } else if (asked.begin()) {
+        own.make(
+            shard.ring().isWhole(),
+            isMade -> shard.loop().execute(() -> tell.accept(isMade ? own.lastMillis() : NONE)));
+      } else {
+        tell.accept(own.lastMillis());
       }
       return true;
     };
@@ -84,34 +119,34 @@ public final class Checkpoints {
 
   /** One question to all others. */
   private final class Asking implements Calls.Answer {
-    private final LongConsumer done;
+    private final Consumer<Map<NodeName, Long>> done;
+    private final Map<NodeName, Long> told = new TreeMap<>();
     private final List<Long> open = new ArrayList<>();
-    private long oldestMillis;
     private EventLoop.@Nullable Timer timer;
 
-    Asking(long ownMillis, LongConsumer done) {
-      this.oldestMillis = ownMillis;
+    Asking(Consumer<Map<NodeName, Long>> done) {
       this.done = done;
     }
 
-    void start() {
+    /** A checkpoint takes as long as it takes, so only a lost peer ends the wait for one. */
+    void start(boolean makes) {
       for (NodeName peer : shard.ring().reachable()) {
-        long id = shard.calls().ask(peer, call -> new Message.Checkpoint(call, false), this);
+        long id = shard.calls().ask(peer, call -> new Message.Checkpoint(call, makes), this);
         if (id != 0) {
           open.add(id);
         }
       }
       if (open.isEmpty()) {
-        done.accept(oldestMillis);
-      } else {
+        end();
+      } else if (!makes) {
         timer = shard.loop().schedule(timeoutMillis, this::end);
       }
     }
 
     @Override
     public void onReply(NodeName from, Message.Reply reply) {
-      if (reply instanceof Message.CheckpointTold told) {
-        oldestMillis = Math.min(oldestMillis, told.lastMillis());
+      if (reply instanceof Message.CheckpointTold answer) {
+        told.put(from, answer.lastMillis());
       }
       onEnded(reply.id());
     }
@@ -133,7 +168,7 @@ public final class Checkpoints {
         timer.cancel();
       }
       open.forEach(shard.calls()::close);
-      done.accept(oldestMillis);
+      done.accept(told);
     }
   }
 }

@@ -228,7 +228,8 @@ public final class Node {
             antiEntropy,
             inspector,
             reclaimer::compact);
-    this.checkpoints = new Checkpoints(all.get(0), settings.timeouts().request());
+    this.checkpoints =
+        new Checkpoints(all.get(0), settings.timeouts().request(), this::memberNames);
     this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
     List<List<ShardService>> parts = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {

@@ -1,10 +1,13 @@
 package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,7 +16,8 @@ class CheckpointsTest {
 
   /** Counts how often a node was told to make a copy. */
   private static final class Maker implements Checkpoints.Maker {
-    private final long lastMillis;
+    private long lastMillis;
+    private boolean fails;
     private int begun;
 
     Maker(long lastMillis) {
@@ -21,8 +25,10 @@ class CheckpointsTest {
     }
 
     @Override
-    public void begin() {
+    public void make(boolean areAllReachable, Consumer<Boolean> done) {
       begun++;
+      lastMillis += fails ? 0 : 1_000;
+      done.accept(!fails);
     }
 
     @Override
@@ -31,33 +37,45 @@ class CheckpointsTest {
     }
   }
 
-  private static long oldest(SimulatedCluster cluster, int at, long ownMillis) {
+  private static long oldest(SimulatedCluster cluster, long ownMillis) {
     List<Long> told = new ArrayList<>();
-    cluster.machine(at).node.checkpoints().oldest(ownMillis, told::add);
+    cluster.machine(0).node.checkpoints().oldest(ownMillis, told::add);
     cluster.await(() -> !told.isEmpty(), "the oldest copy");
     cluster.time.advanceMillis(5_000);
     assertEquals(1, told.size());
     return told.get(0);
   }
 
+  private static boolean makeElsewhere(SimulatedCluster cluster) {
+    return cluster.<Boolean>call(cluster.machine(0).node.checkpoints()::makeElsewhere, "copies");
+  }
+
   @Test
-  void allOthersBegin_andTheOldestIsFound_howeverManyAnswer() {
+  void successIsReported_onlyIfEveryMemberHasMadeItsCopy() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 2)) {
       cluster.startAll();
       Maker one = new Maker(700);
       Maker two = new Maker(300);
       cluster.machine(1).node.checkpoints().serve(one);
-      assertEquals(500, oldest(cluster, 0, 500), "the third does not answer yet");
+      assertEquals(Checkpoints.NONE, oldest(cluster, 500), "the third has none");
       cluster.machine(2).node.checkpoints().serve(two);
-      assertEquals(300, oldest(cluster, 0, 500));
-      assertEquals(200, oldest(cluster, 0, 200));
+
+      assertEquals(300, oldest(cluster, 500));
+      assertEquals(200, oldest(cluster, 200));
       assertEquals(0, one.begun + two.begun);
 
-      cluster.machine(0).node.checkpoints().beginElsewhere();
-      cluster.await(() -> one.begun == 1 && two.begun == 1, "both copies");
+      assertTrue(makeElsewhere(cluster));
+      assertEquals(1_300, oldest(cluster, 9_000));
 
+      two.fails = true;
+      assertFalse(makeElsewhere(cluster));
+      assertEquals(1_300, oldest(cluster, 9_000));
+
+      two.fails = false;
       cluster.machine(2).kill();
-      assertEquals(500, oldest(cluster, 0, 500), "nobody waits for one that is gone");
+      assertFalse(makeElsewhere(cluster));
+      assertEquals(3, one.begun);
+      assertEquals(1_300, oldest(cluster, 9_000), "the one that is gone has no later copy");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.cartwheel.server.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.format.DataFormat;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -37,8 +38,7 @@ import java.util.regex.Pattern;
  * @param bytes of all its chunks
  */
 public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, long bytes) {
-  static final int FORMAT = 1;
-
+  private static final int FORMAT = DataFormat.BACKUP.only();
   private static final String HEADER = "cartwheel-backup ";
   private static final String CHECKSUM = "sha256 ";
   private static final String CHUNK = "chunk ";
@@ -123,7 +123,12 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
       if (!(HEADER + FORMAT).equals(lines.readLine())) {
         throw new IOException(file + " has a later format; use the release that wrote it");
       }
-      return parse(file, lines);
+      Manifest manifest = parse(file, lines);
+      if (manifest.facts.clusterVersion > DataFormat.SUPPORTED.newest()) {
+        throw new IOException(
+            file + " is of a later cluster version; use the release that wrote it");
+      }
+      return manifest;
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new IOException(file + " is malformed: " + e.getMessage(), e);
     }

@@ -49,7 +49,8 @@ final class Participants implements Closeable {
     urls.put(first.name(), seed);
     for (Map<String, String> node : Replies.pairs(Replies.text(first().call("RING", "NODES")))) {
       Address address = Address.parse(node.getOrDefault("resp", ""));
-      if (address != null) {
+      // A node that waits to join has no data and serves no client.
+      if (address != null && !"waiting".equals(node.get("status"))) {
         urls.putIfAbsent(node.getOrDefault("name", ""), seed.at(address.host(), address.port()));
       }
     }

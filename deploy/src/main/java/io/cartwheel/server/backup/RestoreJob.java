@@ -72,8 +72,7 @@ public final class RestoreJob {
   private void begin(String job, RedisConnection target) throws IOException {
     RestorePosition stored = RestorePosition.load(target);
     boolean isSameJob = stored != null && stored.job().equals(job);
-    boolean hasKeys = options.mode() == Mode.EMPTY || options.resumes();
-    hasKeys = hasKeys && new TargetKeys(target, options).exist();
+    boolean hasKeys = new TargetKeys(target, options).exist();
     if (options.resumes() && stored != null && hasKeys) {
       if (!isSameJob || (options.mode() != Mode.EMPTY && options.mode() != stored.mode())) {
         throw new IOException(

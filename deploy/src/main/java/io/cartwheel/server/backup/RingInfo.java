@@ -10,21 +10,15 @@ import java.util.Map;
 /** What backups and restores need of INFO ring. */
 record RingInfo(String clusterName, int clusterVersion) {
   static RingInfo of(RedisConnection node) throws IOException {
-    Map<String, String> fields = fields(node, "ring");
-    return new RingInfo(
-        fields.getOrDefault("cluster_name", ""),
-        Integer.parseInt(fields.getOrDefault("cluster_version", "1")));
-  }
-
-  /** The fields of a section of INFO. */
-  static Map<String, String> fields(RedisConnection node, String section) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    for (String line : Replies.text(Backoff.call(node, "INFO", section)).lines().toList()) {
+    for (String line : Replies.text(node.call("INFO", "ring")).lines().toList()) {
       String[] pair = line.split(":", 2);
       if (pair.length == 2) {
         fields.put(pair[0], pair[1]);
       }
     }
-    return fields;
+    return new RingInfo(
+        fields.getOrDefault("cluster_name", ""),
+        Integer.parseInt(fields.getOrDefault("cluster_version", "1")));
   }
 }

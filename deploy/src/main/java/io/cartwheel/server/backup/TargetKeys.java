@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import java.util.stream.IntStream;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.Backoff;
@@ -49,7 +50,7 @@ final class TargetKeys {
 
   /** Returns whether it has come to the end. */
   private boolean scan(PageVisitor visitor) throws IOException {
-    for (int database : databasesInUse()) {
+    for (int database : databases()) {
       target.select(database);
       String cursor = "0";
       do {
@@ -65,12 +66,12 @@ final class TargetKeys {
     return true;
   }
 
-  private List<Integer> databasesInUse() throws IOException {
-    return RingInfo.fields(target, "keyspace").keySet().stream()
-        .filter(name -> name.matches("db\\d+"))
-        .map(name -> Integer.parseInt(name.substring(2)))
+  /** Not from INFO keyspace, which shows none when the keys cannot be counted. */
+  private List<Integer> databases() throws IOException {
+    Reply setting = Replies.items(Backoff.call(target, "CONFIG", "GET", "databases"), 2).get(1);
+    return IntStream.range(0, (int) Replies.number(setting))
         .filter(options::selects)
-        .sorted()
+        .boxed()
         .toList();
   }
 

@@ -19,8 +19,8 @@ public interface NodeProcess {
   boolean save(Consumer<@Nullable String> done);
 
   /**
-   * As {@link #save}, and has all other nodes that can be reached do the same. How it ends is in
-   * their logs.
+   * As {@link #save}, and has all other nodes that can be reached do the same. {@link #saves} tells
+   * whether every member has made its copy.
    */
   boolean saveEverywhere();
 
@@ -31,7 +31,7 @@ public interface NodeProcess {
   Saves saves();
 
   /**
-   * Finds out when the oldest of the latest copies was complete, of all nodes that can be reached.
+   * Finds out when the oldest of the latest copies was complete, of all members.
    *
    * @param done told that time in milliseconds since 1970, on any thread
    */
@@ -41,10 +41,10 @@ public interface NodeProcess {
    * The copies that were made.
    *
    * @param runningMillis for how long one has been being made; -1 if none is
-   * @param lastMillis when the latest was complete, since 1970; when the process started, if there
-   *     is none
+   * @param lastMillis when the latest was complete, since 1970; when the data directory was made,
+   *     if there is none
    * @param lastTookMillis how long the last attempt took; -1 if there was none since the start
-   * @param lastFailed whether it failed
+   * @param lastFailed whether it failed, or the latest BGSAVE lacks another member's copy
    * @param count how many were made since the start
    */
   record Saves(

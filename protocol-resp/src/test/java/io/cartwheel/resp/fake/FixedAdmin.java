@@ -3,9 +3,8 @@ package io.cartwheel.resp.fake;
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.RingAdmin;
-import io.cartwheel.cluster.node.UpgradeAdmin;
-
 import io.cartwheel.cluster.node.SnapshotAdmin;
+import io.cartwheel.cluster.node.UpgradeAdmin;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
