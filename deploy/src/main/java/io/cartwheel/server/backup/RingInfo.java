@@ -1,6 +1,5 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.cartwheel.server.backup;
 
-import java.util.stream.IntStream;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.Backoff;
@@ -9,6 +8,7 @@ import io.cartwheel.server.client.Replies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The selected keys that the target of a restore has already. */
 final class TargetKeys {
