@@ -74,7 +74,6 @@ public final class Rights {
           "importer|advance",
           "importer|prune",
           "importer|close",
-          "restorer|load",
           "restorer|progress",
           "importer|release" ->
           needAllKeys(needs, KeyAccess.READ_WRITE, "~*");
