@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Holder;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -107,6 +108,16 @@ final class RocksDbEngine implements StorageEngine {
   public byte @Nullable [] getIfWarm(Table table, byte[] key) {
     gate.enter();
     try {
+      // A get reports a cold row by an exception, which costs several times as much as the look-up.
+      Holder<byte[]> found = new Holder<>();
+      if (db.keyMayExist(handle(table), warmTier, key, found)) {
+        byte[] value = found.getValue();
+        if (value == null || value.length > 0) {
+          return value == null ? COLD : value;
+        }
+      }
+      // keyMayExist hides errors as absence, and may give an empty value for one that it has not
+      // read.
       return db.get(handle(table), warmTier, key);
     } catch (RocksDBException e) {
       if (isIncomplete(e)) {

@@ -246,6 +246,24 @@ class RocksDbEngineTest extends StorageEngineContract {
   }
 
   @Test
+  void getIfWarm_neverShowsACachedValueThatAColdFileHasReplaced() {
+    StorageEngine engine = open(closedCopy());
+    List<String> keys = List.of("key1", "key2", "key3");
+    keys.forEach(key -> get(engine, ROWS, key));
+    put(engine, ROWS, "key1", "new");
+    put(engine, ROWS, "key2", "");
+    delete(engine, ROWS, "key3");
+    engine.flush();
+
+    keys.forEach(key -> assertSame(StorageEngine.COLD, engine.getIfWarm(ROWS, bytes(key))));
+    assertEquals("new", get(engine, ROWS, "key1"));
+
+    assertEquals("new", text(engine.getIfWarm(ROWS, bytes("key1"))));
+    assertEquals("", text(engine.getIfWarm(ROWS, bytes("key2"))));
+    assertNull(engine.getIfWarm(ROWS, bytes("key3")));
+  }
+
+  @Test
   @Timeout(60)
   void afterAFailedWriteNothingIsAcceptedAnyMore() throws IOException {
     Path directory = temporary.resolve("db");
