@@ -1,5 +1,8 @@
 package io.cartwheel.conformance.bench;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.cartwheel.conformance.bench.load.Application;
 import io.cartwheel.conformance.bench.load.Capacity;
 import io.cartwheel.conformance.bench.load.ClosedLoop;
@@ -26,7 +29,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Each {@link Application} on clusters, on Redis with its append-only file, and on Kvrocks. Each
- * application gets new servers, which all run at once and take turns in every round, so that the
+ * kind of item gets new servers, which all run at once and take turns in every round, so that the
  * ratios hold on a busy machine too.
  */
 final class Applications implements Experiment {
@@ -35,19 +38,19 @@ final class Applications implements Experiment {
   private static final double TAIL_PERCENTILE = 99.9;
   private static final double MICROS_PER_MILLI = 1_000;
 
+  /** Servers that hold the items, and what each copy of an item has taken. */
+  private record Loaded(
+      Deployment deployment, Servers servers, double diskBytes, double memoryBytes) {}
+
   /** One deployment under one application. */
   private static final class Contender {
-    final Deployment deployment;
-    final Servers servers;
+    final Loaded loaded;
     final Load mix;
     final Samples samples = new Samples();
     final Histogram latencyMicros = new Histogram(3);
-    double diskBytes;
-    double memoryBytes;
 
-    Contender(Deployment deployment, Servers servers, Load mix) {
-      this.deployment = deployment;
-      this.servers = servers;
+    Contender(Loaded loaded, Load mix) {
+      this.loaded = loaded;
       this.mix = mix;
     }
 
@@ -83,15 +86,17 @@ final class Applications implements Experiment {
             + " what one copy has grown by right after loading, per item: they include logs, and a"
             + " JVM's heap and compiled code, so they overstate small data sets."
             + (Launcher.hasKvrocks() ? "" : " Kvrocks is left out, because it is not installed."));
-    for (Application application : options.applications()) {
-      measure(application);
-      write(report, application);
+    Map<String, List<Application>> byItem =
+        options.applications().stream()
+            .collect(groupingBy(it -> it.item, LinkedHashMap::new, toList()));
+    for (List<Application> sharing : byItem.values()) {
+      measure(sharing, report);
     }
     plot(report, "share", "Operations per second, Redis = 1", it -> it.samples.ratio());
     plot(report, "cpu", "CPU time per operation in us", it -> it.samples.cpuMicros());
     plot(report, "latency", "99.9th percentile in ms", Contender::tailMillis);
-    plot(report, "disk", "Bytes on disk per item and copy", it -> it.diskBytes);
-    plot(report, "memory", "Bytes of memory per item and copy", it -> it.memoryBytes);
+    plot(report, "disk", "Bytes on disk per item and copy", it -> it.loaded.diskBytes);
+    plot(report, "memory", "Bytes of memory per item and copy", it -> it.loaded.memoryBytes);
     return failures;
   }
 
@@ -105,30 +110,48 @@ final class Applications implements Experiment {
     return all;
   }
 
-  private void measure(Application application) throws IOException {
-    List<Contender> contenders = new ArrayList<>();
+  /** These applications store the same items, which are loaded once. */
+  private void measure(List<Application> sharing, Report report) throws IOException {
+    List<Servers> started = new ArrayList<>();
     try {
+      List<Loaded> all = new ArrayList<>();
       for (Deployment deployment : deployments()) {
-        Load mix = application.mix(options.keys(), new SplittableRandom(2));
-        Contender contender = new Contender(deployment, launcher.start(deployment), mix);
-        contenders.add(contender);
-        fill(application, contender);
-        progress.accept(name(application, contender) + ", warm-up");
-        runMix(application, contender, options.applicationWarmUpMillis(deployment));
+        Servers servers = launcher.start(deployment);
+        started.add(servers);
+        all.add(fill(sharing.get(0), deployment, servers));
       }
-      for (int round = 1; round <= options.rounds(); round++) {
-        progress.accept(application.label() + ", round " + round);
-        takeTurns(application, contenders);
+      for (Application application : sharing) {
+        measure(application, all, application == sharing.get(0));
+        write(report, application);
       }
     } finally {
-      contenders.forEach(contender -> contender.servers.close());
+      started.forEach(Servers::close);
+    }
+  }
+
+  private void measure(Application application, List<Loaded> all, boolean areCold)
+      throws IOException {
+    List<Contender> contenders = new ArrayList<>();
+    for (Loaded loaded : all) {
+      Contender contender =
+          new Contender(loaded, application.mix(options.keys(), new SplittableRandom(2)));
+      contenders.add(contender);
+      progress.accept(name(application, loaded.deployment) + ", warm-up");
+      runMix(
+          application,
+          contender,
+          areCold ? options.firstWarmUpMillis(loaded.deployment) : options.warmUpMillis());
+    }
+    for (int round = 1; round <= options.rounds(); round++) {
+      progress.accept(application.label() + ", round " + round);
+      takeTurns(application, contenders);
     }
     measured.put(application, contenders);
   }
 
-  private void fill(Application application, Contender contender) throws IOException {
-    progress.accept(name(application, contender) + ", loading");
-    Servers servers = contender.servers;
+  private Loaded fill(Application application, Deployment deployment, Servers servers)
+      throws IOException {
+    progress.accept(name(application, deployment) + ", loading");
     long diskBefore = servers.diskBytes();
     long memoryBefore = servers.residentBytes();
     Result result =
@@ -136,19 +159,23 @@ final class Applications implements Experiment {
             new Shape(servers.ports(), Capacity.CONNECTIONS, FILL_PIPELINE),
             application.fill(options.keys()),
             Until.commands(application.commandsToFill(options.keys())));
-    noteErrors(application, contender, result);
-    double copies = (double) options.keys() * contender.deployment.copies();
-    contender.diskBytes = (servers.diskBytes() - diskBefore) / copies;
-    contender.memoryBytes = (servers.residentBytes() - memoryBefore) / copies;
+    noteErrors(application, deployment, result);
+    double copies = (double) options.keys() * deployment.copies();
+    return new Loaded(
+        deployment,
+        servers,
+        (servers.diskBytes() - diskBefore) / copies,
+        (servers.residentBytes() - memoryBefore) / copies);
   }
 
   private void takeTurns(Application application, List<Contender> contenders) throws IOException {
     double redisPerSecond = Double.NaN;
     for (Contender contender : contenders) {
-      long cpuBefore = contender.servers.cpuMicros();
+      long cpuBefore = contender.loaded.servers.cpuMicros();
       Result result = runMix(application, contender, options.openLoopMillis());
-      double cpuMicros = (double) (contender.servers.cpuMicros() - cpuBefore) / result.replies();
-      redisPerSecond = contender.deployment.isRedis() ? result.perSecond() : redisPerSecond;
+      double cpuMicros =
+          (double) (contender.loaded.servers.cpuMicros() - cpuBefore) / result.replies();
+      redisPerSecond = contender.loaded.deployment.isRedis() ? result.perSecond() : redisPerSecond;
       contender.samples.add(result.perSecond(), cpuMicros, redisPerSecond);
       contender.latencyMicros.add(result.latencyMicros());
     }
@@ -156,22 +183,22 @@ final class Applications implements Experiment {
 
   private Result runMix(Application application, Contender contender, long millis)
       throws IOException {
-    Shape shape = new Shape(contender.servers.ports(), Capacity.CONNECTIONS, 1);
+    Shape shape = new Shape(contender.loaded.servers.ports(), Capacity.CONNECTIONS, 1);
     Result result = ClosedLoop.run(shape, contender.mix, Until.millis(millis));
-    noteErrors(application, contender, result);
+    noteErrors(application, contender.loaded.deployment, result);
     return result;
   }
 
-  private void noteErrors(Application application, Contender contender, Result result) {
+  private void noteErrors(Application application, Deployment deployment, Result result) {
     result
         .errors()
         .forEach(
             (text, count) ->
-                failures.add(name(application, contender) + ": " + count + " x " + text));
+                failures.add(name(application, deployment) + ": " + count + " x " + text));
   }
 
-  private static String name(Application application, Contender contender) {
-    return application.label() + ", " + contender.deployment.name();
+  private static String name(Application application, Deployment deployment) {
+    return application.label() + ", " + deployment.name();
   }
 
   private void write(Report report, Application application) throws IOException {
@@ -181,14 +208,14 @@ final class Applications implements Experiment {
             List.of("per second", "share", "CPU us", "p99.9 ms", "disk B/item", "memory B/item"));
     for (Contender contender : measured.get(application)) {
       table.row(
-          contender.deployment.name(),
+          contender.loaded.deployment.name(),
           List.of(
               Figure.whole(contender.samples.perSecond()),
               Figure.ratio(contender.samples.ratio()),
               Figure.tenths(contender.samples.cpuMicros()),
               Figure.tenths(contender.tailMillis()),
-              Figure.whole(contender.diskBytes),
-              Figure.whole(contender.memoryBytes)));
+              Figure.whole(contender.loaded.diskBytes),
+              Figure.whole(contender.loaded.memoryBytes)));
     }
     report.text("### " + application.label());
     report.text("An item is " + application.item + ". Commands: " + application.commands + ".");
@@ -201,7 +228,7 @@ final class Applications implements Experiment {
     for (List<Contender> contenders : measured.values()) {
       for (Contender contender : contenders) {
         series
-            .computeIfAbsent(contender.deployment.name(), absent -> new ArrayList<>())
+            .computeIfAbsent(contender.loaded.deployment.name(), absent -> new ArrayList<>())
             .add(figure.applyAsDouble(contender));
       }
     }

@@ -118,6 +118,7 @@ public final class Bench {
       case "coordination" -> new Coordination(options, launcher, loops);
       case "fsync" -> new Durability(options, launcher, loops);
       case "moves" -> new Moves(options, sandbox, launcher, loops);
+      case "commands" -> new CommandCosts(options, sandbox, launcher, progress);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
       case "transactions" -> new Transactions(options, launcher, progress);
       case "applications" -> new Applications(options, launcher, progress);

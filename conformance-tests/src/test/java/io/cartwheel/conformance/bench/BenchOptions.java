@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param keys of small values
  * @param rounds whose medians count
  * @param millis that a measurement takes
+ * @param nodeWarmUpMillis of load in which a new node compiles its code
  * @param rates of the open loops, in commands per second; empty where the cluster decides
  * @param shares of what a cluster can do, in percent, which the open loops ask for then
  * @param thorough whether there is time for latency during compactions and Merkle exchanges
@@ -35,6 +36,7 @@ record BenchOptions(
     int keys,
     int rounds,
     long millis,
+    long nodeWarmUpMillis,
     List<Integer> rates,
     List<Integer> shares,
     boolean thorough,
@@ -52,6 +54,7 @@ record BenchOptions(
           "moves",
           "footprint",
           "engines",
+          "commands",
           "collections",
           "transactions",
           "applications",
@@ -75,8 +78,8 @@ record BenchOptions(
         --quick              takes about three minutes: less of everything, and unless --only asks
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
-                             footprint (these), engines, collections, transactions, applications,
-                             bullmq, tls, peers, large
+                             footprint (these), engines, commands, collections, transactions,
+                             applications, bullmq, tls, peers, large
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
@@ -88,6 +91,7 @@ record BenchOptions(
         --rounds R           of each measurement, whose medians count (3)
         --seconds S          of each measurement (2); open loops and applications take five times
                              as long
+        --warm-up S          for each node in commands, applications and tls (ten times --seconds)
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
                              cluster can do)
         --memory-mb M        limits the node of the part large by a control group, where one may be
@@ -106,6 +110,7 @@ record BenchOptions(
                     to 2000 connections
       engines       one node on each storage engine; --keys says how many rows there are of the first
                     size, and there are as many bytes of each other size
+      commands      INCR, EVAL, HSET, HGETALL and LPUSH beside SET and GET, on Redis and Kvrocks too
       collections   hashes, sets, sorted sets, lists and streams beside SET and GET; the space of a hash of
                     ten times --keys fields beside that of as many strings
       transactions  a MULTI on a queue that all clients share, in two slots against one slot
@@ -123,7 +128,7 @@ record BenchOptions(
 
   private static final int OPEN_LOOP_FACTOR = 5;
   private static final int WARM_UP_FACTOR = 3;
-  private static final int COMPILER_FACTOR = 30;
+  private static final int COMPILER_FACTOR = 10;
   private static final int PERCENT = 100;
 
   static BenchOptions parse(List<String> words) {
@@ -141,10 +146,12 @@ record BenchOptions(
                 "--keys",
                 "--rounds",
                 "--seconds",
+                "--warm-up",
                 "--rates",
                 "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
+    long millis = given.millis("--seconds", quick ? 700 : 2_000);
     return new BenchOptions(
         given.choices(
             "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines"))),
@@ -155,7 +162,8 @@ record BenchOptions(
         given.numbers("--value-bytes", quick ? List.of(100) : List.of(100, 4096)),
         given.number("--keys", quick ? 10_000 : 100_000),
         given.number("--rounds", 3),
-        given.millis("--seconds", quick ? 700 : 2_000),
+        millis,
+        given.millis("--warm-up", COMPILER_FACTOR * millis),
         given.numbers("--rates", List.of()),
         quick ? List.of(50) : List.of(25, 50),
         !quick || given.has("--only"),
@@ -192,9 +200,9 @@ record BenchOptions(
     return WARM_UP_FACTOR * millis;
   }
 
-  /** A new node needs about a minute of load to compile its code. */
-  long applicationWarmUpMillis(Deployment deployment) {
-    return deployment.isCartwheel() ? COMPILER_FACTOR * millis : millis;
+  /** For new servers. The nodes of a cluster share the cores on which they compile their code. */
+  long firstWarmUpMillis(Deployment deployment) {
+    return deployment.isCartwheel() ? deployment.nodes() * nodeWarmUpMillis : millis;
   }
 
   /**

@@ -132,6 +132,16 @@ class BenchTest {
   }
 
   @Test
+  void commands_runWithoutErrors() throws Exception {
+    Ended ended =
+        run(
+            "--only commands --nodes 1 --seconds 0.02 --keys 300 --rounds 1 --out "
+                + directory.resolve("out"));
+
+    assertHasRows(ended, "SET, P1", "INCR, P16", "EVAL, P1", "HGETALL, P16", "LPUSH, P16");
+  }
+
+  @Test
   void applications_runWithoutErrors_andArePlotted() throws Exception {
     Path out = directory.resolve("out");
     Ended ended =

@@ -35,8 +35,8 @@ record TlsCost(BenchOptions options, Sandbox sandbox, Launcher launcher, Consume
       progress.accept("warm-up");
       // The JVM uses the processor's AES instructions only in code that it has optimized.
       Work first = new Work("SET", options.valueBytes().get(0), KEYS, 1);
-      without.warmUp(first, options.applicationWarmUpMillis(deployment));
-      with.warmUp(first, options.applicationWarmUpMillis(deployment));
+      without.warmUp(first, options.firstWarmUpMillis(deployment));
+      with.warmUp(first, options.firstWarmUpMillis(deployment));
       for (int valueBytes : options.valueBytes()) {
         for (String command : List.of("SET", "GET")) {
           for (int pipeline : List.of(1, 16)) {
