@@ -238,7 +238,7 @@ public final class NettyNode implements AutoCloseable {
   }
 
   private static ClusterFacts facts(NodeSettings settings) {
-    return new ClusterFacts(settings.clusterName(), settings.partitions(), List.of());
+    return new ClusterFacts(settings.clusterName(), settings.partitions());
   }
 
   /** As {@link Node#system}. */

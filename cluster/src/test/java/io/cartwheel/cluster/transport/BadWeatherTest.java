@@ -172,7 +172,7 @@ class BadWeatherTest {
               1);
       Handshake handshake =
           new Handshake(
-              new ClusterFacts("test", 16, List.of()),
+              new ClusterFacts("test", 16),
               PeerSecurity.of("s"),
               member,
               () -> ClusterIdentity.NONE,

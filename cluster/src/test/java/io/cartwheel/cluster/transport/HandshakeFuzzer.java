@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.transport;
 
-import io.cartwheel.cluster.format.NodeVersions;
 import static io.cartwheel.cluster.transport.FuzzedConnection.frame;
 import static io.cartwheel.cluster.transport.tls.TestAuthority.OURS;
 
+import io.cartwheel.cluster.format.NodeVersions;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.frame.PeerChannel;
@@ -41,7 +41,7 @@ public final class HandshakeFuzzer {
 
   private static Handshake handshake(String name, PeerSecurity security) {
     return new Handshake(
-        new ClusterFacts("test", 16, List.of()),
+        new ClusterFacts("test", 16),
         security,
         FuzzedConnection.member(name),
         () -> ClusterIdentity.NONE,

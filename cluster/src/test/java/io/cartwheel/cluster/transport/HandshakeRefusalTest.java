@@ -134,22 +134,6 @@ class HandshakeRefusalTest {
   }
 
   @Test
-  void settingThatDiffers_isNamedWithBothValues() {
-    assertRefused(
-        "keyspaces.default.w is 2 at b, 3 at a",
-        a -> a.setting("keyspaces.default.r", "2").setting("keyspaces.default.w", "3"),
-        b -> b.setting("keyspaces.default.w", "2").setting("keyspaces.default.r", "2"));
-  }
-
-  @Test
-  void settingThatOneSideLacks_isNamed() {
-    assertRefused(
-        "keyspaces.session.n is (not set) at b, 3 at a",
-        a -> a.setting("keyspaces.default.n", "3").setting("keyspaces.session.n", "3"),
-        b -> b.setting("keyspaces.default.n", "3"));
-  }
-
-  @Test
   void clockSixtyOneSecondsAhead_isRefused() {
     assertRefused(
         "the clock of a is more than 60 s ahead of that of b", a -> a.aheadMillis(61_500), b -> b);
@@ -244,7 +228,7 @@ class HandshakeRefusalTest {
     SocketNode a = nodes.start("a");
     Handshake stranger =
         new Handshake(
-            new ClusterFacts("test", 16, List.of()),
+            new ClusterFacts("test", 16),
             PeerSecurity.of(""),
             a.self,
             () -> ClusterIdentity.NONE,
@@ -293,7 +277,7 @@ class HandshakeRefusalTest {
     SocketNode peer = nodes.start("b");
     Handshake genuine =
         new Handshake(
-            new ClusterFacts("test", 16, List.of()),
+            new ClusterFacts("test", 16),
             PeerSecurity.of(""),
             peer.self,
             () -> ClusterIdentity.NONE,

@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.transport;
 
-import io.cartwheel.cluster.format.DataFormat;
 import static io.cartwheel.cluster.transport.FuzzedConnection.frame;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.message.EncodedMessages;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.ring.Share;

@@ -20,7 +20,6 @@ import io.cartwheel.cluster.version.HybridClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -65,7 +64,6 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
     private boolean requiresTls;
     private String cluster = "test";
     private int partitions = 16;
-    private List<ClusterFacts.Setting> clusterSettings = List.of();
     private long dataId;
     private long aheadMillis;
     private String announced;
@@ -124,12 +122,6 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
 
     Builder partitions(int count) {
       partitions = count;
-      return this;
-    }
-
-    Builder setting(String settingName, String value) {
-      clusterSettings = new ArrayList<>(clusterSettings);
-      clusterSettings.add(new ClusterFacts.Setting(settingName, value));
       return this;
     }
 
@@ -239,7 +231,7 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
             new NettyNetwork(
                     new NettyTransport.Environment(
                         loops,
-                        new ClusterFacts(config.cluster, config.partitions, config.clusterSettings),
+                        new ClusterFacts(config.cluster, config.partitions),
                         new PeerSecurity(List.of(config.secret), config.tls, config.requiresTls),
                         settings,
                         config.resolver,

@@ -10,14 +10,11 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.transport.frame.Frames;
-import io.cartwheel.cluster.transport.handshake.ClusterFacts.Setting;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.MalformedException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +64,6 @@ public final class Handshake {
       ClusterIdentity identity,
       int partitions,
       int hashVersion,
-      List<Setting> settings,
       Member member,
       long process,
       NodeVersions versions) {}
@@ -130,7 +126,6 @@ public final class Handshake {
         identity.get(),
         facts.partitions(),
         Position.HASH_VERSION,
-        facts.settings(),
         self,
         process,
         versions.get());
@@ -257,10 +252,6 @@ public final class Handshake {
     if (own.hashVersion() != theirs.hashVersion()) {
       return differs("position hash version", own.hashVersion(), theirs.hashVersion(), there);
     }
-    String setting = settingThatDiffers(theirs, there);
-    if (setting != null) {
-      return setting;
-    }
     if (self.name().equals(theirs.member().name())) {
       return "node name "
           + here
@@ -288,34 +279,6 @@ public final class Handshake {
         + self.name();
   }
 
-  private @Nullable String settingThatDiffers(Card theirs, String there) {
-    List<Setting> mine = facts.settings();
-    List<Setting> others = theirs.settings();
-    for (int i = 0; i < Math.max(mine.size(), others.size()); i++) {
-      // Both lists are in order of names, so the smaller of two names is missing in the other
-      // list.
-      int order = order(mine, others, i);
-      if (order < 0) {
-        return differs(mine.get(i).name(), mine.get(i).value(), "(not set)", there);
-      }
-      if (order > 0) {
-        return differs(others.get(i).name(), "(not set)", others.get(i).value(), there);
-      }
-      if (!mine.get(i).value().equals(others.get(i).value())) {
-        return differs(mine.get(i).name(), mine.get(i).value(), others.get(i).value(), there);
-      }
-    }
-    return null;
-  }
-
-  /** The order of the names at one place; the end of a list comes after every name. */
-  private static int order(List<Setting> mine, List<Setting> others, int place) {
-    if (place >= mine.size()) {
-      return 1;
-    }
-    return place >= others.size() ? -1 : mine.get(place).name().compareTo(others.get(place).name());
-  }
-
   private String differs(String what, Object here, Object there, String peer) {
     return what + " is " + here + " at " + self.name() + ", " + there + " at " + peer;
   }
@@ -332,11 +295,7 @@ public final class Handshake {
         .writeLong(card.identity().id())
         .writeLong(card.identity().restoredFrom())
         .writeVarint(card.partitions())
-        .writeVarint(card.hashVersion())
-        .writeVarint(card.settings().size());
-    for (Setting setting : card.settings()) {
-      out.writeString(setting.name()).writeString(setting.value());
-    }
+        .writeVarint(card.hashVersion());
     RingCodec.writeMember(out, card.member());
     VersionCodec.write(out.writeLong(card.process()), card.versions());
   }
@@ -347,11 +306,6 @@ public final class Handshake {
     ClusterIdentity identity = new ClusterIdentity(in.readLong(), in.readLong());
     int partitions = in.readVarint(Position.SLOTS);
     int hashVersion = in.readVarint(Integer.MAX_VALUE);
-    int count = in.readCount(2);
-    List<Setting> settings = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      settings.add(new Setting(in.readString(), in.readString()));
-    }
     Member member = RingCodec.readMember(in);
     text(member.peerAddress());
     text(member.respAddress());
@@ -363,7 +317,6 @@ public final class Handshake {
         identity,
         partitions,
         hashVersion,
-        List.copyOf(settings),
         member,
         in.readLong(),
         VersionCodec.readNodeVersions(in));

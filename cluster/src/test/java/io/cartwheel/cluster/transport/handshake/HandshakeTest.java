@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.format.NodeVersions;
@@ -15,7 +14,6 @@ import io.cartwheel.cluster.transport.handshake.Handshake.Hello;
 import io.cartwheel.cluster.transport.handshake.Handshake.Role;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.cluster.version.MalformedException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,8 +21,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class HandshakeTest {
-  private final ClusterFacts facts =
-      new ClusterFacts("c", 16, List.of(new ClusterFacts.Setting("s", "1")));
+  private final ClusterFacts facts = new ClusterFacts("c", 16);
   private final Handshake a = handshake("a", facts);
   private final Handshake b = handshake("b", facts);
 
@@ -148,15 +145,6 @@ class HandshakeTest {
         throw new AssertionError(HexFormat.of().formatHex(damaged) + " seed " + seed, e);
       }
     }
-  }
-
-  @Test
-  void tooManySettings_areRefusedAtTheStart() {
-    List<ClusterFacts.Setting> many = new ArrayList<>();
-    for (int i = 0; i < 1_000; i++) {
-      many.add(new ClusterFacts.Setting("keyspaces." + i, "n=3,r=2,w=2,conflicts=siblings"));
-    }
-    assertThrows(IllegalArgumentException.class, () -> new ClusterFacts("c", 16, many));
   }
 
   @Test
