@@ -181,8 +181,9 @@ class TlsBoundsTest {
 
   @Test
   void renegotiation_isRefused() throws Exception {
-    listen(Io.best(), TLS);
-    try (SSLSocket client = secure(plain(), OURS.context(OWN, "TLSv1.2"))) {
+    listen(Io.best(), OURS.context(OWN, "TLSv1.2"));
+    try (SSLSocket client = secure(plain(), TLS)) {
+      assertEquals("TLSv1.2", client.getSession().getProtocol());
       client.startHandshake();
       assertTrue(established.take().closeFuture().await(10, TimeUnit.SECONDS));
     }
