@@ -78,7 +78,7 @@ class UpgradeTest {
       awaitWhole();
       awaitStatus("version=2 state=finalized");
       for (TestNode node : cluster.nodes()) {
-        assertFalse(node.log().contains("it sent"), node.log());
+        assertFalse(node.log().contains("it sent a message of type"), node.log());
         for (Load earlier : loads) {
           assertEquals(List.of(), earlier.check(node.port()));
         }

@@ -221,7 +221,7 @@ final class Machine {
     }
     control = newLoop();
     engine = disk.open(this::hold);
-    metrics = new MetricRegistry();
+
     try {
       startInstalled();
     } catch (StorageException failed) {
@@ -250,6 +250,7 @@ final class Machine {
   private void startNode() {
     long present = process;
     build = releases.installed(this);
+    metrics = new MetricRegistry();
     updates =
         new SimulatedUpdates(
             around.oracle, new Decision.Place(index, process), () -> NodeProbe.hybridMillis(node));
