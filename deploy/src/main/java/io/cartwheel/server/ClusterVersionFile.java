@@ -51,7 +51,11 @@ final class ClusterVersionFile {
   /** Returns whether the version is on the disk. */
   static boolean tryWrite(Path directory, StoredVersion version) {
     try {
-      write(directory, version);
+      // An engine from a plugin need not have created the directory.
+      Files.createDirectories(directory);
+      if (!version.equals(read(directory))) {
+        write(directory, version);
+      }
       return true;
     } catch (IOException e) {
       log.warn("cannot write {}: {}", directory.resolve(NAME), e.toString());
