@@ -2,12 +2,8 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,28 +24,17 @@ class WrongClockTest {
 
   @Test
   void twentySecondsAheadOrBehind_moveNoTimeToLive_andAreNamed() throws IOException {
-    Path library = library();
-    assumeTrue(library != null, "skipped: faketime is not installed");
     try (FaultyCluster faulty = FaultyCluster.prepare(3, "cartwheel.clock.tolerance=2s")) {
       TestNode wrong = faulty.node(WRONG);
-      setClock(wrong, library, "+20s");
+      FakeTime.setClock(wrong, "+20s");
       faulty.startAll();
       check(faulty, 20_000, "ahead of");
       wrong.kill();
-      setClock(wrong, library, "-20s");
+      FakeTime.setClock(wrong, "-20s");
       wrong.start().awaitServing();
       faulty.awaitReachable(3);
       check(faulty, -20_000, "behind");
     }
-  }
-
-  private static void setClock(TestNode node, Path library, String offset) {
-    node.withVariable("LD_PRELOAD", library.toString())
-        .withVariable("FAKETIME", offset)
-        .withVariable("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-        // Else waits by the monotonic clock, which is right, end at once, and the JVM does nothing
-        // but wait.
-        .withVariable("FAKETIME_FORCE_MONOTONIC_FIX", "0");
   }
 
   private static void check(FaultyCluster faulty, long aheadMillis, String words)
@@ -97,18 +82,5 @@ class WrongClockTest {
           Pattern.compile("resp=\\S*:" + of.port() + " .* clock-ahead-ms=(-?\\d+)").matcher(nodes);
       return line.find() ? Long.parseLong(line.group(1)) : 0;
     }
-  }
-
-  /** Where Debian's package has it; null where it is not installed. */
-  private static Path library() throws IOException {
-    try (DirectoryStream<Path> systems = Files.newDirectoryStream(Path.of("/usr/lib"))) {
-      for (Path system : systems) {
-        Path library = system.resolve("faketime").resolve("libfaketimeMT.so.1");
-        if (Files.exists(library)) {
-          return library;
-        }
-      }
-    }
-    return null;
   }
 }
