@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster behind faulty links, and what must hold of it once a fault is over. */
@@ -15,15 +16,25 @@ final class FaultyCluster implements AutoCloseable {
 
   private final TestCluster cluster;
   private final FaultyLinks links;
+  private final List<TestNode> members;
 
-  private FaultyCluster(TestCluster cluster) {
+  private FaultyCluster(TestCluster cluster, int founders) {
     this.cluster = cluster;
-    this.links = new FaultyLinks(cluster);
+    this.links = new FaultyLinks(cluster, founders);
+    this.members = new CopyOnWriteArrayList<>(cluster.nodes().subList(0, founders));
   }
 
   /** Nodes that are not started yet; settings as {@code key=value}. */
   static FaultyCluster prepare(int size, String... settings) {
-    return new FaultyCluster(TestCluster.prepare(size, settings));
+    return new FaultyCluster(TestCluster.prepare(size, settings), size);
+  }
+
+  /**
+   * As {@link #prepare}, with one more node, the last, which stays down until it is to {@link
+   * #join}.
+   */
+  static FaultyCluster prepareWithSpare(int size, String... settings) {
+    return new FaultyCluster(TestCluster.prepare(size + 1, settings), size);
   }
 
   /** Nodes that serve. */
@@ -35,9 +46,9 @@ final class FaultyCluster implements AutoCloseable {
 
   void startAll() {
     try {
-      cluster.nodes().forEach(TestNode::start);
-      cluster.nodes().forEach(TestNode::awaitServing);
-      awaitReachable(cluster.size());
+      members.forEach(TestNode::start);
+      members.forEach(TestNode::awaitServing);
+      awaitReachable(members.size());
     } catch (AssertionError e) {
       close();
       throw e;
@@ -56,16 +67,73 @@ final class FaultyCluster implements AutoCloseable {
     return cluster.node(index);
   }
 
-  /** Waits until each node reaches this many nodes, itself among them. */
+  /** The nodes that are in the ring. */
+  List<TestNode> members() {
+    return List.copyOf(members);
+  }
+
+  /** Starts a node, adds it to the ring, and waits until it has its partitions. */
+  void join(TestNode node) {
+    node.start();
+    Await.until(
+        node.port() + " waits to join",
+        120_000,
+        () -> members.get(0).ask("RING", "NODES").contains("waiting"));
+    changeRing("JOIN", node);
+    members.add(node.awaitServing());
+    awaitSettled();
+  }
+
+  /** Has a node hand its partitions over, and stops it. */
+  void leave(TestNode node) {
+    members.remove(node);
+    changeRing("LEAVE", node);
+    for (TestNode member : members) {
+      Await.until(
+          node.port() + " has left at " + member.port(),
+          300_000,
+          () -> !member.ask("RING", "NODES").contains("name=" + name(node) + " "));
+    }
+    node.stop();
+    awaitSettled();
+  }
+
+  private void changeRing(String change, TestNode node) {
+    assertEquals("+OK", members.get(0).ask("RING", change, name(node)));
+    assertEquals("+OK", members.get(0).ask("RING", "COMMIT"));
+  }
+
+  private static String name(TestNode node) {
+    return "127.0.0.1:" + node.port();
+  }
+
+  /** Waits until all members are in sync, no partition moves, and no hint is left. */
+  void awaitSettled() {
+    for (TestNode member : members) {
+      member.awaitSafeToStop();
+      Await.quietly(
+          member.port() + " has delivered its hints",
+          CONVERGE_MILLIS,
+          () -> member.ask("INFO", "ring").contains(" hints_pending:0 "));
+    }
+  }
+
+  /** Waits until each member reaches this many nodes, itself among them. */
   void awaitReachable(int count) {
-    awaitReachable(cluster, count);
+    awaitReachable(members, count);
   }
 
   /** As {@link #awaitReachable(int)}, of a cluster without faults. */
   static void awaitReachable(TestCluster cluster, int count) {
-    for (TestNode node : cluster.nodes()) {
+    awaitReachable(cluster.nodes(), count);
+  }
+
+  private static void awaitReachable(List<TestNode> nodes, int count) {
+    for (TestNode node : nodes) {
       Await.quietly(
-          node.port() + " reaches " + count + " nodes", 30_000, () -> reachable(node) == count);
+          node.port() + " reaches " + count + " nodes",
+          CONVERGE_MILLIS,
+          () -> reachable(node) == count);
     }
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The network between the nodes of a cluster, with faults on demand. Each node announces a name,
@@ -30,6 +31,11 @@ final class FaultyLinks implements AutoCloseable {
 
   /** Stands between the nodes of a cluster that was prepared and has not been started. */
   FaultyLinks(TestCluster cluster) {
+    this(cluster, cluster.size());
+  }
+
+  /** Only the first {@code founders} nodes are seeds; the others can join later. */
+  FaultyLinks(TestCluster cluster, int founders) {
     size = cluster.size();
     proxies = new LinkProxy[size][size];
     List<String> announced = new ArrayList<>();
@@ -58,8 +64,13 @@ final class FaultyLinks implements AutoCloseable {
           .withJvmOption("-Djdk.net.hosts.file=" + file)
           .with(
               "cartwheel.peer.announce=" + announced.get(from),
-              "cartwheel.cluster.seeds=" + String.join(",", announced));
+              "cartwheel.cluster.seeds=" + String.join(",", announced.subList(0, founders)));
     }
+  }
+
+  /** The host names that the nodes announce to each other. */
+  List<String> hosts() {
+    return IntStream.range(0, size).mapToObj(FaultyLinks::name).toList();
   }
 
   private static String name(int node) {

@@ -18,20 +18,32 @@ import java.util.concurrent.locks.LockSupport;
  * seconds.
  */
 final class HistoryClients implements AutoCloseable {
+  /**
+   * How densely the clients work. The checker's time grows with the square of the operations on one
+   * register, so a long run needs more registers and longer rests.
+   */
+  record Pace(int registers, int longestRestMillis) {}
+
+  /** About 500 operations a second. */
+  static final Pace BUSY = new Pace(6, 30);
+
+  /** About 100 operations a second: in half an hour, about 2,500 on each register. */
+  static final Pace STEADY = new Pace(24, 200);
+
   private static final int CLIENTS = 8;
-  private static final int REGISTERS = 6;
   private static final int SHARED_AT_ONCE = 2;
   private static final int LOCK_LIFE_MILLIS = 1_500;
   private static final int LIFE_MILLIS = 5_000;
-  private static final int LONGEST_REST_MILLIS = 30;
 
   private final HistoryLog log;
+  private final Pace pace;
   private final ConcurrentLinkedQueue<String> complaints = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  HistoryClients(List<TestNode> nodes, HistoryLog log, SplittableRandom random) {
+  HistoryClients(List<TestNode> nodes, HistoryLog log, SplittableRandom random, Pace pace) {
     this.log = log;
+    this.pace = pace;
     for (int i = 0; i < CLIENTS; i++) {
       SplittableRandom draws = random.split();
       RecordingClient client = new RecordingClient("c" + i, nodes, log, complaints, random.split());
@@ -48,6 +60,22 @@ final class HistoryClients implements AutoCloseable {
         thread.join(TimeUnit.SECONDS.toMillis(60));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Reads every key that was ever used at each of these nodes, as a part of the history. */
+  void readAll(List<TestNode> nodes) {
+    TreeSet<String> keys = new TreeSet<>();
+    log.history().operations().forEach(operation -> keys.add(operation.key()));
+    for (TestNode node : nodes) {
+      try (RecordingClient client =
+          new RecordingClient(
+              "end" + node.port(), List.of(node), log, complaints, new SplittableRandom(0))) {
+        for (String key : keys) {
+          Await.quietly(
+              key + " is read at " + node.port(), 30_000, () -> client.getWithToken(key).isOk());
+        }
       }
     }
   }
@@ -92,7 +120,7 @@ final class HistoryClients implements AutoCloseable {
         case 0 -> useLock(shared("lock", LOCK_LIFE_MILLIS));
         case 1 -> addToCart(shared("cart", LIFE_MILLIS));
         case 2 -> count(shared("counter", LIFE_MILLIS));
-        default -> useRegister("register:" + random.nextInt(REGISTERS));
+        default -> useRegister("register:" + random.nextInt(pace.registers));
       }
     }
 
@@ -108,7 +136,8 @@ final class HistoryClients implements AutoCloseable {
     }
 
     private void rest() {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(LONGEST_REST_MILLIS)));
+      LockSupport.parkNanos(
+          TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(pace.longestRestMillis)));
     }
 
     private void useRegister(String key) throws IOException {

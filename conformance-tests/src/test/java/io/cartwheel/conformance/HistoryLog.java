@@ -18,6 +18,16 @@ final class HistoryLog {
   private final ConcurrentLinkedQueue<Operation> operations = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<History.Fault> faults = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<String> remarks = new ConcurrentLinkedQueue<>();
+  private final boolean hasFallbacks;
+
+  /** As {@link History#hasFallbacks}. */
+  HistoryLog(boolean hasFallbacks) {
+    this.hasFallbacks = hasFallbacks;
+  }
+
+  boolean hasFallbacks() {
+    return hasFallbacks;
+  }
 
   long micros() {
     return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
@@ -42,7 +52,7 @@ final class HistoryLog {
   }
 
   History history() {
-    return new History(List.copyOf(operations), List.copyOf(faults));
+    return new History(List.copyOf(operations), List.copyOf(faults), hasFallbacks);
   }
 
   void write(Path file) {

@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A connection on which a test sees every byte. Replies come back as their wire form, in
@@ -22,11 +23,12 @@ import java.util.List;
 final class RawClient implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
 
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private final InputStream in;
   private final OutputStream out;
 
   private RawClient(String wire) {
+    socket = new Socket();
     in = new ByteArrayInputStream(wire.getBytes(StandardCharsets.ISO_8859_1));
     out = OutputStream.nullOutputStream();
   }
@@ -37,9 +39,23 @@ final class RawClient implements AutoCloseable {
 
   /** Waits at most this long for bytes. */
   RawClient(int port, int timeoutMillis) throws IOException {
-    socket.setTcpNoDelay(true);
-    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMillis);
-    socket.setSoTimeout(timeoutMillis);
+    this(new Socket(), port, timeoutMillis);
+  }
+
+  /** Connects this socket; one with TLS completes its handshake. */
+  RawClient(Socket socket, int port, int timeoutMillis) throws IOException {
+    this.socket = socket;
+    try {
+      socket.setTcpNoDelay(true);
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMillis);
+      socket.setSoTimeout(timeoutMillis);
+      if (socket instanceof SSLSocket tls) {
+        tls.startHandshake();
+      }
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
     in = new BufferedInputStream(socket.getInputStream());
     out = socket.getOutputStream();
   }

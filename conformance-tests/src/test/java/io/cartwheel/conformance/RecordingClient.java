@@ -115,7 +115,7 @@ final class RecordingClient implements AutoCloseable {
   private RawClient connection(int node) throws IOException {
     if (connections[node] == null) {
       try {
-        connections[node] = new RawClient(nodes.get(node).port(), TIMEOUT_MILLIS);
+        connections[node] = nodes.get(node).connect(TIMEOUT_MILLIS);
       } catch (IOException e) {
         drop(node);
         throw e;
@@ -143,7 +143,7 @@ final class RecordingClient implements AutoCloseable {
     }
     return switch (firstWord(reply)) {
       case "-NOQUORUM" -> kind == Kind.GET ? Outcome.REFUSED : Outcome.UNKNOWN;
-      case "-BUSY", "-CONFLICT", "-CLUSTERDOWN" -> Outcome.REFUSED;
+      case "-BUSY", "-CONFLICT", "-CLUSTERDOWN", "-LOADING" -> Outcome.REFUSED;
       default -> {
         complaints.add(kind + " answered " + RawClient.shown(reply));
         yield Outcome.UNKNOWN;

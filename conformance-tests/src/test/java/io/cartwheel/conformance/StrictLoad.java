@@ -207,7 +207,7 @@ final class StrictLoad implements AutoCloseable {
   }
 
   private void connect(TestNode node, Session session) {
-    try (RawClient client = new RawClient(node.port(), 0)) {
+    try (RawClient client = node.connect(0)) {
       session.run(client);
     } catch (IOException | RuntimeException | AssertionError e) {
       failures.add("at " + node.port() + ": " + e);

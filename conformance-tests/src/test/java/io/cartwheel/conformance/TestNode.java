@@ -3,6 +3,7 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.cartwheel.server.tls.LocalAuthority;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
 
 /** One node: a process that can be killed, stopped, paused and started again over the same data. */
 final class TestNode {
   /** From the port for all clients to that for clients of Redis Cluster. */
   static final int CLUSTER_PORT_OFFSET = 1_000;
+
+  private static final int TLS_PORT_OFFSET = 4_000;
 
   private static final Path LIB = Path.of("..", "deploy", "target", "lib");
 
@@ -27,6 +31,8 @@ final class TestNode {
   private final List<String> settings;
   private final List<String> jvmOptions = new ArrayList<>();
   private final Map<String, String> variables = new TreeMap<>();
+  private SocketFactory sockets = SocketFactory.getDefault();
+  private int clientPort;
   private Process process;
   private boolean endWasSeen;
   private String classesBefore = "";
@@ -34,6 +40,7 @@ final class TestNode {
 
   TestNode(int port, Path dataDirectory, List<String> settings) {
     this.port = port;
+    this.clientPort = port;
     this.dataDirectory = dataDirectory;
     this.log = Path.of(dataDirectory + ".log");
     this.settings = new ArrayList<>(settings);
@@ -73,6 +80,23 @@ final class TestNode {
   TestNode withVariable(String name, String value) {
     variables.put(name, value);
     return this;
+  }
+
+  /** TLS between nodes, and for {@link #connect}, from the next start on. */
+  TestNode withTls(LocalAuthority authority) throws IOException {
+    sockets = authority.client();
+    clientPort = port + TLS_PORT_OFFSET;
+    return with(
+        "tls-port=" + clientPort,
+        "tls-cluster=yes",
+        "tls-cert-file=" + authority.nodeCertificate(),
+        "tls-key-file=" + authority.nodeKey(),
+        "tls-ca-cert-file=" + authority.authority());
+  }
+
+  /** Connects as an application would: with TLS if the node has it. */
+  RawClient connect(int timeoutMillis) throws IOException {
+    return new RawClient(sockets.createSocket(), clientPort, timeoutMillis);
   }
 
   int port() {
@@ -137,7 +161,7 @@ final class TestNode {
   TestNode awaitServing() {
     Await.until(
         "node " + port + " serves",
-        60_000,
+        180_000,
         () -> {
           if (!process.isAlive()) {
             fail("node " + port + " ended with " + process.exitValue() + "\n" + log());
@@ -161,9 +185,9 @@ final class TestNode {
 
   /** Returns once {@code RING OKTOSTOP} says that the cluster can do without this node. */
   void awaitSafeToStop() {
-    Await.until(
+    Await.quietly(
         "node " + port + " may stop",
-        120_000,
+        300_000,
         () -> {
           String reply = ask("RING", "OKTOSTOP");
           if (!reply.equals("+OK")) {

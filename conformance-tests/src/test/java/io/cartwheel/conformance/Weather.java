@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.cartwheel.conformance.DelayLine.Delay;
 import io.cartwheel.conformance.LinkProxy.Flow;
 import io.cartwheel.conformance.history.History.Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +34,13 @@ final class Weather {
     KILLED(true),
     PAUSED(true),
     SLOW_AND_KILLED(true),
-    SLOW_AND_PAUSED(true);
+    SLOW_AND_PAUSED(true),
+    /** The connections between two nodes are reset, and refused for a while. */
+    CUT(true),
+    /** The same between one node and all others. */
+    ISOLATED(true),
+    /** A pause that outlasts the timeout of heartbeats. */
+    FROZEN(true);
 
     private final boolean breaks;
 
@@ -64,11 +73,39 @@ final class Weather {
   private final FaultyCluster faulty;
   private final HistoryLog log;
   private final SplittableRandom random;
+  private final List<TestNode> neverKilled;
 
   Weather(FaultyCluster faulty, HistoryLog log, SplittableRandom random) {
+    this(faulty, log, random, List.of());
+  }
+
+  Weather(
+      FaultyCluster faulty, HistoryLog log, SplittableRandom random, List<TestNode> neverKilled) {
     this.faulty = faulty;
     this.log = log;
     this.random = random;
+    this.neverKilled = neverKilled;
+  }
+
+  /** Logs hold no line back: each says when a peer was taken for unreachable. */
+  static void logEveryLine(FaultyCluster faulty) throws IOException {
+    Path logback = faulty.cluster().directory().resolve("logback.xml");
+    Files.writeString(
+        logback,
+        """
+        <configuration>
+          <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
+            <encoder>
+              <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %msg%n%xEx{full}</pattern>
+            </encoder>
+          </appender>
+          <root level="INFO"><appender-ref ref="stdout"/></root>
+          <logger name="io.netty" level="WARN"/>
+        </configuration>
+        """);
+    for (TestNode node : faulty.cluster().nodes()) {
+      node.withJvmOption("-Dlogback.configurationFile=" + logback);
+    }
   }
 
   /** Spells of all kinds, most of them of slow links, in an order that is drawn. */
@@ -80,32 +117,49 @@ final class Weather {
     }
   }
 
-  private void spell(Spell spell) {
+  void spell(Spell spell) {
+    during(spell.name(), spell.breaks, () -> inflict(spell));
+  }
+
+  /** Runs an action, heals the cluster, and writes down whether it was broken meanwhile. */
+  void during(String name, boolean breaks, Runnable action) {
     long beginMicros = log.micros();
-    log.remark("begins " + spell);
-    TestNode node = faulty.node(random.nextInt(faulty.cluster().size()));
+    log.remark("begins " + name);
+    action.run();
+    restore();
+    long endMicros = log.micros();
+    log.remark("is over " + name);
+    if (breaks) {
+      log.add(new Fault(beginMicros, endMicros, name));
+    } else if (areLost(beginMicros, endMicros)) {
+      log.add(new Fault(beginMicros, endMicros, "UNREACHABLE"));
+    }
+  }
+
+  private void inflict(Spell spell) {
+    List<TestNode> victims = new ArrayList<>(faulty.members());
+    if (spell == Spell.KILLED || spell == Spell.SLOW_AND_KILLED) {
+      victims.removeAll(neverKilled);
+    }
+    TestNode node = victims.get(random.nextInt(victims.size()));
     switch (spell) {
       case CALM -> pause(2_000, 3_000);
       case SLOW -> slow();
       case SILENT -> silent();
       case KILLED -> kill(node);
-      case PAUSED -> stop(node);
+      case PAUSED -> stop(node, 200, 2_000);
       case SLOW_AND_KILLED -> {
         slowLinks(1 + random.nextInt(2));
         kill(node);
       }
       case SLOW_AND_PAUSED -> {
         slowLinks(1 + random.nextInt(2));
-        stop(node);
+        stop(node, 200, 2_000);
       }
-    }
-    restore();
-    long endMicros = log.micros();
-    log.remark("is over " + spell);
-    if (spell.breaks) {
-      log.add(new Fault(beginMicros, endMicros, spell.name()));
-    } else if (areLost(beginMicros, endMicros)) {
-      log.add(new Fault(beginMicros, endMicros, "UNREACHABLE"));
+      case CUT -> cut(node, List.of(other(index(node))));
+      case ISOLATED ->
+          cut(node, faulty.members().stream().filter(n -> n != node).map(this::index).toList());
+      case FROZEN -> stop(node, 2_500, 6_000);
     }
   }
 
@@ -121,7 +175,7 @@ final class Weather {
   /** This many directions between nodes, perhaps one of them twice. */
   private void slowLinks(int count) {
     for (int i = 0; i < count; i++) {
-      int from = random.nextInt(faulty.cluster().size());
+      int from = index(faulty.members().get(random.nextInt(faulty.members().size())));
       int to = other(from);
       Delay delay =
           new Delay(
@@ -134,7 +188,7 @@ final class Weather {
   }
 
   private void silent() {
-    int from = random.nextInt(faulty.cluster().size());
+    int from = index(faulty.members().get(random.nextInt(faulty.members().size())));
     int to = other(from);
     Flow flow = random.nextBoolean() ? Flow.HELD : Flow.LOST;
     log.remark("n" + from + " to n" + to + " is " + flow);
@@ -153,24 +207,38 @@ final class Weather {
     node.start();
   }
 
-  private void stop(TestNode node) {
+  private void stop(TestNode node, int leastMillis, int mostMillis) {
     log.remark("stops " + node.port());
     node.pause();
-    pause(200, 2_000);
+    pause(leastMillis, mostMillis);
     node.resume();
   }
 
+  private void cut(TestNode node, List<Integer> others) {
+    log.remark("cuts n" + index(node) + " off " + others);
+    others.forEach(other -> faulty.links().cut(index(node), other));
+    pause(1_000, 6_000);
+  }
+
+  private int index(TestNode node) {
+    return faulty.cluster().nodes().indexOf(node);
+  }
+
   private int other(int node) {
-    int size = faulty.cluster().size();
-    return (node + 1 + random.nextInt(size - 1)) % size;
+    List<TestNode> members = faulty.members();
+    int place = members.indexOf(faulty.node(node));
+    return index(members.get((place + 1 + random.nextInt(members.size() - 1)) % members.size()));
   }
 
   private void restore() {
     faulty.links().heal();
-    faulty.cluster().nodes().forEach(TestNode::awaitServing);
-    faulty.awaitReachable(faulty.cluster().size());
-    for (TestNode node : faulty.cluster().nodes()) {
+    faulty.members().forEach(TestNode::awaitServing);
+    faulty.awaitReachable(faulty.members().size());
+    for (TestNode node : faulty.members()) {
       assertFalse(node.hasEndedByItself(), () -> node.port() + " has ended\n" + node.log());
+    }
+    if (log.hasFallbacks()) {
+      faulty.awaitSettled();
     }
   }
 

@@ -21,7 +21,7 @@ import java.util.Set;
 final class Carts {
   private Carts() {}
 
-  static List<String> violations(List<Operation> operations) {
+  static List<String> violations(History history, List<Operation> operations) {
     List<String> violations = new ArrayList<>();
     Map<String, Operation> additions = new HashMap<>();
     for (Operation operation : operations) {
@@ -31,14 +31,17 @@ final class Carts {
     }
     for (Operation read : operations) {
       if (read.kind() == Kind.GET && read.isOk()) {
-        check(read, additions, violations);
+        check(read, additions, history.mayMissWrites(read), violations);
       }
     }
     return violations;
   }
 
   private static void check(
-      Operation read, Map<String, Operation> additions, List<String> violations) {
+      Operation read,
+      Map<String, Operation> additions,
+      boolean mayMissSome,
+      List<String> violations) {
     Set<String> found = new HashSet<>();
     read.result().forEach(value -> found.addAll(List.of(value.split(","))));
     for (String item : found) {
@@ -48,7 +51,7 @@ final class Carts {
       }
     }
     for (Operation addition : additions.values()) {
-      if (addition.precedes(read) && !found.contains(addition.argument())) {
+      if (!mayMissSome && addition.precedes(read) && !found.contains(addition.argument())) {
         violations.add(violation("an addition is lost", addition, read));
       }
     }

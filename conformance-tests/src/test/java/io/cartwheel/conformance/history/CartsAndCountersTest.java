@@ -52,6 +52,30 @@ class CartsAndCountersTest {
   }
 
   @Test
+  void withFallbacks_writesMayBeMissedDuringAFault_butNotAfterIt() {
+    String sloppy = "fallbacks\nfault 1 70 CUT";
+    String set = "10 20 c1 n0 SET register:1 a OK";
+    String deleted = "30 40 c1 n0 DEL register:1 - OK 1";
+
+    expectGood(sloppy, ADDED, "50 60 c4 n2 GET cart:1 - OK");
+    expectBad("an addition is lost", sloppy, ADDED, "80 90 c4 n2 GET cart:1 - OK");
+    expectGood(sloppy, COUNTED, "50 60 c4 n2 INCR counter:1 - OK 2");
+    expectBad("lost some", sloppy, COUNTED, "80 90 c4 n2 GET counter:1 - OK 1");
+    expectBad("counted twice", sloppy, COUNTED, "50 60 c4 n2 GET counter:1 - OK 4");
+    expectGood(sloppy, set, "50 60 c4 n2 GET register:1 - OK");
+    expectBad("nothing is found", sloppy, set, "80 90 c4 n2 GET register:1 - OK");
+    expectGood(sloppy, set, deleted, "80 90 c4 n2 GET register:1 - OK a");
+    expectBad(
+        "an overwritten value is read",
+        sloppy,
+        set,
+        deleted,
+        "72 74 c1 n0 SET register:1 b OK",
+        "80 90 c4 n2 GET register:1 - OK a");
+    assertEquals(parse(sloppy, set), History.parse(parse(sloppy, set).lines()));
+  }
+
+  @Test
   void counterIsBetweenWhatWasAcknowledged_andWhatHadBegun() {
     expectGood(COUNTED, "50 60 c4 n2 GET counter:1 - OK 2");
     expectGood(COUNTED, "50 60 c4 n2 GET counter:1 - OK 3");

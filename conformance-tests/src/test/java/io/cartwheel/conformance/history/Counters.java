@@ -60,7 +60,10 @@ final class Counters {
     expectBetween(
         answer(increment), acknowledgedBefore(increment) + 1, begunWhenOver(increment), increment);
     for (Operation later : increments) {
-      if (later.isOk() && increment.precedes(later) && answer(later) <= answer(increment)) {
+      if (later.isOk()
+          && increment.precedes(later)
+          && answer(later) <= answer(increment)
+          && !history.mayMissWrites(later)) {
         violations.add(violation("went back", increment, later));
         return;
       }
@@ -80,7 +83,7 @@ final class Counters {
   }
 
   private void expectBetween(long number, long least, long most, Operation shownBy) {
-    if (number < least) {
+    if (number < least && !history.mayMissWrites(shownBy)) {
       violations.add(violation("lost some: not less than " + least + " was due", shownBy));
     } else if (number > most) {
       violations.add(violation("counted twice: at most " + most + " was due", shownBy));

@@ -5,8 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What clients did, and what was done to the cluster meanwhile. */
-public record History(List<Operation> operations, List<Fault> faults) {
+/**
+ * What clients did, and what was done to the cluster meanwhile.
+ *
+ * @param hasFallbacks whether the cluster has more nodes than a key has owners
+ */
+public record History(List<Operation> operations, List<Fault> faults, boolean hasFallbacks) {
+  private static final String FALLBACKS = "fallbacks";
+
   /**
    * Something that breaks the cluster: a process killed or stopped, a link cut or silent, a peer
    * taken for unreachable; until all nodes reach each other again. A slow link is none.
@@ -30,6 +36,15 @@ public record History(List<Operation> operations, List<Fault> faults) {
         .noneMatch(fault -> fault.beginMicros <= endMicros && fault.endMicros >= beginMicros);
   }
 
+  /**
+   * Whether an operation may have missed acknowledged writes because quorums were sloppy. The
+   * guarantees say: "A read or a write can miss a value that fallbacks have stored until they have
+   * handed it to the owners." So a fault of such a cluster must last until its hints are delivered.
+   */
+  boolean mayMissWrites(Operation operation) {
+    return hasFallbacks && !isWhole(operation.beginMicros(), operation.endMicros());
+  }
+
   /** The operations of each key, in the order of their beginnings. */
   Map<String, List<Operation>> byKey() {
     Map<String, List<Operation>> byKey = new TreeMap<>();
@@ -44,7 +59,7 @@ public record History(List<Operation> operations, List<Fault> faults) {
 
   /** As a file: faults, then operations, a line each. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(hasFallbacks ? List.of(FALLBACKS) : List.of());
     faults.forEach(fault -> lines.add(fault.line()));
     operations.forEach(operation -> lines.add(operation.line()));
     return lines;
@@ -59,10 +74,10 @@ public record History(List<Operation> operations, List<Fault> faults) {
         List<String> words = List.of(line.split("\\s+"));
         faults.add(
             new Fault(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)), words.get(3)));
-      } else if (!line.isBlank() && !line.startsWith("#")) {
+      } else if (!line.isBlank() && !line.startsWith("#") && !line.equals(FALLBACKS)) {
         operations.add(Operation.parse(line));
       }
     }
-    return new History(operations, faults);
+    return new History(operations, faults, lines.contains(FALLBACKS));
   }
 }

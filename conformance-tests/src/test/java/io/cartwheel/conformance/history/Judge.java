@@ -20,7 +20,7 @@ public final class Judge {
                   violations.addAll(Registers.violations(history, operations));
                   violations.addAll(Locks.violations(history, operations));
                 }
-                case "cart" -> violations.addAll(Carts.violations(operations));
+                case "cart" -> violations.addAll(Carts.violations(history, operations));
                 case "counter" -> violations.addAll(Counters.violations(history, operations));
                 default -> throw new IllegalArgumentException("no rule for " + key);
               }

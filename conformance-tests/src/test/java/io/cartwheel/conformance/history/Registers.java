@@ -45,6 +45,7 @@ final class Registers {
 
   private final History history;
   private final List<Operation> writes = new ArrayList<>();
+  private final List<Operation> partialDeletions = new ArrayList<>();
   private final Map<String, Operation> writeOf = new HashMap<>();
   private final List<String> violations = new ArrayList<>();
 
@@ -56,6 +57,8 @@ final class Registers {
         writes.add(operation);
         if (operation.kind() != Kind.DEL) {
           writeOf.put(operation.argument(), operation);
+        } else if (history.mayMissWrites(operation)) {
+          partialDeletions.add(operation);
         }
       }
     }
@@ -85,6 +88,9 @@ final class Registers {
   }
 
   private void check(Operation read) {
+    if (history.mayMissWrites(read) || followsPartialDeletion(read)) {
+      return;
+    }
     switch (read.kind()) {
       case GET -> {
         if (read.result().isEmpty()) {
@@ -109,6 +115,16 @@ final class Registers {
       }
       case SET, ADD, INCR -> {}
     }
+  }
+
+  /** A DEL that has missed a value leaves it there, until the key is written again. */
+  private boolean followsPartialDeletion(Operation read) {
+    if (partialDeletions.isEmpty()) {
+      return false;
+    }
+    long newestMicros = newestBefore(read).beginMicros();
+    return partialDeletions.stream()
+        .anyMatch(deletion -> deletion.endMicros() >= newestMicros && !read.precedes(deletion));
   }
 
   private void checkValues(Operation read) {

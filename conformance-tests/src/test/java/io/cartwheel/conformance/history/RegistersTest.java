@@ -152,7 +152,7 @@ class RegistersTest {
   }
 
   private static History history(List<Operation> operations) {
-    return new History(operations, List.of());
+    return new History(operations, List.of(), false);
   }
 
   /** Up to four writes, and then a read of what some of them wrote. */
