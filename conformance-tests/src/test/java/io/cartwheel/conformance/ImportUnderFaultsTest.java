@@ -47,6 +47,7 @@ class ImportUnderFaultsTest extends MigrationFixture {
   @Test
   @Timeout(3_600)
   void largeBusySource_arrivesWhole_thoughItsImporterIsKilledMidway() throws Exception {
+    restartWithTheOptimizingCompiler();
     ImportControl patient =
         new ImportControl(cluster.node(2), MigrationKit.WAIT_MILLIS + 2L * KEYS);
     try (RealRedis source = redis(DEBIAN, directory, OPTIONS);
@@ -60,6 +61,7 @@ class ImportUnderFaultsTest extends MigrationFixture {
         killUntilTakenOver();
         patient.awaitFollowing();
         cut(link, writer);
+        System.out.println("the source took " + writer.writesPerSecond() + " writes per second");
       }
 
       assertTrue(patient.cutOver(0).summary().number("written") >= KEYS);
@@ -162,6 +164,14 @@ class ImportUnderFaultsTest extends MigrationFixture {
         assertFalse((new ImportControl(node).status() + node.log()).contains("w0rd"));
       }
     }
+  }
+
+  /** Other tests are over before it pays. */
+  private static void restartWithTheOptimizingCompiler() throws IOException {
+    cluster.nodes().forEach(TestNode::stop);
+    cluster.nodes().forEach(node -> node.withJvmOption("-XX:TieredStopAtLevel=4").start());
+    cluster.nodes().forEach(TestNode::awaitServing);
+    FaultyCluster.awaitReachable(cluster, cluster.size());
   }
 
   private void killUntilTakenOver() throws IOException {

@@ -20,6 +20,7 @@ final class SteadyWriter implements AutoCloseable {
 
   private final String prefix;
   private final AtomicLong rounds = new AtomicLong();
+  private final long startNanos = System.nanoTime();
   private final CompletableFuture<Void> end;
   private volatile boolean isClosed;
 
@@ -35,7 +36,7 @@ final class SteadyWriter implements AutoCloseable {
 
   private void write(int port, long roundNanos) {
     try (RawClient client = new RawClient(port, 60_000)) {
-      for (long startNanos = System.nanoTime(); !isClosed; rounds.incrementAndGet()) {
+      for (; !isClosed; rounds.incrementAndGet()) {
         long n = rounds.get();
         String session = prefix + "session:" + n % SESSIONS;
         send(
@@ -70,6 +71,12 @@ final class SteadyWriter implements AutoCloseable {
       String reply = client.read();
       assertFalse(reply.startsWith("-"), line + ": " + reply);
     }
+  }
+
+  /** The rate that it has reached so far. */
+  long writesPerSecond() {
+    return TimeUnit.SECONDS.toNanos(WRITES_PER_ROUND * rounds.get())
+        / (System.nanoTime() - startNanos);
   }
 
   /** Waits until it has gone on for longer than a session lives. */
