@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Status;
 
 /** {@link UpgradeAdmin} by way of the {@link VersionAgreement}. */
 final class NodeUpgrade implements UpgradeAdmin {

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.rocksdb.Status;
 
 /** Takes note of changes of the keyspaces; they stay at their first step. */
 final class FixedKeyspaces implements KeyspaceAdmin {

@@ -8,7 +8,6 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import java.util.function.Consumer;
 import org.openjdk.jmh.annotations.State;
-import org.rocksdb.Status;
 
 /** Node a has been upgraded, and b has been down since before. */
 final class FixedUpgrade implements UpgradeAdmin {
