@@ -4,14 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestLists.Step;
+import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
+import io.cartwheel.cluster.kit.VirtualNetwork.Weather;
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -83,5 +92,58 @@ class TransactionRingChangeTest extends TransactionCluster {
     valueOf(answer);
     assertEquals(0, count("transaction.broken-locks"));
     assertEquals("t", list(other.index, "a"));
+  }
+
+  @Test
+  void replicasKnowALaterEpoch_theFirstOwnerIsNotPassedOver() {
+    assertEquals(Set.of(0), coordinatorsWhileOnlySomeKnowALaterEpoch(1, 2));
+  }
+
+  @Test
+  void replicasAreAnEpochBehind_theFirstOwnerIsNotPassedOver() {
+    assertEquals(Set.of(0), coordinatorsWhileOnlySomeKnowALaterEpoch(0, 3));
+  }
+
+  /**
+   * Runs a transaction at a node that does not own its key. Nodes go by their places in the key's
+   * preference list.
+   *
+   * @return those that were asked to coordinate its lock
+   */
+  private Set<Integer> coordinatorsWhileOnlySomeKnowALaterEpoch(int... informed) {
+    start(4);
+    List<Machine> places = cluster.preferenceList("a");
+    Owners old = cluster.owners("a");
+    int partition = old.partition();
+    RingView ring = places.get(0).node.ring();
+    PartitionTable.Entry later =
+        new PartitionTable.Entry(old.epoch() + 1, old.holder(), old.committed(), old.target());
+    Message news =
+        new Control.TellRing(ring.clusterId(), List.of(), new TreeMap<>(Map.of(partition, later)));
+    Set<Integer> coordinators = new TreeSet<>();
+    cluster.network.observe(
+        (from, to, message, arrives) -> {
+          for (Message part :
+              message instanceof Message.Batch all ? all.messages() : List.of(message)) {
+            if (part instanceof Lock lock && !lock.isForReplica()) {
+              coordinators.add(places.stream().map(Machine::name).toList().indexOf(to));
+            }
+          }
+        });
+
+    long gossipResumes = cluster.time.monotonicNanos() + 10_000_000;
+    cluster.network.setWeather(
+        (from, to, message, delay) ->
+            message instanceof Control.TellRing && cluster.time.monotonicNanos() < gossipResumes
+                ? new Passage(List.of(), false)
+                : Weather.FAIR.passage(from, to, message, delay));
+    for (int place : informed) {
+      Machine told = places.get(place);
+      cluster.network.inject(places.get((place + 1) % 4).address(), told.address(), news);
+      cluster.await(
+          () -> told.node.ring().ownership().of(partition).epoch() == later.epoch(), "epoch");
+    }
+    run(places.get(3).index, push("a", "t"));
+    return coordinators;
   }
 }

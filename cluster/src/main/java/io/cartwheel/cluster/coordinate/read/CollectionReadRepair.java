@@ -168,7 +168,7 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
 
   private void onKnown(NodeName node, boolean isCurrent) {
     ownersHeard += tracker.isOwner(node) && !tracker.hasAnswered(node) ? 1 : 0;
-    ahead.remove(node);
+    ahead.removeIf(node::equals);
     tracker.onAnswered(node, isCurrent);
   }
 
@@ -192,8 +192,27 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
     }
     // An owner that does not know yet that it is one may hold what nobody else does.
     ahead.add(from);
+    if (reply instanceof Message.NotServing && mayLearn(from)) {
+      shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> askAgain(from));
+      return;
+    }
     tracker.onFailed(from);
     step();
+  }
+
+  /**
+   * Whether an owner is only behind on the partition's entry, which it has asked for. To give up on
+   * it could fail this coordinator, and bring in a second one while both are healthy.
+   */
+  private boolean mayLearn(NodeName node) {
+    return tracker.isOwner(node) && tracker.isAwaited(node) && shard.ring().isReachable(node);
+  }
+
+  private void askAgain(NodeName owner) {
+    if (!isEnded() && mayLearn(owner) && call(owner, this, this::question) == 0) {
+      tracker.onFailed(owner);
+      step();
+    }
   }
 
   private void compare(NodeName from, Message.ElementsChecked checked) {

@@ -94,10 +94,12 @@ final class Grant {
     if (isClosed) {
       return;
     }
-    if (unchecked != null) {
-      shard.send(from, unchecked.toRefusal(asked.id()));
-    } else if (replicas.get(0).owners().epoch() != shard.ring().epochOf(asked.partition())) {
+    if (replicas.get(0).owners().epoch() != shard.ring().epochOf(asked.partition())) {
+      // Also if the replicas have refused for that reason: any other refusal would make the
+      // executor pass over this node, which still coordinates the key's other writes.
       shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+    } else if (unchecked != null) {
+      shard.send(from, unchecked.toRefusal(asked.id()));
     } else {
       // The snapshot may show staged rows, and nobody may see what a crash could still undo.
       answer(
