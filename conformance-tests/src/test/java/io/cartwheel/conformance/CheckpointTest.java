@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 /** BGSAVE, LASTSAVE and SHUTDOWN, and what the copies are good for. */
 @Timeout(180)
 @Tag("engines")
+@Tag("long")
+@Tag("faults")
 class CheckpointTest {
   private static List<Path> copies(TestNode node) {
     Path directory = node.dataDirectory().resolve("checkpoints");

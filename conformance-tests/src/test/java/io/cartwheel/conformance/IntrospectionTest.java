@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** What a node tells of itself, its clients, its commands, its settings and its ring. */
 @ExtendWith(SharedCluster.class)
 @Timeout(60)
+@Tag("long")
+@Tag("compatibility")
 class IntrospectionTest {
   private static final List<String> COMMANDS =
       List.of(

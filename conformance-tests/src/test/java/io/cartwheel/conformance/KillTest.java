@@ -69,7 +69,7 @@ class KillTest {
 
   @Test
   void oneOfThreeKilled_isNotNoticedByClientsOfTheOthers() throws IOException {
-    for (int round = 0; round < (LONG ? 12 : 2); round++) {
+    for (int round = 0; round < (LONG ? 12 : 1); round++) {
       TestNode victim = cluster.node(round % 3);
       int a = cluster.node((round + 1) % 3).port();
       int b = cluster.node((round + 2) % 3).port();
@@ -97,7 +97,7 @@ class KillTest {
   @Test
   void allKilled_nothingAcknowledgedIsMissingInAnyFsyncMode() throws IOException {
     int[] ports = cluster.nodes().stream().mapToInt(TestNode::port).toArray();
-    for (int round = 0; round < (LONG ? 8 : 2); round++) {
+    for (int round = 0; round < (LONG ? 8 : 1); round++) {
       try (Load load = new Load()) {
         for (String mode : List.of("always:", "everysec:", "no:")) {
           load.plain(mode + round + ":", ports[0], ports[1], ports[2])

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,8 @@ class LauncherTest {
   private record Ended(int code, String output) {}
 
   @Test
+  @Tag("long")
+  @Tag("packaging")
   void help_isPrintedByEveryCommand() throws Exception {
     for (String words : List.of("--help", "server --help", "local --help", "ring --help")) {
       Ended ended = launch(words.split(" "));
@@ -42,6 +45,8 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("long")
+  @Tag("packaging")
   void wrongUsage_isOneLineAndCodeTwo() throws Exception {
     for (String words :
         List.of(
@@ -78,6 +83,8 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("long")
+  @Tag("packaging")
   void busyPort_isOneLineThatNamesIt() throws Exception {
     int port = TestCluster.freePorts(1).get(0);
     try (ServerSocket busy = new ServerSocket(port + 10_000, 1, InetAddress.getLoopbackAddress())) {
@@ -100,6 +107,8 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("long")
+  @Tag("packaging")
   void local_staysUpWhenANodeDies_andEndsWithTheLast() throws Exception {
     int port = TestCluster.freePorts(2).get(0);
     List<String> options =

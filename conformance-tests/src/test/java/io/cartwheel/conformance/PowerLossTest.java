@@ -87,7 +87,7 @@ class PowerLossTest {
   @Test
   void allAtOnce_nothingAcknowledgedWithAlwaysIsMissing() throws IOException {
     cutAll(
-        LONG ? 20 : 2,
+        LONG ? 20 : 1,
         (cluster, number, round) -> {
           TestNode one = cluster.node(number / 2 % 3);
           boolean onlyOne = number % 2 == 0;

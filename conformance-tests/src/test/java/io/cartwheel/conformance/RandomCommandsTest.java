@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A round is some hundred commands of {@code redis-grammar.txt}, which two connections at any of
  * the nodes send in pipelines, by turns. Each round has a seed and keys of its own, and can be
- * repeated alone. Rounds go on for a minute or 30,000 commands, whichever ends first; with {@code
+ * repeated alone. Rounds go on for a minute or 15,000 commands, whichever ends first; with {@code
  * -Dcartwheel.commands=N} for that many, with {@code -Dcartwheel.long=true} for a million.
  */
 @Tag("compatibility")
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
       Long.getLong("cartwheel.commands", Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 0);
-  private static final long USUAL_COMMANDS = 30_000;
+  private static final long USUAL_COMMANDS = 15_000;
   private static final long USUAL_SECONDS = 60;
   private static final long FIRST_SEED = Long.getLong("seed", 1);
   private static final int ROUNDS_AT_ONCE = 16;

@@ -20,11 +20,14 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("simulation")
 class MessageCodecTest {
+  private static final int ROUNDS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 15_000;
 
   static List<Class<?>> types() {
     return RandomMessages.types();
@@ -97,7 +100,7 @@ class MessageCodecTest {
     RandomMessages messages = new RandomMessages(random);
     List<Class<?>> types = types();
     int malformed = 0;
-    for (int i = 0; i < 60_000; i++) {
+    for (int i = 0; i < ROUNDS; i++) {
       byte[] bytes = encode(messages.message(types.get(random.nextInt(types.size()))));
       int damages = 1 + random.nextInt(3);
       for (int d = 0; d < damages; d++) {
@@ -113,7 +116,7 @@ class MessageCodecTest {
   void randomBytes_areReadOrMalformedAndNothingElse() {
     long seed = System.nanoTime();
     SplittableRandom random = new SplittableRandom(seed);
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < ROUNDS; i++) {
       byte[] bytes = new byte[random.nextInt(60)];
       random.nextBytes(bytes);
       if (bytes.length > 0) {

@@ -13,9 +13,12 @@ import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Far more fields expire at once than one step removes. */
+@Tag("long")
+@Tag("simulation")
 class ExpiredFieldsTest extends OneCollection {
   private static final int FIELDS = 18 * ExecutionContext.MAX_EXPIRED;
   private static final byte[] SEVEN = {'7'};

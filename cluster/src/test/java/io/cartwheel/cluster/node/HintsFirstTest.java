@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node returns that has missed much, and the way to it is slow: hints take seconds. */
+@Tag("long")
+@Tag("simulation")
 class HintsFirstTest {
   private static final int ROWS = 6_400;
   private static final int AWAY = 2;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The keyspaces of a running cluster change. */
 @Tag("simulation")
+@Tag("long")
 class KeyspaceChangesTest extends TransactionCluster {
   private static final List<String> KEYS = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
 

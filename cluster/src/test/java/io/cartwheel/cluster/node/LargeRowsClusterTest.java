@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A row that three coordinators have made larger than all the room there is for messages: it finds
  * its way, over seconds, and everything else goes on meanwhile.
  */
+@Tag("long")
+@Tag("simulation")
 class LargeRowsClusterTest {
   private static final String LARGE = "large";
   private static final int VALUE_BYTES = 2 << 20;

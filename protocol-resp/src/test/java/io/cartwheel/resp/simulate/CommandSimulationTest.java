@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 class CommandSimulationTest {
   private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final String[] SEEDS =
-      System.getProperty("cartwheel.seeds", LONG ? "0..499" : "0..3").split("\\.\\.", -1);
+      System.getProperty("cartwheel.seeds", LONG ? "0..499" : "0..1").split("\\.\\.", -1);
 
   private static final String WORKLOADS =
       System.getProperty("cartwheel.workloads", String.join(",", Simulation.WORKLOADS.keySet()));

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.resp.fake.Console;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Short commands that would multiply something long take neither all memory nor all time. */
+@Tag("long")
+@Tag("simulation")
 class AmplificationTest {
   private static final String LONG = "a".repeat(1 << 20);
   private final Console console = new Console();

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Payloads of versions that no Redis at hand writes, made from the format's description; and lies.
  */
+@Tag("long")
+@Tag("compatibility")
 class RestoreCollectionsTest {
   private static final HexFormat HEX = HexFormat.of();
 
