@@ -6,7 +6,7 @@
 
   <groupId>io.cartwheel</groupId>
   <artifactId>cartwheel</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Cartwheel</name>
   <description>Amazon's Dynamo behind a Redis face</description>

@@ -34,6 +34,7 @@ record TxnCommand(CommandTable table) implements CompoundHandler {
   static CommandSpec spec(CommandTable table) {
     TxnCommand handler = new TxnCommand(table);
     return CommandSpec.command("txn", -3)
+        .since("1.0.0")
         .group("transactions")
         .acl("transaction")
         .flags("write", "denyoom", "noscript", "no_multi", "movablekeys")
