@@ -361,6 +361,7 @@ class AclTest {
     try {
       RawClient user = userWith("+get");
       ask(admin, "CONFIG GET maxclients");
+      ask(admin, "RING OKTOSTOP");
       ask(admin, "ACL SETUSER u hunter2");
       ask(admin, "CONFIG SET requirepas hunter2");
       ask(user, "FLUSHALL");

@@ -43,6 +43,7 @@ final class Authorization {
           "latency|history",
           "latency|latest",
           "restorer|load",
+          "ring|oktostop",
           "restorer|progress",
           "role",
           "slowlog|get",
