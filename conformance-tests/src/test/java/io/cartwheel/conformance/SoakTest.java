@@ -88,19 +88,21 @@ class SoakTest {
         watched.stream().map(node -> new ResourceWatch(node, reports)).toList();
     SplittableRandom random = new SplittableRandom(seed);
     try (faulty) {
-      try {
-        start();
-        serve(new Weather(faulty, log, random.split(), watched), watches, random);
-      } finally {
-        log.write(history);
-        for (TestNode node : faulty.cluster().nodes()) {
-          Files.writeString(reports.resolve(node.port() + ".log"), node.log());
-        }
-      }
+      start();
+      // After half an hour, one failure must not hide the other verdicts.
       assertAll(
+          () -> serve(new Weather(faulty, log, random.split(), watched), watches, random),
+          () -> writeReports(history),
           () -> HistoryVerdict.expectKept(log.history(), history),
           () -> assertEquals(List.of(), watches.stream().flatMap(w -> w.leaks().stream()).toList()),
           () -> assertEquals(List.of(), nodesWithStackTraces(), "stack traces in " + reports));
+    }
+  }
+
+  private void writeReports(Path history) throws IOException {
+    log.write(history);
+    for (TestNode node : faulty.cluster().nodes()) {
+      Files.writeString(reports.resolve(node.port() + ".log"), node.log());
     }
   }
 
