@@ -125,14 +125,18 @@ final class Weather {
   void during(String name, boolean breaks, Runnable action) {
     long beginMicros = log.micros();
     log.remark("begins " + name);
-    action.run();
-    restore();
-    long endMicros = log.micros();
-    log.remark("is over " + name);
-    if (breaks) {
-      log.add(new Fault(beginMicros, endMicros, name));
-    } else if (areLost(beginMicros, endMicros)) {
-      log.add(new Fault(beginMicros, endMicros, "UNREACHABLE"));
+    try {
+      action.run();
+      restore();
+    } finally {
+      // Also if the action has failed, or the checker would take its fault for a healthy cluster.
+      long endMicros = log.micros();
+      log.remark("is over " + name);
+      if (breaks) {
+        log.add(new Fault(beginMicros, endMicros, name));
+      } else if (areLost(beginMicros, endMicros)) {
+        log.add(new Fault(beginMicros, endMicros, "UNREACHABLE"));
+      }
     }
   }
 
