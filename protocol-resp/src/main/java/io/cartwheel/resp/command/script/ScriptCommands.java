@@ -176,8 +176,8 @@ public final class ScriptCommands {
       return Plan.answering(NO_SCRIPT);
     }
     boolean isNew = !isBySha && learn(call, source);
-    return plan(
-        call, callOf(call, source, keyCount, source.isReadOnly(source.flags(), isReadOnly)), isNew);
+    boolean mayNotWrite = source.isReadOnly(source.flags(), isReadOnly, call.services().mode());
+    return plan(call, callOf(call, source, keyCount, mayNotWrite), isNew);
   }
 
   private Plan callFunction(Call call, boolean isReadOnly) throws ReplyException {
@@ -192,10 +192,9 @@ public final class ScriptCommands {
     int keyCount = checkedKeyCount(call, given.getAsLong());
     Source source =
         new Source(found.library().sha(), found.library().code(), found.function().name());
-    return plan(
-        call,
-        callOf(call, source, keyCount, source.isReadOnly(found.function().flags(), isReadOnly)),
-        false);
+    boolean mayNotWrite =
+        source.isReadOnly(found.function().flags(), isReadOnly, call.services().mode());
+    return plan(call, callOf(call, source, keyCount, mayNotWrite), false);
   }
 
   private static StoredLibraries.@Nullable Found function(Call call) {

@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.ScriptCache;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -57,11 +58,14 @@ record Source(String sha, byte[] body, String function) {
    *
    * @param flags its own
    * @param isCalledSo by a command whose name ends in _RO
+   * @param mode that the port presents to the caller
    * @throws ReplyException if its flags forbid the call
    */
-  boolean isReadOnly(List<String> flags, boolean isCalledSo) throws ReplyException {
+  boolean isReadOnly(List<String> flags, boolean isCalledSo, ServerMode mode)
+      throws ReplyException {
     require(
-        !flags.contains(NO_CLUSTER), "Can not run script on cluster, 'no-cluster' flag is set.");
+        !flags.contains(NO_CLUSTER) || mode == ServerMode.STANDALONE,
+        "Can not run script on cluster, 'no-cluster' flag is set.");
     require(
         !isCalledSo || !hasShebang() || flags.contains(NO_WRITES),
         "Can not execute a script with write flag using *_ro command.");
