@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: A node's clock is off by more than clock.tolerance
           description: Fix NTP on the node that RING NODES names.
+      - alert: CartwheelUpgradeNotFinalized
+        expr: max by (job) (cartwheel_upgrade_pending) > 0
+        for: 3d
+        labels: {severity: info}
+        annotations:
+          summary: An upgrade has been pending for three days
+          description: RING UPGRADE STATUS shows who is missing. Finalize the upgrade, or roll it back.
       - alert: CartwheelUnmergedSiblings
         expr: sum by (job) (cartwheel_conflicting_keys) > 0
         for: 1h
