@@ -166,7 +166,7 @@ final class ClusterChecks {
           : List.of(
               warning(
                   "no node has a rack, so all copies of a key may share one",
-                  "If the machines are in several racks or zones, set node.rack on each."));
+                  "If the machines are in several racks or zones, set node.rack on each, restart them, and run ring commit."));
     }
     if (!without.isEmpty()) {
       return List.of(

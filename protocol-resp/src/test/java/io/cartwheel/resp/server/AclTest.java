@@ -362,6 +362,7 @@ class AclTest {
       RawClient user = userWith("+get");
       ask(admin, "CONFIG GET maxclients");
       ask(admin, "RING OKTOSTOP");
+      ask(admin, "RING UPGRADE STATUS");
       ask(admin, "ACL SETUSER u hunter2");
       ask(admin, "CONFIG SET requirepas hunter2");
       ask(user, "FLUSHALL");

@@ -34,7 +34,7 @@ final class MoveCommands {
             .acrossDatabases(MoveCommands::keysOfCopy)
             .complexity("O(N), N the length of the value")
             .arguments("key destkey [DB destination-db] [REPLACE]")
-            .build("Copies a value and its expiry  to another key.", MoveCommands::copy),
+            .build("Copies a value and its expiry to another key.", MoveCommands::copy),
         renaming("rename", "update")
             .flags("write")
             .build("Gives a key another name.", call -> rename(call, true)),

@@ -39,7 +39,7 @@ public final class TransactionCommands {
             .flags("noscript", "loading", "stale", "skip_slowlog")
             .order(Order.BLOCK)
             .build(
-                "Carries out the commands since MULTI in one step.",
+                "Carries out the commands since MULTI atomically.",
                 aroundExec.apply(TransactionCommands::exec)),
         transaction("discard", 1, "2.0.0")
             .flags("noscript", "loading", "stale", "fast", "allow_busy")

@@ -104,7 +104,7 @@ final class Authorization {
         : name.startsWith("ring|")
             && argv.length == 3
             && (Args.is(argv[2], "status") || Args.is(argv[2], "list"))
-            && (name.equals("ring|import") || name.equals("ring|keyspace"));
+            && Set.of("ring|import", "ring|keyspace", "ring|upgrade").contains(name);
   }
 
   private static byte[][] shownWords(Call call) {
