@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.catalogue.Commands;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +32,16 @@ class ScriptTest {
   void stop() throws IOException {
     client.close();
     server.close();
+  }
+
+  @Test
+  void scriptFlaggedNoCluster_runsOnlyInStandaloneMode() throws IOException {
+    String script = "#!lua flags=no-cluster\nreturn 7";
+    assertTrue(client.ask("EVAL", script, "0").contains("'no-cluster' flag is set"));
+    try (TestServer standalone = new TestServer(ServerMode.STANDALONE);
+        RawClient other = standalone.client()) {
+      assertEquals(":7", other.ask("EVAL", script, "0"));
+    }
   }
 
   @ParameterizedTest

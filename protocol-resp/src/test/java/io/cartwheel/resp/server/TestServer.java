@@ -72,14 +72,18 @@ final class TestServer implements AutoCloseable {
   }
 
   TestServer(Io io) throws IOException {
-    this(ServerLimits.of(1_000), io);
+    this(ServerLimits.of(1_000), io, ServerMode.CLUSTER);
+  }
+
+  TestServer(ServerMode mode) throws IOException {
+    this(ServerLimits.of(1_000), chosenIo(), mode);
   }
 
   TestServer(ServerLimits limits) throws IOException {
-    this(limits, Io.named(System.getProperty("cartwheel.io", "auto")));
+    this(limits, chosenIo(), ServerMode.CLUSTER);
   }
 
-  private TestServer(ServerLimits limits, Io io) throws IOException {
+  private TestServer(ServerLimits limits, Io io, ServerMode mode) throws IOException {
     loops = new NettyLoops(2, io, broken::set);
     server =
         new RespServer(
@@ -101,7 +105,7 @@ final class TestServer implements AutoCloseable {
                     2,
                     loops.io().text(),
                     1,
-                    ServerMode.CLUSTER),
+                    mode),
                 process,
                 metrics,
                 new SystemClock()),
@@ -109,6 +113,10 @@ final class TestServer implements AutoCloseable {
             loops,
             limits);
     address = server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  private static Io chosenIo() {
+    return Io.named(System.getProperty("cartwheel.io", "auto"));
   }
 
   private List<CommandSpec> commands(CommandTable table) {

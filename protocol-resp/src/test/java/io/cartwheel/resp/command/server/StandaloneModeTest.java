@@ -40,13 +40,4 @@ class StandaloneModeTest {
     assertTrue(console.line("INFO server").contains("\r\nredis_mode:standalone\r\n"));
     assertTrue(console.line("INFO clients").contains("\r\ncluster_connections:0\r\n"));
   }
-
-  @Test
-  void scriptFlaggedNoCluster_runsOnlyInStandaloneMode() {
-    String script = "#!lua flags=no-cluster\nreturn 7";
-    Console console = new Console();
-    assertTrue(console.run("EVAL", script, "0").contains("'no-cluster' flag is set"));
-    console.mode = ServerMode.STANDALONE;
-    assertEquals(":7\r\n", console.run("EVAL", script, "0"));
-  }
 }
