@@ -71,6 +71,7 @@ final class ModelWorld implements Clock {
   private final List<Write> writes = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private long nowMillis = 1_000;
+  private boolean hasLostWrites;
   private final HybridClock clock = new HybridClock(this);
 
   ModelWorld(int nodes, int fields, Keyspace.Conflicts conflicts) {
@@ -263,7 +264,8 @@ final class ModelWorld implements Clock {
     minters[node] = new DotAllocator(random.split(), random.nextLong());
     replicas[node] = new ModelReplica();
     synced.getOrDefault(node, List.of()).forEach(row -> replicas[node].store(row.stored(), row));
-    return !writes.isEmpty();
+    hasLostWrites = !writes.isEmpty();
+    return hasLostWrites;
   }
 
   /** Each replica shows what follows from the writes that its rows stand for. */
@@ -350,6 +352,15 @@ final class ModelWorld implements Clock {
     run(0, Command.SETTLE, 0);
     run(0, Command.SETTLE, 0);
     exchange();
+    for (int node = 1; node < replicas.length && hasLostWrites; node++) {
+      // A crash can lose a head whose element's tombstone has travelled. Only a replica that has
+      // indexed that tombstone beside a live value knows its writer, and must write the next head.
+      ModelReplica replica = replicas[node];
+      if (!replica.row(KEY).stored().row().elements().covers(replica.index().context())) {
+        run(node, Command.SETTLE, 0);
+        exchange();
+      }
+    }
     check();
     for (int node = 0; node < replicas.length; node++) {
       assertTrue(draft(node).isSettled(), "head and elements are at odds");
