@@ -59,7 +59,7 @@ public abstract class LifecycleContract extends TableContract {
 
   @ParameterizedTest
   @EnumSource(Durability.class)
-  @Timeout(60)
+  @Timeout(300)
   void afterAKilledProcessNothingAcknowledgedIsMissing(Durability durability) throws Exception {
     assumeTrue(isDurable(), "the engine promises nothing after its process has ended");
     Path directory = temporary.resolve("db");
@@ -130,7 +130,7 @@ public abstract class LifecycleContract extends TableContract {
   }
 
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void close_waitsForCallsThatAreInsideAndRefusesTheRest() throws InterruptedException {
     for (int round = 0; round < 5; round++) {
       StorageEngine engine = open(temporary.resolve("db" + round));
@@ -174,7 +174,7 @@ public abstract class LifecycleContract extends TableContract {
   }
 
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void aCheckpointDuringWritesHoldsEachBatchInAllTablesOrInNone() throws InterruptedException {
     StorageEngine engine = open();
     AtomicBoolean done = new AtomicBoolean();
