@@ -1,5 +1,7 @@
 package io.cartwheel.conformance;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,6 +19,7 @@ final class LocalCluster implements AutoCloseable {
   static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
   private final Process process;
+  private final Thread reader;
   private final List<String> lines = new ArrayList<>();
 
   LocalCluster(List<String> options) {
@@ -31,7 +34,7 @@ final class LocalCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Thread reader = new Thread(this::read, "local output");
+    reader = new Thread(this::read, "local output");
     reader.setDaemon(true);
     reader.start();
   }
@@ -48,7 +51,9 @@ final class LocalCluster implements AutoCloseable {
         120_000,
         () -> {
           if (!process.isAlive() && !output().contains(part)) {
-            throw new IllegalStateException("ended with " + process.exitValue() + ": " + output());
+            reader.join();
+            assertTrue(
+                output().contains(part), "ended with " + process.exitValue() + ": " + output());
           }
           return output().contains(part);
         });

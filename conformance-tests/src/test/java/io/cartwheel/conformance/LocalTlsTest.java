@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.conformance.bench.server.FreePorts;
 import io.cartwheel.server.tls.ClientTls;
 import io.cartwheel.server.tls.LocalAuthority;
 import io.lettuce.core.ClientOptions;
@@ -51,7 +52,7 @@ class LocalTlsTest {
 
   @BeforeAll
   static void start() {
-    port = TestCluster.freePorts(3).get(0);
+    port = FreePorts.lowRow(3).get(0);
     files = new LocalAuthority(directory.resolve("tls"));
     cluster =
         new LocalCluster(

@@ -14,6 +14,7 @@ public final class FreePorts {
   private static final int FIRST = 12_000;
 
   private static final int RANGE = 10_000;
+  private static final int FIRST_EPHEMERAL = 32_768;
 
   /**
    * From a node's port to itself, and to those for Redis Cluster, HTTP, Sentinel, TLS and peers.
@@ -25,8 +26,17 @@ public final class FreePorts {
 
   /** This many in a row, each with the other ports of a node. */
   public static List<Integer> row(int count) {
+    return row(count, RANGE);
+  }
+
+  /** The same for {@code local --sentinel}, whose ports lie 20,000 higher. */
+  public static List<Integer> lowRow(int count) {
+    return row(count, FIRST_EPHEMERAL - 20_000 - FIRST);
+  }
+
+  private static List<Integer> row(int count, int range) {
     while (true) {
-      int first = FIRST + ThreadLocalRandom.current().nextInt(RANGE - count);
+      int first = FIRST + ThreadLocalRandom.current().nextInt(range - count);
       List<Integer> ports = IntStream.range(first, first + count).boxed().toList();
       if (ports.stream().allMatch(FreePorts::isFree)) {
         return ports;
