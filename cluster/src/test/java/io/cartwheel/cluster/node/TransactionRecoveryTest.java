@@ -363,4 +363,19 @@ class TransactionRecoveryTest extends TransactionCluster {
     assertEquals(items.length, list(0, "b").split(" ").length);
     awaitQuiet();
   }
+
+  @Test
+  void ownersThatAreOnlyBusy_areWaitedFor() {
+    start(3);
+    long busyUntil = cluster.time.monotonicNanos() + 3_500_000_000L;
+    lose(
+        (from, to, message) ->
+            message instanceof Apply && cluster.time.monotonicNanos() < busyUntil);
+
+    run(0, push("a", "t"), push("b", "t"));
+
+    assertTrue(cluster.time.monotonicNanos() >= busyUntil);
+    assertEquals("t", list(1, "a"));
+    assertEquals("t", list(2, "b"));
+  }
 }

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * as hints; if there is no fallback, another owner does, which adds no acknowledgement.
  */
 public final class RecordDelivery extends Operation {
-  /** An owner is replaced after so many request timeouts without progress. */
+  /**
+   * An owner is replaced after so many request timeouts without progress, or later if it is busy.
+   */
   private static final int PATIENCE = 2;
 
   private static final int SHARES_AT_ONCE = 32;
@@ -217,6 +219,7 @@ public final class RecordDelivery extends Operation {
     private int index;
     private long dueNanos;
     private long giveUpNanos;
+    private long progressMachineNanos;
 
     Leg(ShareDelivery delivery, NodeName owner) {
       this.delivery = delivery;
@@ -234,6 +237,7 @@ public final class RecordDelivery extends Operation {
 
     private void beginSlice(int next) {
       index = next;
+      progressMachineNanos = shard.time().machineNanos();
       long bytes = delivery.share.slices().get(index).sizeBytes();
       giveUpNanos =
           shard.time().nanos()
@@ -270,6 +274,10 @@ public final class RecordDelivery extends Operation {
     }
 
     void onTime(long nowNanos) {
+      if (nowNanos >= giveUpNanos && !delivery.hasQuorum) {
+        // To give up on busy owners would leave a committed transaction in doubt.
+        giveUpNanos = shard.time().deadlineAfter(giveUpNanos, progressMachineNanos);
+      }
       if (nowNanos >= giveUpNanos || !shard.ring().isReachable(target)) {
         replace();
       } else if (nowNanos >= dueNanos) {
