@@ -78,6 +78,8 @@
     <surefire.version>3.6.1</surefire.version>
     <!-- Most tests are over before the optimizing compiler has paid for the core that it takes. -->
     <test.compiler.tier>1</test.compiler.tier>
+    <!-- Runs that share a checkout need folders of their own in target/. -->
+    <test.lane>surefire</test.lane>
     <!-- The JUnit tags that Surefire runs: the quick tier. See deploy/bin/test for the others. -->
     <groups>!long</groups>
   </properties>
@@ -163,6 +165,8 @@
             <!-- What MVStore asserts is not what it throws where a user runs it. -->
             <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} -da:org.h2...</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <tempDir>${test.lane}</tempDir>
+            <reportsDirectory>${project.build.directory}/${test.lane}-reports</reportsDirectory>
           </configuration>
         </plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The faults that the simulator knows of disks, with each storage engine behind the logs of the
  * machines: whatever a process finds there must be what was written, to the last row.
  */
-@Tag("storage")
+@Tag("simulation")
 @Tag("long")
 class EngineSimulationTest {
   private static final long SEEDS = Boolean.getBoolean("cartwheel.long") ? 200 : 3;
