@@ -12,6 +12,11 @@ enum Excuse {
       "A read or a write can miss a value that fallbacks have stored until they have handed it to"
           + " the owners."),
 
+  PUSH_ORDER(
+      "concepts/conflicts.md",
+      "A push that did not see an earlier one, for example because only fallbacks answered, can end"
+          + " up on either side of it."),
+
   SIBLINGS(
       "concepts/guarantees.md",
       "While nodes fail, are suspended or lose contact, plain writes of one key can become siblings, because they may not all pass through one coordinator."),
@@ -58,7 +63,7 @@ enum Excuse {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
       case SIBLINGS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER -> setup.losesNodes();
       case SEVERAL_FAULTS -> setup.hasSeveralFaults();
-      case FALLBACKS -> setup.losesNodes() && setup.nodes() > Setup.N;
+      case FALLBACKS, PUSH_ORDER -> setup.losesNodes() && setup.nodes() > Setup.N;
       case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);
     };
   }

@@ -33,6 +33,10 @@ final class PipelineWorkload implements Workload {
     Register(List<String> write, List<String> read) {
       this(write, read, new ArrayList<>());
     }
+
+    boolean isList() {
+      return read.get(0).equals("LINDEX");
+    }
   }
 
   PipelineWorkload(Simulation simulation) {
@@ -50,7 +54,7 @@ final class PipelineWorkload implements Workload {
       if (simulation.random.nextInt(4) == 0) {
         Call read = new Call(register.read);
         calls.add(read);
-        checks.add(() -> checkRead(read, register.writes.subList(0, written)));
+        checks.add(() -> checkRead(register, read, register.writes.subList(0, written)));
       } else {
         register.writes.add(new Call(register.write, written));
         calls.add(Call.last(register.writes));
@@ -65,7 +69,7 @@ final class PipelineWorkload implements Workload {
   }
 
   /** A write in doubt may take effect at any later time, so a read may always show it. */
-  private void checkRead(Call read, List<Call> earlier) {
+  private void checkRead(Register register, Call read, List<Call> earlier) {
     if (!read.isAcknowledged()) {
       return;
     }
@@ -88,14 +92,24 @@ final class PipelineWorkload implements Workload {
         latest < 0
             || seen.contains(latest)
             || seen.stream().anyMatch(write -> earlier.get(write).isUnknown());
-    if (!isCurrent && !simulation.excuses(read, Excuse.FALLBACKS)) {
+    if (isCurrent || simulation.excuses(read, Excuse.FALLBACKS)) {
+      return;
+    }
+    // The latest push need not be the last item. checkList finds it if it is lost.
+    boolean isMisplaced =
+        register.isList()
+            && !seen.isEmpty()
+            && simulation.excuses(earlier.get(latest), Excuse.PUSH_ORDER);
+    if (!isMisplaced) {
       throw new AssertionError(read + " misses " + earlier.get(latest));
     }
   }
 
   @Override
   public void check() {
-    registers.forEach(register -> checkRead(simulation.query(register.read), register.writes));
+    for (Register register : registers) {
+      checkRead(register, simulation.query(register.read), register.writes);
+    }
     checkList("piped:list", registers.get(0).writes);
     checkList("piped:scripted", registers.get(1).writes);
   }
