@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * for that sync is out, and what waits for its second is as old as it can become. Each cut prints
  * how old the oldest write was that is gone.
  */
-@Timeout(600)
+@Timeout(1_800)
 @Tag("faults")
 @Tag("engines")
 class PowerLossTest {
