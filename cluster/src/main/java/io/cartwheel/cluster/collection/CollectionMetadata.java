@@ -7,12 +7,14 @@ import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import java.util.Arrays;
 
 /**
  * The value of a collection's own row, after what {@link Deadlines} keeps there.
  *
  * @param bornMillis when it got its first element
- * @param note a few bytes that are the front end's; of concurrent ones the latest stays
+ * @param note a few bytes that are the front end's; of concurrent ones the latest stays, but of a
+ *     stream's the greatest
  */
 public record CollectionMetadata(long bornMillis, byte[] note) {
   /**
@@ -22,6 +24,29 @@ public record CollectionMetadata(long bornMillis, byte[] note) {
     ByteReader in = new ByteReader(value);
     Deadlines.readSettings(in);
     return new CollectionMetadata(in.readLong(), in.readRaw(in.remaining()));
+  }
+
+  /**
+   * What the next write inherits from concurrent heads. A stream's note starts with its last ID,
+   * which must not go back: the tombstone of the newest entry can arrive before the rest of its
+   * deletion, and the ID would be generated again.
+   *
+   * @param latest the head in {@code row} that the key shows
+   */
+  static CollectionMetadata merged(Sibling latest, Row row, long nowMillis) {
+    CollectionMetadata merged = of(latest.value());
+    if (row.count() == 1 || latest.type() != Sibling.STREAM) {
+      return merged;
+    }
+    for (Sibling head : row.siblings()) {
+      if (head.type() == Sibling.STREAM && head.isLive(nowMillis)) {
+        byte[] note = of(head.value()).note;
+        if (Arrays.compareUnsigned(note, merged.note) > 0) {
+          merged = new CollectionMetadata(merged.bornMillis, note);
+        }
+      }
+    }
+    return merged;
   }
 
   /**

@@ -106,7 +106,7 @@ public final class Draft {
       }
     }
     if (original.exists() && original.live().get(0).isCollection()) {
-      head = CollectionMetadata.of(original.live().get(0).value());
+      head = CollectionMetadata.merged(original.live().get(0), row, execution.nowMillis());
       expiryMillis = original.live().get(0).expiryMillis();
       expiredMillis = 0;
       strings = row.count() == 1 ? List.of() : shown(row.without(Sibling::isCollection)).live();

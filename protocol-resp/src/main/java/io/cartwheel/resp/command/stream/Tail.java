@@ -25,6 +25,7 @@ record Tail(StreamId lastId, StreamId node, long nodeEntries, long nodeBytes) {
     return new Tail(StreamId.read(in), StreamId.read(in), in.readVarint(), in.readVarint());
   }
 
+  /** The last ID comes first, because of concurrent notes the greatest stays. */
   byte[] note() {
     return new ByteWriter()
         .writeByte(MARK)

@@ -130,6 +130,31 @@ class StreamCutTest {
   }
 
   @Test
+  void deletionThatArrivesInPart_doesNotSetTheLastIdBack() {
+    left.line("XADD s 1 f v1");
+    heal();
+    right.line("XADD s 9 f v2");
+    left.clock.advance(10);
+    left.line("XADD s 2 f v3");
+    Console third = replica(2);
+    third.coordinator.learnFrom(right.coordinator);
+    Map<EntryId, Row> deletion = new HashMap<>();
+    third.coordinator.onMade = made -> deletion.put(made.id(), made.after().row());
+    third.line("XDEL s 9");
+    right.coordinator.learnFrom(left.coordinator);
+
+    deletion.forEach(
+        (id, row) -> {
+          if (row.siblings().stream().noneMatch(one -> one.isLive(third.clock.wallMillis()))) {
+            right.coordinator.learn(id, row);
+          }
+        });
+
+    assertEquals(List.of("v1", "v3"), found(VALUE, right.line("XRANGE s - +")));
+    assertTrue(right.line("XADD s 9 f v4").startsWith("-ERR The ID specified in XADD is equal"));
+  }
+
+  @Test
   void randomMerges_loseNoEntry_andRepeatNoId() {
     long first = Long.getLong("seed", 1);
     for (long seed = first; seed < first + SEEDS; seed++) {
