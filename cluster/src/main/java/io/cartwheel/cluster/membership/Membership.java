@@ -250,6 +250,10 @@ public final class Membership {
     gossip.change(() -> bootstrap.onConnected(peer));
     send(peer.name(), gossip.greeting());
     keyspaces.onConnected(peer.name());
+    if (heartbeats.isDrained(members.self().name())) {
+      // Until it hears otherwise, the peer sends writes here, where they are held up.
+      sendHeartbeats(new TreeSet<>(Set.of(peer.name())));
+    }
     announce(reachability.onConnected(peer.name(), clock.monotonicNanos()));
     formIfPossible();
   }

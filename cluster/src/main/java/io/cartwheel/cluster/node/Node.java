@@ -89,6 +89,7 @@ public final class Node {
   private final FreeSpace space;
   private final Membership membership;
   private final NodeRing ring;
+  private final NodeDrain drain;
   private final ReplicaService replica;
   private final OwnLoad load;
   private final ReplicaSyncState freshness;
@@ -206,6 +207,12 @@ public final class Node {
     this.inspector =
         new Inspector(all, replica, settings.partitions(), settings.timeouts().request());
     metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
+    this.drain =
+        new NodeDrain(
+            ports,
+            settings.timeouts(),
+            new NodeDrain.Parts(
+                seen, membership, coordinators, freshness, new DrainMark(store, ports.io())));
     WriteHold hold = new WriteHold();
     this.ring =
         new NodeRing(
@@ -219,10 +226,7 @@ public final class Node {
                 ports.clock(),
                 assembly.snapshots(ports.io(), hold, transactions, disk),
                 new NodeKeyspaces(membership, ports.control(), settings.keyspaces()),
-                new NodeDrain(
-                    ports,
-                    settings.timeouts(),
-                    new NodeDrain.Parts(seen, membership, coordinators, freshness)),
+                drain,
                 new NodeUpgrade(self.name(), membership, ports.control(), metrics)),
             handoff,
             antiEntropy,
@@ -378,6 +382,7 @@ public final class Node {
         .control()
         .execute(
             () -> {
+              drain.start();
               membership.start(opened, new MembershipEvents(), handoff);
               events.start();
             });

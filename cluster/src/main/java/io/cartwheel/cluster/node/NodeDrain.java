@@ -24,12 +24,16 @@ final class NodeDrain implements DrainAdmin {
   /** What peers had sent before they heard of the drain arrives meanwhile, and is answered. */
   private static final int SETTLE_MILLIS = 100;
 
+  /** After a restart, a member that has not connected within this time counts as down. */
+  private static final int RECONNECT_MILLIS = 10_000;
+
   /** The services of the node that a drain involves. */
   record Parts(
       Ring ring,
       Membership membership,
       List<CoordinatorShard> coordinators,
-      ReplicaSyncState sync) {}
+      ReplicaSyncState sync,
+      DrainMark mark) {}
 
   private final NodePorts ports;
   private final NodeSettings.Timeouts timeouts;
@@ -39,10 +43,34 @@ final class NodeDrain implements DrainAdmin {
   private boolean isDrained;
   private boolean isChanging;
 
+  /** Whether this process has been told to drain or undrain. */
+  private boolean isCommanded;
+
   NodeDrain(NodePorts ports, NodeSettings.Timeouts timeouts, Parts parts) {
     this.ports = ports;
     this.timeouts = timeouts;
     this.parts = parts;
+  }
+
+  /**
+   * Continues the last process's drain until all members are connected. Links come one by one, and
+   * the peers that lack theirs still send this node's writes to its stand-ins. Before the first
+   * link.
+   */
+  void start() {
+    if (parts.mark.isSet() && !isCommanded) {
+      isWanted = true;
+      isDrained = true;
+      parts.membership.heartbeats().holdWrites(true);
+      parts.membership.sayDrained(true);
+      await(parts.ring::isWhole, RECONNECT_MILLIS, this::onReconnected);
+    }
+  }
+
+  private void onReconnected() {
+    if (!isCommanded) {
+      want(false, () -> {});
+    }
   }
 
   @Override
@@ -66,7 +94,9 @@ final class NodeDrain implements DrainAdmin {
   }
 
   private void want(boolean drained, Runnable done) {
+    isCommanded = true;
     isWanted = drained;
+    parts.mark.set(drained);
     waiting.add(done);
     if (!isChanging) {
       onReached(isDrained);
@@ -100,7 +130,11 @@ final class NodeDrain implements DrainAdmin {
 
   private void settle() {
     int millis = parts.ring.reachable().isEmpty() ? 0 : SETTLE_MILLIS;
-    ports.control().schedule(millis, () -> onReached(true));
+    ports
+        .control()
+        .schedule(
+            millis,
+            () -> await(() -> !parts.mark.isWriting(), timeouts.request(), () -> onReached(true)));
   }
 
   private void takeBack() {

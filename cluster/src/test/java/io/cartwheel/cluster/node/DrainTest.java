@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -103,6 +104,51 @@ class DrainTest extends TransactionCluster {
         assertEquals(list(1, "k" + i), list(2, "k" + i + "'"));
       }
     }
+  }
+
+  @Test
+  void restartedNodeWithALateLink_coordinatesOnlyOnceItHasAll() {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      startWithClients(seed, false);
+      restartDrainedWithoutALink(1);
+      // Longer than a request can wait.
+      cluster.time.advanceMillis(NodeSettings.Timeouts.DEFAULTS.request() * 3L / 2);
+      cluster.network.heal();
+      cluster.await(cluster::allSeeEachOther, "connections");
+      cluster.time.advanceMillis(20);
+
+      assertEveryAppendIsThere();
+      assertFalse(admin(2).isDrained(FIRST));
+    }
+  }
+
+  @Test
+  void restartedNode_givesUpOnAMissingMember_unlessItIsDrainedAgain() {
+    start(3);
+    restartDrainedWithoutALink(2);
+    await(admin(0)::drain);
+    cluster.time.advanceMillis(11_000);
+    assertTrue(admin(1).isDrained(FIRST));
+
+    restartDrainedWithoutALink(2);
+    cluster.time.advanceMillis(9_000);
+    assertTrue(admin(1).isDrained(FIRST));
+    cluster.time.advanceMillis(2_000);
+    assertNull(cluster.machine(0).node.ring().unavailableReason());
+
+    cluster.machine(0).kill();
+    cluster.machine(0).start();
+    cluster.time.advanceMillis(500);
+    assertFalse(admin(0).isDrained(FIRST), "a drain that has ended does not come back");
+  }
+
+  private void restartDrainedWithoutALink(int peer) {
+    Machine drained = cluster.machine(0);
+    await(admin(0)::drain);
+    drained.kill();
+    cluster.time.advanceMillis(20);
+    cluster.network.cut(drained.address(), cluster.machine(peer).address());
+    drained.start();
   }
 
   @Test
