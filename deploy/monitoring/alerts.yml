@@ -18,12 +18,19 @@ groups:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} of the members"
           description: RING NODES names them. If they answer scrapes, check the network between the nodes.
       - alert: CartwheelNotReady
-        expr: cartwheel_ready == 0
+        expr: cartwheel_ready == 0 unless cartwheel_drained == 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot serve all requests"
           description: /health/ready on that node gives the reason.
+      - alert: CartwheelLeftDrained
+        expr: cartwheel_drained == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been drained for an hour"
+          description: No other node is safe to stop meanwhile. RING UNDRAIN ends it.
       - alert: CartwheelQuorumErrors
         expr: rate(cartwheel_coordinator_no_quorums_total[2m]) > 0
         for: 3m

@@ -141,6 +141,19 @@ class PrometheusTest {
   }
 
   @Test
+  void drainedNode_raisesNoCriticalAlert() throws IOException {
+    String pending = "ALERTS{alertname='CartwheelLeftDrained', alertstate='pending'}";
+
+    assertEquals("+OK", cluster.node(1).ask("RING", "DRAIN"));
+    try {
+      Await.until("a pending warning", 60_000, () -> query(pending).size() == 1);
+      assertEquals(List.of(), query("ALERTS{alertname='CartwheelNotReady'}"));
+    } finally {
+      assertEquals("+OK", cluster.node(1).ask("RING", "UNDRAIN"));
+    }
+  }
+
+  @Test
   void everyLineOfTheLog_isJson() {
     // The JVM writes its own warnings, which begin with its uptime in brackets.
     List<String> lines =

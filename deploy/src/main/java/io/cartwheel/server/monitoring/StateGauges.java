@@ -23,6 +23,9 @@ public final class StateGauges {
               gauge("ready", "1 if the node can serve the quorums of all keyspaces, else 0"),
               node -> node.ring().unavailableReason() == null ? 1 : 0),
           new Computed(
+              gauge("drained", "1 if the node is drained, and so not ready, else 0"),
+              node -> node.ring().admin().drain().isDrained(node.ring().self()) ? 1 : 0),
+          new Computed(
               gauge("members", "nodes that belong to the cluster"),
               node -> node.ring().members().size()),
           new Computed(
