@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This process, as clients may stop it and save its data. The latest copy of the data is in {@code
- * checkpoints}, in a directory that is named for when it was begun, in milliseconds since 1970. A
- * node can be started on it, and finds it {@linkplain CheckpointMark marked} as a copy.
+ * checkpoints}, in a directory that is named for when it was asked for, in milliseconds since 1970.
+ * A node can be started on it, and finds it {@linkplain CheckpointMark marked} as a copy.
  */
 final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
@@ -41,6 +41,9 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   /** Peers that have asked during a copy, which began too early for them. */
   private final List<Consumer<Boolean>> waitingPeers = new ArrayList<>();
+
+  /** The time of the round of the last of those peers. */
+  private long waitingRoundMillis;
 
   private Saves saves;
   private boolean hasCopy;
@@ -131,12 +134,18 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   @Override
   public synchronized boolean save(Consumer<@Nullable String> done) {
+    return save(System.currentTimeMillis(), done);
+  }
+
+  private boolean save(long askedMillis, Consumer<@Nullable String> done) {
     if (copying) {
       return false;
     }
     copying = true;
     begunNanos = System.nanoTime();
-    Thread thread = new Thread(() -> done.accept(copy()), "checkpoint");
+    // The copy before stays until this one is whole, so they need different names.
+    long millis = askedMillis == lastMillis() ? askedMillis + 1 : askedMillis;
+    Thread thread = new Thread(() -> done.accept(copy(millis)), "checkpoint");
     thread.setDaemon(true);
     thread.start();
     return true;
@@ -144,11 +153,12 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
 
   @Override
   public synchronized boolean saveEverywhere() {
-    if (!save(failure -> {})) {
+    long roundMillis = System.currentTimeMillis();
+    if (!save(roundMillis, failure -> {})) {
       return false;
     }
     awaitedRounds++;
-    others.makeElsewhere(this::onOthersEnded);
+    others.makeElsewhere(roundMillis, this::onOthersEnded);
     return true;
   }
 
@@ -158,15 +168,18 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   }
 
   @Override
-  public synchronized void make(boolean areAllReachable, Consumer<Boolean> done) {
+  public synchronized void make(long roundMillis, boolean areAllReachable, Consumer<Boolean> done) {
     lacksOthers = !areAllReachable;
+    waitingRoundMillis = roundMillis;
     waitingPeers.add(done);
     serveWaitingPeers();
   }
 
   private void serveWaitingPeers() {
     List<Consumer<Boolean>> peers = List.copyOf(waitingPeers);
-    if (!peers.isEmpty() && save(failure -> peers.forEach(peer -> peer.accept(failure == null)))) {
+    if (!peers.isEmpty()
+        && save(
+            waitingRoundMillis, failure -> peers.forEach(peer -> peer.accept(failure == null)))) {
       waitingPeers.clear();
     }
   }
@@ -183,9 +196,9 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   }
 
   /** Returns null, or why it has failed. */
-  private @Nullable String copy() {
+  private @Nullable String copy(long askedMillis) {
     long begunMillis = System.currentTimeMillis();
-    Path target = directory.resolve(Long.toString(begunMillis));
+    Path target = directory.resolve(Long.toString(askedMillis));
     String failure = null;
     try {
       // Under its final name a copy is never without its mark.
@@ -205,17 +218,17 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       failure = String.valueOf(e.getMessage());
       log.error("cannot copy the data: {}", failure);
     }
-    onCopied(begunMillis, failure != null);
+    onCopied(askedMillis, failure != null);
     return failure;
   }
 
-  private synchronized void onCopied(long begunMillis, boolean failed) {
+  private synchronized void onCopied(long askedMillis, boolean failed) {
     copying = false;
     long tookMillis = (System.nanoTime() - begunNanos) / NANOS_PER_MILLI;
     saves =
         new Saves(
             -1,
-            failed ? saves.lastMillis() : begunMillis + tookMillis,
+            failed ? saves.lastMillis() : askedMillis,
             tookMillis,
             failed,
             saves.count() + (failed ? 0 : 1));

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +67,8 @@ class ServerProcessTest {
     assertEquals(2, process.saves().count());
     long begun = Long.parseLong(copies().get(0).getFileName().toString());
     assertTrue(process.saves().lastMillis() >= begun);
-    assertEquals(OptionalLong.of(begun), CheckpointMark.find(copies().get(0)));
+    long marked = CheckpointMark.find(copies().get(0)).orElseThrow();
+    assertTrue(begun <= marked && marked <= System.currentTimeMillis());
     ServerProcess next = process(ServerProcessTest::copy);
     assertEquals(begun, next.saves().lastMillis());
   }
@@ -137,11 +137,23 @@ class ServerProcessTest {
   }
 
   @Test
+  void peersBgsave_isDatedByThePeer_alsoAfterARestart() throws Exception {
+    ServerProcess process = process(ServerProcessTest::copy);
+    CompletableFuture<Boolean> isMade = new CompletableFuture<>();
+
+    process.make(START_MILLIS + 7, true, isMade::complete);
+
+    assertTrue(isMade.get(10, TimeUnit.SECONDS));
+    assertEquals(START_MILLIS + 7, process.lastMillis());
+    assertEquals(START_MILLIS + 7, process(ServerProcessTest::copy).lastMillis());
+  }
+
+  @Test
   void peersBgsave_withAMemberDown_isNoSuccess() throws Exception {
     ServerProcess process = process(ServerProcessTest::copy);
     CompletableFuture<Boolean> isMade = new CompletableFuture<>();
 
-    process.make(false, isMade::complete);
+    process.make(START_MILLIS, false, isMade::complete);
 
     assertTrue(isMade.get(10, TimeUnit.SECONDS));
     assertTrue(process.saves().lastFailed());

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  */
 public enum DataFormat {
   /** The handshake and the frames; nodes that differ in it cannot even compare their versions. */
-  PEER_PROTOCOL(23),
+  PEER_PROTOCOL(24),
   /** The set of tables, and the layout of their keys and of index pages. */
   TABLES(3),
   /** A stored row, and a row inside a message or a commit record. */

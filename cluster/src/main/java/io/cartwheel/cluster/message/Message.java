@@ -503,14 +503,14 @@ public sealed interface Message
   /**
    * Asks when the receiver's latest copy of its data was complete.
    *
-   * @param begin whether it is to make a new one first
+   * @param roundMillis the time under which it is to make a new one first; 0 to make none
    */
-  record Checkpoint(long id, boolean begin) implements Message {}
+  record Checkpoint(long id, long roundMillis) implements Message {}
 
   /**
-   * When the sender's latest copy was complete.
+   * The time of the sender's latest copy.
    *
-   * @param lastMillis since 1970, by its own clock; 0 if it has none, or the new one has failed
+   * @param lastMillis since 1970; 0 if it has none, or the new one has failed
    */
   record CheckpointTold(long id, long lastMillis) implements Reply {}
 

@@ -224,8 +224,8 @@ final class NodeFormats {
           new Format<>(
               60,
               Checkpoint.class,
-              (out, m) -> out.writeLong(m.id()).writeBoolean(m.begin()),
-              in -> new Checkpoint(in.readLong(), in.readBoolean())),
+              (out, m) -> out.writeLong(m.id()).writeLong(m.roundMillis()),
+              in -> new Checkpoint(in.readLong(), in.readLong())),
           new Format<>(
               61,
               CheckpointTold.class,

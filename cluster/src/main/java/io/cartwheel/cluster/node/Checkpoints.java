@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checkpoints of all nodes: has the others make theirs, has this one's made when they ask, and
  * finds out who has the oldest. Safe for use by all threads.
+ *
+ * <p>The checkpoints of one round all carry the time at which it began. With times of their own,
+ * the oldest would change as soon as the fastest node of the last round had made a new one.
  */
 public final class Checkpoints {
   /** In place of a time: there is no checkpoint, or none is known. */
@@ -37,12 +40,13 @@ public final class Checkpoints {
     /**
      * Makes one that begins no earlier than now.
      *
+     * @param roundMillis the time that it is to carry
      * @param areAllReachable false if some member is going to make none
      * @param done told on any thread whether it was made
      */
-    void make(boolean areAllReachable, Consumer<Boolean> done);
+    void make(long roundMillis, boolean areAllReachable, Consumer<Boolean> done);
 
-    /** When the latest was complete, since 1970; or {@link #NONE}. */
+    /** The time that the latest carries, since 1970; or {@link #NONE}. */
     long lastMillis();
   }
 
@@ -66,10 +70,10 @@ public final class Checkpoints {
    *
    * @param done told on a loop, when all have ended, whether every other member has made one
    */
-  public void makeElsewhere(Consumer<Boolean> done) {
+  public void makeElsewhere(long roundMillis, Consumer<Boolean> done) {
     Consumer<Map<NodeName, Long>> judge =
         told -> done.accept(oldestOfOthers(told, Long.MAX_VALUE) != NONE);
-    shard.loop().execute(() -> new Asking(judge).start(true));
+    shard.loop().execute(() -> new Asking(judge).start(roundMillis));
   }
 
   /**
@@ -85,7 +89,7 @@ public final class Checkpoints {
           lastTold.putAll(told);
           done.accept(oldestOfOthers(lastTold, ownMillis));
         };
-    shard.loop().execute(() -> new Asking(judge).start(false));
+    shard.loop().execute(() -> new Asking(judge).start(NONE));
   }
 
   private long oldestOfOthers(Map<NodeName, Long> times, long atMost) {
@@ -106,8 +110,9 @@ public final class Checkpoints {
       Maker own = maker;
       if (own == null) {
         tell.accept(NONE);
-      } else if (asked.begin()) {
+      } else if (asked.roundMillis() != NONE) {
         own.make(
+            asked.roundMillis(),
             shard.ring().isWhole(),
             isMade -> shard.loop().execute(() -> tell.accept(isMade ? own.lastMillis() : NONE)));
       } else {
@@ -129,16 +134,16 @@ public final class Checkpoints {
     }
 
     /** A checkpoint takes as long as it takes, so only a lost peer ends the wait for one. */
-    void start(boolean makes) {
+    void start(long roundMillis) {
       for (NodeName peer : shard.ring().reachable()) {
-        long id = shard.calls().ask(peer, call -> new Message.Checkpoint(call, makes), this);
+        long id = shard.calls().ask(peer, call -> new Message.Checkpoint(call, roundMillis), this);
         if (id != 0) {
           open.add(id);
         }
       }
       if (open.isEmpty()) {
         end();
-      } else if (!makes) {
+      } else if (roundMillis == NONE) {
         timer = shard.loop().schedule(timeoutMillis, this::end);
       }
     }

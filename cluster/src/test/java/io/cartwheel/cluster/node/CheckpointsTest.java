@@ -25,9 +25,9 @@ class CheckpointsTest {
     }
 
     @Override
-    public void make(boolean areAllReachable, Consumer<Boolean> done) {
+    public void make(long roundMillis, boolean areAllReachable, Consumer<Boolean> done) {
       begun++;
-      lastMillis += fails ? 0 : 1_000;
+      lastMillis = fails ? lastMillis : roundMillis;
       done.accept(!fails);
     }
 
@@ -46,16 +46,17 @@ class CheckpointsTest {
     return told.get(0);
   }
 
-  private static boolean makeElsewhere(SimulatedCluster cluster) {
-    return cluster.<Boolean>call(cluster.machine(0).node.checkpoints()::makeElsewhere, "copies");
+  private static boolean makeElsewhere(SimulatedCluster cluster, long roundMillis) {
+    return cluster.<Boolean>call(
+        done -> cluster.machine(0).node.checkpoints().makeElsewhere(roundMillis, done), "copies");
   }
 
   @Test
   void successIsReported_onlyIfEveryMemberHasMadeItsCopy() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 2)) {
       cluster.startAll();
-      Maker one = new Maker(700);
-      Maker two = new Maker(300);
+      Maker one = new Maker(300);
+      Maker two = new Maker(700);
       cluster.machine(1).node.checkpoints().serve(one);
       assertEquals(Checkpoints.NONE, oldest(cluster, 500), "the third has none");
       cluster.machine(2).node.checkpoints().serve(two);
@@ -64,16 +65,16 @@ class CheckpointsTest {
       assertEquals(200, oldest(cluster, 200));
       assertEquals(0, one.begun + two.begun);
 
-      assertTrue(makeElsewhere(cluster));
+      assertTrue(makeElsewhere(cluster, 1_300));
       assertEquals(1_300, oldest(cluster, 9_000));
 
       two.fails = true;
-      assertFalse(makeElsewhere(cluster));
+      assertFalse(makeElsewhere(cluster, 2_300));
       assertEquals(1_300, oldest(cluster, 9_000));
 
       two.fails = false;
       cluster.machine(2).kill();
-      assertFalse(makeElsewhere(cluster));
+      assertFalse(makeElsewhere(cluster, 3_300));
       assertEquals(3, one.begun);
       assertEquals(1_300, oldest(cluster, 9_000), "the one that is gone has no later copy");
     }

@@ -31,7 +31,7 @@ public interface NodeProcess {
   Saves saves();
 
   /**
-   * Finds out when the oldest of the latest copies was complete, of all members.
+   * Finds out when the oldest of the latest copies was asked for, of all members.
    *
    * @param done told that time in milliseconds since 1970, on any thread
    */
@@ -41,7 +41,7 @@ public interface NodeProcess {
    * The copies that were made.
    *
    * @param runningMillis for how long one has been being made; -1 if none is
-   * @param lastMillis when the latest was complete, since 1970; when the data directory was made,
+   * @param lastMillis when the latest was asked for, since 1970; when the data directory was made,
    *     if there is none
    * @param lastTookMillis how long the last attempt took; -1 if there was none since the start
    * @param lastFailed whether it failed, or the latest BGSAVE lacks another member's copy

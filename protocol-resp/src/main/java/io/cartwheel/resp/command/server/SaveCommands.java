@@ -42,7 +42,7 @@ final class SaveCommands {
             .acl("admin", "dangerous")
             .tips("nondeterministic_output")
             .build(
-                "Tells when the latest copy was complete, of the node that has the oldest.",
+                "Tells when the latest copy was asked for, of the node that has the oldest.",
                 SaveCommands::lastSave),
         command("shutdown", -1, "server", "1.0.0")
             .flags("admin", "noscript", "loading", "stale", "no_multi", "allow_busy")
