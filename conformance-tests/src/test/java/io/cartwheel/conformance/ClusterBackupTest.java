@@ -151,6 +151,7 @@ class ClusterBackupTest {
           long[] counts = tellers.awaitProgress();
           String text = create(source.node(i % 3)).text();
           System.out.println(text);
+          assertTrue(text.matches("(?s).*pause[^\\n]*\\d ms.*"), text);
           acknowledgedBefore.put(text.replaceAll("(?s).*backup: (\\w+).*", "$1"), counts);
         }
         tellers.awaitProgress();
@@ -165,6 +166,9 @@ class ClusterBackupTest {
       assertTrue(
           refused.text().matches("(?s).*no backup was made: \\d+ partitions cannot.*: \\d.*"),
           refused.text());
+      assertTrue(client.call("SNAPSHOT", "DEFINITIONS").startsWith("*3"), "half of the members");
+      source.node(1).kill();
+      assertTrue(client.call("SNAPSHOT", "DEFINITIONS").startsWith("-TRYAGAIN"), "may be stale");
     }
 
     Map<String, String> inOneNode;
@@ -196,6 +200,10 @@ class ClusterBackupTest {
 
   private void verifyFindsDamage() throws Exception {
     BackupTool.succeed("backup", "verify", backups);
+    String list = BackupTool.succeed("backup", "list", backups).text();
+    assertEquals(BACKUPS, list.lines().filter(line -> line.contains(" finished ")).count(), list);
+    String pruned = BackupTool.succeed("backup", "prune", backups, "--keep-days", 1).text();
+    assertTrue(pruned.contains("backups kept: " + BACKUPS), pruned);
     List<Path> chunks;
     try (Stream<Path> files = Files.walk(backups.resolve("chunks"))) {
       chunks = files.filter(Files::isRegularFile).toList();

@@ -1,22 +1,16 @@
 package io.cartwheel.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.backup.BackupJob;
 import io.cartwheel.server.backup.Counts;
-import io.cartwheel.server.backup.Listener;
 import io.cartwheel.server.backup.Manifest;
 import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
-import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
-import io.cartwheel.server.backup.Verifier;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerUrl;
@@ -25,60 +19,19 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
+import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.SplittableRandom;
-import java.util.TreeSet;
-import java.util.function.DoubleConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores between nodes in this process. */
-class BackupTest {
+class BackupTest extends BackupFixture {
   private static final String LIBRARY =
       "#!lua name=lib\nredis.register_function('seven', function() return 7 end)";
-
-  @TempDir Path temporary;
-  private final List<AutoCloseable> opened = new ArrayList<>();
-  private final List<String> notes = new ArrayList<>();
-  private DoubleConsumer onRestoring = fraction -> {};
-  private DoubleConsumer onCopying = fraction -> {};
-
-  private final Listener listener =
-      new Listener() {
-        @Override
-        public void onProgress(String stage, double fraction, long keys) {
-          if (stage.equals("restoring")) {
-            onRestoring.accept(fraction);
-          } else if (stage.equals("copying")) {
-            onCopying.accept(fraction);
-          }
-        }
-
-        @Override
-        public void note(String text) {
-          notes.add(text);
-        }
-      };
-
-  @AfterEach
-  void closeAll() throws Exception {
-    Collections.reverse(opened);
-    for (AutoCloseable one : opened) {
-      one.close();
-    }
-  }
 
   @Test
   void restore_bringsBackEveryTypeWithSiblingsExpiriesAndDefinitions() throws IOException {
@@ -345,110 +298,15 @@ class BackupTest {
     }
   }
 
-  private static void interrupt() {
-    throw new UncheckedIOException(new IOException("interrupted by the test"));
-  }
+  @Test
+  @Tag("long")
+  @Tag("backup")
+  void backupOfALaterRelease_isNotCalledDamaged() throws Exception {
+    Manifest backup = create(node());
+    String text = "cartwheel-backup 2\n";
+    byte[] checksum = MessageDigest.getInstance("SHA-256").digest(bytes(text));
+    Files.writeString(backup.file(), text + "sha256 " + HexFormat.of().formatHex(checksum) + "\n");
 
-  private RedisConnection node() throws IOException {
-    OneNode node = new OneNode(temporary.resolve("node-" + opened.size()));
-    opened.add(node);
-    node.connectWhenServing().close();
-    RedisConnection connection =
-        RedisConnection.open(new ServerUrl("127.0.0.1", node.port(), null));
-    opened.add(connection);
-    return connection;
-  }
-
-  private Path directory() {
-    return temporary.resolve("backups");
-  }
-
-  private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(directory())) {
-      return all.filter(Files::isRegularFile).toList();
-    }
-  }
-
-  private Manifest create(RedisConnection node) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.ADD)) {
-      return new BackupJob(repository, node.url(), listener).run(Duration.ofSeconds(60));
-    }
-  }
-
-  private Counts restore(RedisConnection node, Mode mode) throws IOException {
-    return restore(node, new RestoreOptions(mode, bytes(""), only(), Set.of(), false));
-  }
-
-  private Counts restore(RedisConnection node, RestoreOptions options) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
-      return new RestoreJob(repository, node.url(), options, listener).run(repository.find(null));
-    }
-  }
-
-  private List<String> problems(String id) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
-      List<String> problems = new ArrayList<>();
-      boolean isWhole = new Verifier(repository, listener).verify(id, problems::add);
-      assertEquals(problems.isEmpty(), isWhole);
-      return problems;
-    }
-  }
-
-  private static void assertFails(String expected, Executable action) {
-    String message = assertThrows(IOException.class, action).getMessage();
-    assertTrue(message.contains(expected), message);
-  }
-
-  private static SortedSet<Integer> only(Integer... databases) {
-    return new TreeSet<>(List.of(databases));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(ISO_8859_1);
-  }
-
-  private static void addSiblings(RedisConnection node, String key) throws IOException {
-    String token = Replies.text(Replies.items(node.call("GET", key, "CONTEXT")).get(0));
-    node.call("SET", key, "x", "CONTEXT", token);
-    node.call("SET", key, "y", "CONTEXT", token);
-  }
-
-  private static Set<String> siblings(RedisConnection node, String key) throws IOException {
-    return Replies.items(node.call("GET", key, "CONTEXT")).stream()
-        .skip(1)
-        .map(BackupTest::shown)
-        .collect(Collectors.toSet());
-  }
-
-  /** Adds items of about a kilobyte. */
-  private static void fill(RedisConnection node, String adding, String key, int items)
-      throws IOException {
-    SplittableRandom random = new SplittableRandom(1);
-    for (int done = 0; done < items; done += 1_000) {
-      List<Object> command = new ArrayList<>(List.of(adding, key));
-      random.longs(1_000).forEach(item -> command.add(Long.toString(item).repeat(50)));
-      node.call(command.toArray());
-    }
-  }
-
-  private static void run(RedisConnection node, String... commands) throws IOException {
-    for (String command : commands) {
-      node.call((Object[]) command.split(" "));
-    }
-  }
-
-  private static String ask(RedisConnection node, String command) throws IOException {
-    return shown(node.ask((Object[]) command.split(" ")));
-  }
-
-  private static String shown(Reply reply) {
-    if (reply instanceof Reply.Array array) {
-      return array.items().stream().map(BackupTest::shown).toList().toString();
-    } else if (reply instanceof Reply.Bulk bulk) {
-      return new String(bulk.bytes(), ISO_8859_1);
-    } else if (reply instanceof Reply.Int number) {
-      return Long.toString(number.value());
-    }
-    return Replies.isNull(reply) ? "null" : reply.toString();
+    assertFails("use the release that wrote it", () -> problems(backup.id()));
   }
 }

@@ -64,6 +64,13 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
     }
   }
 
+  /** The manifest is intact, but this release cannot read it. */
+  static final class LaterReleaseException extends IOException {
+    LaterReleaseException(String problem) {
+      super(problem + "; use the release that wrote it");
+    }
+  }
+
   @FunctionalInterface
   interface ChunkVisitor {
     void visit(long index, Chunk chunk) throws IOException;
@@ -121,12 +128,11 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
     }
     try (BufferedReader lines = Files.newBufferedReader(file, ISO_8859_1)) {
       if (!(HEADER + FORMAT).equals(lines.readLine())) {
-        throw new IOException(file + " has a later format; use the release that wrote it");
+        throw new LaterReleaseException(file + " has a later format");
       }
       Manifest manifest = parse(file, lines);
       if (manifest.facts.clusterVersion > DataFormat.SUPPORTED.newest()) {
-        throw new IOException(
-            file + " is of a later cluster version; use the release that wrote it");
+        throw new LaterReleaseException(file + " is of a later cluster version");
       }
       return manifest;
     } catch (IllegalArgumentException | DateTimeException e) {

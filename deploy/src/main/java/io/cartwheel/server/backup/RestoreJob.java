@@ -12,6 +12,7 @@ import io.cartwheel.server.client.ServerUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /** Writes a backup to a cluster, through one of its nodes. It knows no address of the original. */
 public final class RestoreJob {
@@ -19,6 +20,7 @@ public final class RestoreJob {
   private final ServerUrl url;
   private final RestoreOptions options;
   private final Listener listener;
+  private final String run = UUID.randomUUID().toString();
 
   public RestoreJob(
       Repository repository, ServerUrl target, RestoreOptions options, Listener listener) {
@@ -40,6 +42,8 @@ public final class RestoreJob {
     }
     try {
       return persist(manifest);
+    } catch (RestorePosition.TakenOverException e) {
+      throw e;
     } catch (IOException | MalformedException e) {
       throw new IOException(
           "the restore is unfinished: " + e.getMessage() + "; --resume continues it", e);
@@ -73,14 +77,19 @@ public final class RestoreJob {
     RestorePosition stored = RestorePosition.load(target);
     boolean isSameJob = stored != null && stored.job().equals(job);
     boolean hasKeys = new TargetKeys(target, options).exist();
-    if (options.resumes() && stored != null && hasKeys) {
-      if (!isSameJob || (options.mode() != Mode.EMPTY && options.mode() != stored.mode())) {
+    if (options.resumes() && stored != null) {
+      if (isSameJob && (options.mode() == Mode.EMPTY || options.mode() == stored.mode())) {
+        // Without keys, the target may have been flushed since.
+        RestorePosition from =
+            hasKeys ? stored : stored.at(RestorePosition.PREPARING, 0, false, Counts.NONE);
+        listener.note("resuming after " + from.counts().written() + " keys");
+        from.resumedBy(run, options.skipped()).takeOver(target);
+        return;
+      } else if (hasKeys) {
         throw new IOException(
             "the target's unfinished restore is of another backup, or has other options: it is of "
                 + stored.job().substring(0, Math.max(0, stored.job().indexOf('/'))));
       }
-      listener.note("resuming after " + stored.counts().written() + " keys");
-      return;
     }
     if (hasKeys && options.mode() == Mode.EMPTY) {
       throw new IOException(
@@ -88,8 +97,16 @@ public final class RestoreJob {
               + (isSameJob ? "--resume continues its unfinished restore, " : "")
               + "--merge keeps its keys and adds the others, --replace deletes them first");
     }
-    new RestorePosition(job, options.mode(), RestorePosition.PREPARING, 0, false, Counts.NONE)
-        .store(target);
+    new RestorePosition(
+            job,
+            run,
+            options.mode(),
+            options.skipped(),
+            RestorePosition.PREPARING,
+            0,
+            false,
+            Counts.NONE)
+        .takeOver(target);
   }
 
   /** Goes on from the stored position after each failure that may pass, while that advances. */
@@ -98,10 +115,7 @@ public final class RestoreJob {
     RestorePosition last = null;
     while (true) {
       try (RedisConnection target = RedisConnection.open(url)) {
-        RestorePosition position = RestorePosition.load(target);
-        if (position == null || !position.job().equals(jobOf(manifest))) {
-          throw new IOException("another restore has taken over");
-        }
+        RestorePosition position = RestorePosition.loadOwn(target, run);
         backoff = position.equals(last) ? backoff : new Backoff();
         last = position;
         return load(manifest, position, target);
@@ -125,38 +139,50 @@ public final class RestoreJob {
             listener);
     RestorePosition position = stored;
     if (position.chunk() == RestorePosition.PREPARING) {
-      prepare(position.mode(), definitions, target);
+      prepare(position, definitions, target);
       position = position.at(0, 0, false, Counts.NONE);
       position.store(target);
     }
     Counts counts =
         new KeyLoader(target, options, position).load(manifest, repository.chunks(), listener);
-    if (options.restores(Kind.USERS)) {
+    RestorePosition.loadOwn(target, run);
+    if (restores(Kind.USERS, position)) {
       definitions.loadUsers(false);
-    }
-    RestorePosition.clear(target);
-    if (options.restores(Kind.USERS)) {
       definitions.loadUsers(true);
+    }
+    try {
+      RestorePosition.clear(target);
+    } catch (IOException e) {
+      // The connection's own user may just have lost the right. Clearing earlier would leave no
+      // way to resume the last step.
+      listener.note("all is restored, but the target still has the position: " + e.getMessage());
     }
     return counts;
   }
 
+  /** Definitions belong to the whole cluster, so a restore of some keys leaves them alone. */
+  private boolean restores(Kind kind, RestorePosition position) {
+    return options.selectsAll() && !position.skipped().contains(kind);
+  }
+
   /** What the target may refuse comes first, before any key is deleted. */
-  private void prepare(Mode mode, DefinitionLoader definitions, RedisConnection target)
+  private void prepare(
+      RestorePosition position, DefinitionLoader definitions, RedisConnection target)
       throws IOException {
-    if (options.restores(Kind.KEYSPACES)) {
+    if (restores(Kind.KEYSPACES, position)) {
       definitions.loadKeyspaces();
     }
-    if (options.restores(Kind.FUNCTIONS)) {
-      if (mode == Mode.REPLACE) {
+    if (restores(Kind.FUNCTIONS, position)) {
+      if (position.mode() == Mode.REPLACE) {
         Backoff.call(target, "FUNCTION", "FLUSH");
       }
       definitions.loadFunctions();
     }
-    if (options.restores(Kind.SCRIPTS)) {
+    if (restores(Kind.SCRIPTS, position)) {
       definitions.loadScripts();
     }
-    if (mode == Mode.REPLACE) {
+    if (position.mode() == Mode.REPLACE) {
+      RestorePosition.loadOwn(target, run);
       new TargetKeys(target, options).delete(listener);
     }
   }

@@ -45,9 +45,4 @@ public record RestoreOptions(
         && key.length >= prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
-
-  /** Definitions belong to the whole cluster, so a restore of some keys leaves them alone. */
-  boolean restores(Kind kind) {
-    return selectsAll() && !skipped.contains(kind);
-  }
 }

@@ -1,11 +1,17 @@
 package io.cartwheel.server.backup;
 
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import java.io.IOException;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,22 +19,44 @@ import org.jspecify.annotations.Nullable;
  * been acknowledged, and those after it may have been written.
  *
  * @param job names the backup and the selection
+ * @param run names the command that is at work on it
+ * @param skipped the definitions that any of its runs was told to leave alone
  * @param chunk the index in the manifest; {@link #PREPARING} until the target is ready for keys
  * @param record the index in that chunk
  * @param ownsKey whether the key of that record is the restore's, even if the target has it
  * @param counts of the keys before it
  */
 record RestorePosition(
-    String job, RestoreOptions.Mode mode, long chunk, int record, boolean ownsKey, Counts counts) {
+    String job,
+    String run,
+    RestoreOptions.Mode mode,
+    Set<Kind> skipped,
+    long chunk,
+    int record,
+    boolean ownsKey,
+    Counts counts) {
   static final long PREPARING = -1;
 
   private static final Pattern TEXT =
       Pattern.compile(
-          "job=(\\S+) mode=(EMPTY|MERGE|REPLACE) chunk=(-?\\d{1,18}) record=(\\d{1,9})"
-              + " owns-key=(true|false) written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})");
+          "job=(\\S+) run=(\\S+) mode=(EMPTY|MERGE|REPLACE) skipped=(\\S*)"
+              + " chunk=(-?\\d{1,18}) record=(\\d{1,9}) owns-key=(true|false)"
+              + " written=(\\d{1,18}) kept=(\\d{1,18}) expired=(\\d{1,18})");
+
+  /** Another command has begun or resumed a restore into the same target. */
+  static final class TakenOverException extends IOException {
+    TakenOverException() {
+      super("stopped, because another restore has taken over the target");
+    }
+  }
+
+  RestorePosition resumedBy(String nextRun, Set<Kind> alsoSkipped) {
+    Set<Kind> all = Stream.concat(skipped.stream(), alsoSkipped.stream()).collect(toSet());
+    return new RestorePosition(job, nextRun, mode, all, chunk, record, ownsKey, counts);
+  }
 
   RestorePosition at(long nextChunk, int nextRecord, boolean owns, Counts now) {
-    return new RestorePosition(job, mode, nextChunk, nextRecord, owns, now);
+    return new RestorePosition(job, run, mode, skipped, nextChunk, nextRecord, owns, now);
   }
 
   /** That of the target's unfinished restore; null if there is none. */
@@ -38,25 +66,50 @@ record RestorePosition(
         ? null
         : new RestorePosition(
             text.group(1),
-            RestoreOptions.Mode.valueOf(text.group(2)),
-            Long.parseLong(text.group(3)),
-            Integer.parseInt(text.group(4)),
-            Boolean.parseBoolean(text.group(5)),
+            text.group(2),
+            RestoreOptions.Mode.valueOf(text.group(3)),
+            Stream.of(Kind.values())
+                .filter(kind -> text.group(4).contains(kind.name()))
+                .collect(toSet()),
+            Long.parseLong(text.group(5)),
+            Integer.parseInt(text.group(6)),
+            Boolean.parseBoolean(text.group(7)),
             new Counts(
-                Long.parseLong(text.group(6)),
-                Long.parseLong(text.group(7)),
-                Long.parseLong(text.group(8))));
+                Long.parseLong(text.group(8)),
+                Long.parseLong(text.group(9)),
+                Long.parseLong(text.group(10))));
   }
 
+  /** The same, unless another run has taken over, and so may have deleted this one's keys. */
+  static RestorePosition loadOwn(RedisConnection target, String run) throws IOException {
+    RestorePosition stored = load(target);
+    if (stored == null || !stored.run.equals(run)) {
+      throw new TakenOverException();
+    }
+    return stored;
+  }
+
+  /**
+   * Advances this run's position. If that overwrites a takeover of the same moment, the other run
+   * stops at its next check instead.
+   */
   void store(RedisConnection target) throws IOException {
+    loadOwn(target, run);
+    takeOver(target);
+  }
+
+  /** Stores this position in place of any other. */
+  void takeOver(RedisConnection target) throws IOException {
     Backoff.call(
         target,
         "RESTORER",
         "PROGRESS",
-        "job=%s mode=%s chunk=%s record=%s owns-key=%s written=%s kept=%s expired=%s"
+        "job=%s run=%s mode=%s skipped=%s chunk=%s record=%s owns-key=%s written=%s kept=%s expired=%s"
             .formatted(
                 job,
+                run,
                 mode,
+                skipped.stream().map(Kind::name).collect(joining(",")),
                 chunk,
                 record,
                 ownsKey,

@@ -2,6 +2,7 @@ package io.cartwheel.server.backup;
 
 import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,11 +22,14 @@ public final class Verifier {
    * Returns whether the backup is whole.
    *
    * @param problems told of each file that is missing or damaged
+   * @throws IOException if this release or user cannot tell; that is no reason to delete a backup
    */
   public boolean verify(String id, Consumer<String> problems) throws IOException {
     Manifest manifest;
     try {
       manifest = repository.manifest(id);
+    } catch (Manifest.LaterReleaseException | AccessDeniedException e) {
+      throw e;
     } catch (IOException e) {
       problems.accept(FailureText.of(e));
       return false;
@@ -41,6 +45,8 @@ public final class Verifier {
               repository.chunks().check(chunk);
               intact.add(chunk);
             }
+          } catch (AccessDeniedException e) {
+            throw e;
           } catch (IOException e) {
             problems.accept(FailureText.of(e));
             isWhole[0] = false;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.node.SnapshotAdmin.Callback;
 import io.cartwheel.cluster.node.SnapshotAdmin.Status;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.Account;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** SNAPSHOT: the steps of {@link SnapshotAdmin}, at the node that the client speaks to. */
 public final class SnapshotCommand {
@@ -186,7 +188,20 @@ public final class SnapshotCommand {
   /** Asks the peers first, because this node may have missed a change. */
   private static Plan definitions(Call call) {
     Services services = call.services();
-    return new Plan.Task(done -> services.scripts().refresh(() -> done.accept(known(services))));
+    return new Plan.Task(
+        done ->
+            services.functions().refresh(failure -> done.accept(knownUnless(failure, services))));
+  }
+
+  /** Half of the members are no majority, but share one with each that has stored a change. */
+  private static Reply knownUnless(@Nullable Failure failure, Services services) {
+    boolean isCurrent =
+        failure == null
+            || (failure instanceof Failure.NoQuorum few
+                && 2 * few.answered() >= services.ring().members().size());
+    return isCurrent
+        ? known(services)
+        : new Reply.Error("TRYAGAIN too few members confirm the users, libraries and scripts");
   }
 
   private static Reply known(Services services) {

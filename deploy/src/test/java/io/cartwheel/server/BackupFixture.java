@@ -1,0 +1,178 @@
+package io.cartwheel.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.server.backup.BackupJob;
+import io.cartwheel.server.backup.Counts;
+import io.cartwheel.server.backup.Listener;
+import io.cartwheel.server.backup.Manifest;
+import io.cartwheel.server.backup.Repository;
+import io.cartwheel.server.backup.RestoreJob;
+import io.cartwheel.server.backup.RestoreOptions;
+import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.Verifier;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerUrl;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.DoubleConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** For tests of backups and restores between nodes in this process. */
+abstract class BackupFixture {
+  @TempDir Path temporary;
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  final List<String> notes = new ArrayList<>();
+  DoubleConsumer onRestoring = fraction -> {};
+  DoubleConsumer onCopying = fraction -> {};
+
+  final Listener listener =
+      new Listener() {
+        @Override
+        public void onProgress(String stage, double fraction, long keys) {
+          if (stage.equals("restoring")) {
+            onRestoring.accept(fraction);
+          } else if (stage.equals("copying")) {
+            onCopying.accept(fraction);
+          }
+        }
+
+        @Override
+        public void note(String text) {
+          notes.add(text);
+        }
+      };
+
+  @AfterEach
+  void closeAll() throws Exception {
+    Collections.reverse(opened);
+    for (AutoCloseable one : opened) {
+      one.close();
+    }
+  }
+
+  static void interrupt() {
+    throw new UncheckedIOException(new IOException("interrupted by the test"));
+  }
+
+  RedisConnection node() throws IOException {
+    OneNode node = new OneNode(temporary.resolve("node-" + opened.size()));
+    opened.add(node);
+    node.connectWhenServing().close();
+    RedisConnection connection =
+        RedisConnection.open(new ServerUrl("127.0.0.1", node.port(), null));
+    opened.add(connection);
+    return connection;
+  }
+
+  Path directory() {
+    return temporary.resolve("backups");
+  }
+
+  List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(directory())) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  Manifest create(RedisConnection node) throws IOException {
+    try (Repository repository = Repository.open(directory(), Repository.Use.ADD)) {
+      return new BackupJob(repository, node.url(), listener).run(Duration.ofSeconds(60));
+    }
+  }
+
+  Counts restore(RedisConnection node, Mode mode) throws IOException {
+    return restore(node, new RestoreOptions(mode, bytes(""), only(), Set.of(), false));
+  }
+
+  Counts restore(RedisConnection node, RestoreOptions options) throws IOException {
+    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+      return new RestoreJob(repository, node.url(), options, listener).run(repository.find(null));
+    }
+  }
+
+  List<String> problems(String id) throws IOException {
+    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+      List<String> problems = new ArrayList<>();
+      boolean isWhole = new Verifier(repository, listener).verify(id, problems::add);
+      assertEquals(problems.isEmpty(), isWhole);
+      return problems;
+    }
+  }
+
+  static void assertFails(String expected, Executable action) {
+    String message = assertThrows(IOException.class, action).getMessage();
+    assertTrue(message.contains(expected), message);
+  }
+
+  static SortedSet<Integer> only(Integer... databases) {
+    return new TreeSet<>(List.of(databases));
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+
+  static void addSiblings(RedisConnection node, String key) throws IOException {
+    String token = Replies.text(Replies.items(node.call("GET", key, "CONTEXT")).get(0));
+    node.call("SET", key, "x", "CONTEXT", token);
+    node.call("SET", key, "y", "CONTEXT", token);
+  }
+
+  static Set<String> siblings(RedisConnection node, String key) throws IOException {
+    return Replies.items(node.call("GET", key, "CONTEXT")).stream()
+        .skip(1)
+        .map(BackupFixture::shown)
+        .collect(Collectors.toSet());
+  }
+
+  /** Adds items of about a kilobyte. */
+  static void fill(RedisConnection node, String adding, String key, int items) throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int done = 0; done < items; done += 1_000) {
+      List<Object> command = new ArrayList<>(List.of(adding, key));
+      random.longs(1_000).forEach(item -> command.add(Long.toString(item).repeat(50)));
+      node.call(command.toArray());
+    }
+  }
+
+  static void run(RedisConnection node, String... commands) throws IOException {
+    for (String command : commands) {
+      node.call((Object[]) command.split(" "));
+    }
+  }
+
+  static String ask(RedisConnection node, String command) throws IOException {
+    return shown(node.ask((Object[]) command.split(" ")));
+  }
+
+  static String shown(Reply reply) {
+    if (reply instanceof Reply.Array array) {
+      return array.items().stream().map(BackupFixture::shown).toList().toString();
+    } else if (reply instanceof Reply.Bulk bulk) {
+      return new String(bulk.bytes(), ISO_8859_1);
+    } else if (reply instanceof Reply.Int number) {
+      return Long.toString(number.value());
+    }
+    return Replies.isNull(reply) ? "null" : reply.toString();
+  }
+}
