@@ -54,13 +54,14 @@ class MovesTest {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, size, 2)) {
       cluster.startAll();
       cluster.time.advanceMillis(2_000);
+      Pace pace = new Pace(cluster);
       List<Client> clients = new ArrayList<>();
       for (int i = 0; i < KEYS; i++) {
-        clients.add(new Client(cluster, "k" + i, 1_000L * seed + i, nodesDie));
+        clients.add(new Client(cluster, pace, "k" + i, 1_000L * seed + i, nodesDie));
       }
       for (int step = 0; step < 4; step++) {
         cluster.time.advanceMillis(200);
-        story.append(change(cluster, random, nodesDie ? 4 : 2));
+        story.append(change(cluster, pace, random, nodesDie ? 4 : 2));
         if (nodesDie) {
           kill(cluster, random);
         }
@@ -112,7 +113,8 @@ class MovesTest {
    *
    * @param least so many members there must be for one to leave
    */
-  private static String change(SimulatedCluster cluster, SplittableRandom random, int least) {
+  private static String change(
+      SimulatedCluster cluster, Pace pace, SplittableRandom random, int least) {
     List<SimulatedCluster.Machine> members = members(cluster);
     SimulatedCluster.Machine asked = members.get(random.nextInt(members.size()));
     SimulatedCluster.Machine changed = members.get(random.nextInt(members.size()));
@@ -129,7 +131,9 @@ class MovesTest {
       plan = seat(asked, changed).plan(MemberState.Status.MEMBER, 1 + random.nextInt(4));
     }
     asked.node.ring().admin().say(plan, () -> {});
-    cluster.time.advanceMillis(500);
+    cluster.time.advanceMillis(500 - Pace.SLOW_MILLIS);
+    pace.speedUp();
+    cluster.time.advanceMillis(Pace.SLOW_MILLIS);
     members.get(random.nextInt(members.size())).node.ring().admin().commit(() -> {});
     cluster.time.advanceMillis(100);
     return " " + plan.name() + " " + plan.planned() + " " + plan.plannedWeight() + ";";
@@ -148,6 +152,9 @@ class MovesTest {
 
   private static boolean isSettled(SimulatedCluster cluster) {
     for (int i = 0; i < cluster.size(); i++) {
+      if (!cluster.machine(i).isRunning()) {
+        continue;
+      }
       RingView ring = cluster.machine(i).node.ring();
       Ownership ownership = ring.ownership();
       if (ring.admin().seats().stream().anyMatch(s -> s.status() == MemberState.Status.LEAVING)
@@ -177,12 +184,46 @@ class MovesTest {
     return null;
   }
 
+  /**
+   * Clients run at full speed from just before a commit until just after its moves, and slowly in
+   * between, where most of the virtual time passes.
+   */
+  private static final class Pace {
+    static final int SLOW_MILLIS = 100;
+    private static final int FAST_MILLIS = 5;
+    private static final int LOOK_MILLIS = 20;
+
+    private final SimulatedCluster cluster;
+    private long fastUntilMillis;
+
+    Pace(SimulatedCluster cluster) {
+      this.cluster = cluster;
+      look();
+    }
+
+    void speedUp() {
+      fastUntilMillis = cluster.time.wallMillis() + SLOW_MILLIS + 2 * LOOK_MILLIS;
+    }
+
+    int longestPauseMillis() {
+      return cluster.time.wallMillis() < fastUntilMillis ? FAST_MILLIS : SLOW_MILLIS;
+    }
+
+    private void look() {
+      if (!isSettled(cluster)) {
+        speedUp();
+      }
+      cluster.time.afterMillis(LOOK_MILLIS, this::look);
+    }
+  }
+
   /** Writes one key and reads it, in turn and at any node. */
   private static final class Client {
     /** No request takes longer; its node has died. */
     private static final long PATIENCE_MILLIS = 12_000;
 
     private final SimulatedCluster cluster;
+    private final Pace pace;
     private final String key;
     private final SplittableRandom random;
 
@@ -196,8 +237,9 @@ class MovesTest {
     private boolean isLast;
     private boolean hasEnded;
 
-    Client(SimulatedCluster cluster, String key, long seed, boolean nodesDie) {
+    Client(SimulatedCluster cluster, Pace pace, String key, long seed, boolean nodesDie) {
       this.cluster = cluster;
+      this.pace = pace;
       this.key = key;
       this.random = new SplittableRandom(seed);
       this.nodesDie = nodesDie;
@@ -270,7 +312,7 @@ class MovesTest {
       if (isLast) {
         hasEnded = true;
       } else {
-        cluster.time.afterMillis(1 + random.nextInt(5), this::write);
+        cluster.time.afterMillis(1 + random.nextInt(pace.longestPauseMillis()), this::write);
       }
     }
   }
