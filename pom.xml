@@ -78,6 +78,8 @@
     <surefire.version>3.6.1</surefire.version>
     <!-- Most tests are over before the optimizing compiler has paid for the core that it takes. -->
     <test.compiler.tier>1</test.compiler.tier>
+    <!-- Further options that depend on the machine; deploy/bin/test chooses them. -->
+    <test.jvm.options/>
     <!-- Runs that share a checkout need folders of their own in target/. -->
     <test.lane>surefire</test.lane>
     <!-- The JUnit tags that Surefire runs: the quick tier. See deploy/bin/test for the others. -->
@@ -163,7 +165,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- What MVStore asserts is not what it throws where a user runs it. -->
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} -da:org.h2...</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} ${test.jvm.options} -da:org.h2...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <tempDir>${test.lane}</tempDir>
             <reportsDirectory>${project.build.directory}/${test.lane}-reports</reportsDirectory>

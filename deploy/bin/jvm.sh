@@ -45,6 +45,9 @@ use_utf8() {
   [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
 }
 
+# Where the kernel has them turned off, a JVM that asks for them prints a warning into the command's output.
+has_large_pages() { grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; }
+
 # Sets java_flags for the java found.
 set_java_flags() {
   # Netty's events for flight recordings cost a node a tenth of a second at its start; its search for leaks, a hundredth of
@@ -56,8 +59,7 @@ set_java_flags() {
   # Rows lie all over the heap, and a request runs through much code: with large pages the processor finds both more
   # quickly. Code gets them only where its whole room is there from the start; a node fills a quarter of this.
   [ "$(uname)" != Linux ] || java_flags+=(-XX:InitialCodeCacheSize=64m -XX:ReservedCodeCacheSize=64m)
-  # Where the kernel has them turned off, the JVM would print a warning into the command's output.
-  if grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  if has_large_pages; then
     java_flags+=(-XX:+UseTransparentHugePages)
   fi
   # Compilers copy a frequent call's code into its callers, by default up to 325 bytes of it. Up to 70, a node is as fast once

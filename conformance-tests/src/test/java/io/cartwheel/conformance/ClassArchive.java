@@ -1,5 +1,6 @@
 package io.cartwheel.conformance;
 
+import io.cartwheel.conformance.bench.server.FreePorts;
 import java.nio.file.Path;
 
 /**
@@ -8,7 +9,7 @@ import java.nio.file.Path;
  * started in a run of the tests, for nothing else. Where there is none, nodes start all the same.
  */
 final class ClassArchive {
-  private static final Path FILE = Path.of("target", "node.jsa");
+  private static final Path FILE = Path.of("target", "node-" + FreePorts.LANE + ".jsa");
 
   private enum State {
     /** Nobody has started a node. */

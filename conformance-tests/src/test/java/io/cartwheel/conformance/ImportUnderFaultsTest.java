@@ -169,7 +169,7 @@ class ImportUnderFaultsTest extends MigrationFixture {
   /** Other tests are over before it pays. */
   private static void restartWithTheOptimizingCompiler() throws IOException {
     cluster.nodes().forEach(TestNode::stop);
-    cluster.nodes().forEach(node -> node.withJvmOption("-XX:TieredStopAtLevel=4").start());
+    cluster.nodes().forEach(node -> node.withOptimizingCompiler().start());
     cluster.nodes().forEach(TestNode::awaitServing);
     FaultyCluster.awaitReachable(cluster, cluster.size());
   }

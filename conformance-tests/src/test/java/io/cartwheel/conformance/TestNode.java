@@ -7,6 +7,7 @@ import io.cartwheel.server.tls.LocalAuthority;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ final class TestNode {
   static final int CLUSTER_PORT_OFFSET = 1_000;
 
   private static final int TLS_PORT_OFFSET = 4_000;
+
+  /** Nodes inherit this from the tests, which {@code deploy/bin/test} starts with it if it can. */
+  private static final String LARGE_PAGES = "-XX:+UseTransparentHugePages";
 
   private static final Path LIB = Path.of("..", "deploy", "target", "lib");
 
@@ -55,6 +59,12 @@ final class TestNode {
   /** A further option of the JVM from the next start on. */
   TestNode withJvmOption(String option) {
     jvmOptions.add(option);
+    return this;
+  }
+
+  /** From the next start on. It pays only where a node works hard for a minute or more. */
+  TestNode withOptimizingCompiler() {
+    jvmOptions.addAll(List.of("-XX:TieredStopAtLevel=4", "-XX:FreqInlineSize=70"));
     return this;
   }
 
@@ -137,6 +147,9 @@ final class TestNode {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+ExitOnOutOfMemoryError"));
+    if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(LARGE_PAGES)) {
+      command.add(LARGE_PAGES);
+    }
     command.add(ClassArchive.option());
     command.addAll(jvmOptions);
     command.addAll(

@@ -215,7 +215,13 @@ final class Mutants {
     if (last - first < FEW_SEEDS) {
       command.add("-XX:TieredStopAtLevel=1");
     }
-    command.addAll(List.of("-XX:+UseParallelGC", "-Xmx1g", "-cp", classPath));
+    command.addAll(
+        List.of(
+            first == last ? "-XX:+UseSerialGC" : "-XX:+UseParallelGC",
+            "-XX:FreqInlineSize=70",
+            "-Xmx1g",
+            "-cp",
+            classPath));
     command.addAll(
         List.of(Simulate.class.getName(), "--once", "--first", "--seeds", first + ".." + last));
     command.addAll(mutant.options());

@@ -22,6 +22,17 @@ public final class FreePorts {
   private static final List<Integer> OFFSETS =
       List.of(0, 1_000, 2_000, 3_000, 4_000, 5_000, 10_000);
 
+  /** Which lane of {@code deploy/bin/test} this process runs in. */
+  public static final int LANE = Integer.parseInt(System.getenv().getOrDefault("TEST_LANE", "0"));
+
+  private static final int LANES = 4;
+
+  /**
+   * The ports of a killed node look free, so lanes use separate blocks of ports, in rotation. All
+   * offsets are whole rotations.
+   */
+  private static final int BLOCK = 50;
+
   private FreePorts() {}
 
   /** This many in a row, each with the other ports of a node. */
@@ -38,7 +49,9 @@ public final class FreePorts {
     while (true) {
       int first = FIRST + ThreadLocalRandom.current().nextInt(range - count);
       List<Integer> ports = IntStream.range(first, first + count).boxed().toList();
-      if (ports.stream().allMatch(FreePorts::isFree)) {
+      if (first / BLOCK % LANES == LANE % LANES
+          && first % BLOCK + Math.min(count, BLOCK) <= BLOCK
+          && ports.stream().allMatch(FreePorts::isFree)) {
         return ports;
       }
     }
