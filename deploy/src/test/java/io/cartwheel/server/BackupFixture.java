@@ -39,6 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** For tests of backups and restores between nodes in this process. */
 abstract class BackupFixture {
+  static final DoubleConsumer INTERRUPT =
+      fraction -> {
+        throw new UncheckedIOException(new IOException("interrupted by the test"));
+      };
+
   @TempDir Path temporary;
   private final List<AutoCloseable> opened = new ArrayList<>();
   final List<String> notes = new ArrayList<>();
@@ -68,10 +73,6 @@ abstract class BackupFixture {
     for (AutoCloseable one : opened) {
       one.close();
     }
-  }
-
-  static void interrupt() {
-    throw new UncheckedIOException(new IOException("interrupted by the test"));
   }
 
   RedisConnection node() throws IOException {

@@ -183,7 +183,7 @@ class BackupTest extends BackupFixture {
       RedisConnection target = node();
       int interruptions = 0;
       boolean wasWithinList = false;
-      onRestoring = fraction -> interrupt();
+      onRestoring = INTERRUPT;
       RestoreOptions resuming = new RestoreOptions(mode, bytes(""), only(), Set.of(), true);
       Counts counts = null;
       while (counts == null) {
@@ -239,7 +239,7 @@ class BackupTest extends BackupFixture {
   void interruptedBackup_isNeverTakenForAWholeOne() throws IOException {
     RedisConnection node = node();
     run(node, "MSET a 1 b 2 c 3 d 4");
-    onCopying = fraction -> interrupt();
+    onCopying = INTERRUPT;
     assertThrows(UncheckedIOException.class, () -> create(node));
 
     try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {

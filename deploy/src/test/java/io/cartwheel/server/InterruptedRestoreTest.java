@@ -94,7 +94,7 @@ class InterruptedRestoreTest extends BackupFixture {
   }
 
   private void interruptAfterOneChunk(Executable restore) {
-    onRestoring = fraction -> interrupt();
+    onRestoring = INTERRUPT;
     assertThrows(UncheckedIOException.class, restore);
     onRestoring = fraction -> {};
   }
