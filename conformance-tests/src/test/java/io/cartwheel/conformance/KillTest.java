@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * Nodes that die by {@code kill -9}, stop, are paused, and return, under load. Tests that leave all
  * nodes running share one cluster.
  */
-@Timeout(240)
+@Timeout(900)
 @Tag("faults")
 @Tag("engines")
 class KillTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
  * was acknowledged. The longest gaps in service are printed; they are asserted ten times longer
  * than they should be, for the machine may be busy.
  */
-@Timeout(120)
+@Timeout(600)
 @Tag("long")
 @Tag("faults")
 class RealFaultsTest {

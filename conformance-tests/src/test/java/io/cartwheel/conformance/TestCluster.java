@@ -93,9 +93,12 @@ final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (TestNode node : nodes) {
-      node.reportOwnEnd();
-      node.end();
+    nodes.forEach(TestNode::reportOwnEnd);
+    try {
+      nodes.forEach(TestNode::end);
+    } finally {
+      // A test that has timed out is interrupted, and cannot wait for the first node's end.
+      nodes.forEach(TestNode::destroy);
     }
     try (var files = Files.walk(directory)) {
       for (Path path : files.sorted((a, b) -> b.compareTo(a)).toList()) {
