@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -186,12 +187,16 @@ class PowerLossTest {
 
   /** After a while: an owner may not have yet what another took in its stead. */
   private static void assertKept(Round round, TestNode node) throws IOException {
-    FaultyCluster.awaitNone("missing at " + node.port(), () -> missing(round, node));
+    // Kept from the last look, because each look reads every key.
+    AtomicReference<List<DatedWrites.Lost>> unsynced = new AtomicReference<>();
+    FaultyCluster.awaitNone(
+        "missing at " + node.port(),
+        () -> {
+          unsynced.set(round.everySecond.lost(node));
+          return missing(round, node, unsynced.get());
+        });
     long oldestMillis =
-        round.everySecond.lost(node).stream()
-            .mapToLong(lost -> ageMillis(round, lost))
-            .max()
-            .orElse(0);
+        unsynced.get().stream().mapToLong(lost -> ageMillis(round, lost)).max().orElse(0);
     System.out.println(
         "of "
             + round.everySecond.acknowledged()
@@ -204,14 +209,15 @@ class PowerLossTest {
     assertTrue(isGone || round.always.acknowledged() > 0, "nothing is gone: this shows nothing");
   }
 
-  private static List<String> missing(Round round, TestNode node) throws IOException {
+  private static List<String> missing(Round round, TestNode node, List<DatedWrites.Lost> unsynced)
+      throws IOException {
     List<String> missing = new ArrayList<>();
     for (DatedWrites writes : List.of(round.always, round.alwaysOneCopy, round.alwaysOnce)) {
       for (DatedWrites.Lost lost : writes.lost(node)) {
         missing.add("with always " + lost);
       }
     }
-    for (DatedWrites.Lost lost : round.everySecond.lost(node)) {
+    for (DatedWrites.Lost lost : unsynced) {
       long ageMillis = ageMillis(round, lost);
       if (ageMillis > 1_000 + round.forgivenMillis) {
         missing.add("with everysec, " + ageMillis + " ms old, " + lost);
