@@ -144,12 +144,19 @@ class PrometheusTest {
   void drainedNode_raisesNoCriticalAlert() throws IOException {
     String pending = "ALERTS{alertname='CartwheelLeftDrained', alertstate='pending'}";
 
-    assertEquals("+OK", cluster.node(1).ask("RING", "DRAIN"));
+    ring("DRAIN");
     try {
       Await.until("a pending warning", 60_000, () -> query(pending).size() == 1);
       assertEquals(List.of(), query("ALERTS{alertname='CartwheelNotReady'}"));
     } finally {
-      assertEquals("+OK", cluster.node(1).ask("RING", "UNDRAIN"));
+      ring("UNDRAIN");
+    }
+  }
+
+  private static void ring(String subcommand) throws IOException {
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      client.call("AUTH", PASSWORD);
+      assertEquals("+OK", client.ask("RING", subcommand));
     }
   }
 
