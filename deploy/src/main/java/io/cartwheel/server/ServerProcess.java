@@ -42,7 +42,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   /** Peers that have asked during a copy, which began too early for them. */
   private final List<Consumer<Boolean>> waitingPeers = new ArrayList<>();
 
-  /** The time of the round of the last of those peers. */
+  /** The timestamp that the most recent waiting peer has asked for. */
   private long waitingRoundMillis;
 
   private Saves saves;

@@ -503,7 +503,7 @@ public sealed interface Message
   /**
    * Asks when the receiver's latest copy of its data was complete.
    *
-   * @param roundMillis the time under which it is to make a new one first; 0 to make none
+   * @param roundMillis the timestamp for a new checkpoint; 0 only asks for the latest
    */
   record Checkpoint(long id, long roundMillis) implements Message {}
 

@@ -40,13 +40,13 @@ public final class Checkpoints {
     /**
      * Makes one that begins no earlier than now.
      *
-     * @param roundMillis the time that it is to carry
+     * @param roundMillis its timestamp: when the BGSAVE was issued
      * @param areAllReachable false if some member is going to make none
      * @param done told on any thread whether it was made
      */
     void make(long roundMillis, boolean areAllReachable, Consumer<Boolean> done);
 
-    /** The time that the latest carries, since 1970; or {@link #NONE}. */
+    /** The timestamp of the latest checkpoint, since 1970; or {@link #NONE}. */
     long lastMillis();
   }
 

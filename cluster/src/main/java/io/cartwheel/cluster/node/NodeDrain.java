@@ -54,8 +54,8 @@ final class NodeDrain implements DrainAdmin {
 
   /**
    * Continues the last process's drain until all members are connected. Links come one by one, and
-   * the peers that lack theirs still send this node's writes to its stand-ins. Before the first
-   * link.
+   * the peers that lack theirs still send this node's writes to its stand-ins. Must be called
+   * before the first link comes up.
    */
   void start() {
     if (parts.mark.isSet() && !isCommanded) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * been acknowledged, and those after it may have been written.
  *
  * @param job names the backup and the selection
- * @param run names the command that is at work on it
+ * @param run the random ID of the invocation that owns the restore
  * @param skipped the definitions that any of its runs was told to leave alone
  * @param chunk the index in the manifest; {@link #PREPARING} until the target is ready for keys
  * @param record the index in that chunk

@@ -29,7 +29,7 @@ public final class FreePorts {
 
   /**
    * The ports of a killed node look free, so lanes use separate blocks of ports, in rotation. All
-   * offsets are whole rotations.
+   * offsets are multiples of {@code LANES * BLOCK}, so a node's ports stay in its lane.
    */
   private static final int BLOCK = 50;
 

@@ -185,7 +185,10 @@ public final class SnapshotCommand {
     return new Plan.Task(done -> admin.read(id, replying(done, Reply.Bulk::new)));
   }
 
-  /** Asks the peers first, because this node may have missed a change. */
+  /**
+   * Asks the peers first, because this node may have missed a change. One refresh reads the whole
+   * system database, users and scripts included.
+   */
   private static Plan definitions(Call call) {
     Services services = call.services();
     return new Plan.Task(
@@ -193,7 +196,7 @@ public final class SnapshotCommand {
             services.functions().refresh(failure -> done.accept(knownUnless(failure, services))));
   }
 
-  /** Half of the members are no majority, but share one with each that has stored a change. */
+  /** Half of the members suffice, because they intersect every write quorum, a majority. */
   private static Reply knownUnless(@Nullable Failure failure, Services services) {
     boolean isCurrent =
         failure == null
