@@ -195,7 +195,7 @@ final class SettingTable {
               10,
               600_000,
               "deadline of a request, plus 0.4 s per MB of a large value; up to twelve times"
-                  + " as long while all nodes are reachable"),
+                  + " as long while no node has failed"),
           duration(
               "replica-timeout",
               "150ms",

@@ -2,11 +2,13 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.shard.Ring;
+import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +93,24 @@ public final class MemberRing implements Ring {
   @Override
   public boolean isWhole() {
     return membership.view().isWhole();
+  }
+
+  @Override
+  public boolean isHealthy() {
+    MembershipView view = membership.view();
+    if (view.isWhole()) {
+      return true;
+    }
+    List<NodeName> missing =
+        view.members().stream()
+            .map(Member::name)
+            .filter(name -> !name.equals(self) && !view.reachable().contains(name))
+            .toList();
+    int remaining = view.members().size() - 1;
+    return missing.size() == 1
+        && membership.heartbeats().reports().wasLastSeenDrained(missing.get(0))
+        && view.keyspaces().all().stream()
+            .allMatch(it -> it.n() > 1 && Math.max(it.r(), it.w()) <= remaining);
   }
 
   @Override

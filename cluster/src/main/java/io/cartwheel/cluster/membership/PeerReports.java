@@ -134,6 +134,12 @@ public final class PeerReports {
     return drained.contains(peer);
   }
 
+  /** Unlike {@link #isDrained}, this holds on while the peer reconnects. */
+  boolean wasLastSeenDrained(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat != null && heartbeat.isDrained();
+  }
+
   boolean isInSync(NodeName peer) {
     return inSync.contains(peer);
   }

@@ -66,8 +66,16 @@ public interface Ring {
   /** The peers that can be reached now, in order of their names. */
   SortedSet<NodeName> reachable();
 
-  /** Whether every member can be reached: a slow one is then only busy. */
+  /** Whether every member can be reached. */
   boolean isWhole();
+
+  /**
+   * Whether no member has failed, so that a slow one is only busy. One may be down for maintenance:
+   * it was drained first, and no keyspace depends on it.
+   */
+  default boolean isHealthy() {
+    return isWhole();
+  }
 
   /** Whether a node last said that it takes no more values, because its disk is low on space. */
   boolean isDiskLow(NodeName node);

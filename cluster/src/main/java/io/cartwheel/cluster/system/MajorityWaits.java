@@ -103,7 +103,7 @@ final class MajorityWaits {
     long limitMillis =
         done >= needed
             ? graceMillis
-            : shard.ring().isWhole() && pending > 0
+            : shard.ring().isHealthy() && pending > 0
                 ? (long) TIMEOUTS_WHILE_HEALTHY * timeoutMillis
                 : timeoutMillis;
     boolean mayImprove = pending > 0 || (done < needed && wait.awaitsLinks);

@@ -3,14 +3,19 @@ package io.cartwheel.cluster.node;
 import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
+import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class DrainTest extends TransactionCluster {
   private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 10 : 1;
   private static final int KEYS = 6;
+  private static final long SLOW_NANOS = NodeSettings.Timeouts.DEFAULTS.request() * 1_500_000L;
   private static final NodeName FIRST = new NodeName("n0");
 
   private final List<Client> clients = new ArrayList<>();
@@ -140,6 +146,54 @@ class DrainTest extends TransactionCluster {
     cluster.machine(0).start();
     cluster.time.advanceMillis(500);
     assertFalse(admin(0).isDrained(FIRST), "a drain that has ended does not come back");
+  }
+
+  @Test
+  void slowPeers_failNoRequest_whileADrainedNodeIsAway() {
+    for (boolean inTransactions : List.of(false, true)) {
+      startWithClients(1, inTransactions);
+      restartDrainedWithoutALink(1);
+      // Heartbeats are punctual, so the nodes are only busy.
+      cluster.network.setWeather(
+          (from, to, message, fairNanos) ->
+              new Passage(
+                  List.of(message instanceof Message.Reply ? SLOW_NANOS : fairNanos),
+                  message instanceof Control));
+      cluster.time.advanceMillis(100);
+      cluster.network.setWeather(
+          (from, to, message, fairNanos) ->
+              new Passage(List.of(fairNanos), message instanceof Control));
+      endClients();
+      if (!inTransactions) {
+        assertEveryAppendIsThere();
+      }
+    }
+  }
+
+  @Test
+  void requestThatNeedsTheDrainedNode_failsAtItsFirstDeadline() {
+    Keyspaces strict = new Keyspaces(List.of(keyspace("", 3, 3, 3)));
+    for (Keyspaces keyspaces : List.of(new Keyspaces(List.of(keyspace("", 3, 2, 2))), strict)) {
+      if (cluster != null) {
+        cluster.close();
+      }
+      cluster = new SimulatedCluster(directory, 1, 3, 1, keyspaces);
+      cluster.startAll();
+      await(admin(0)::drain);
+      cluster.machine(0).kill();
+      for (int at = 1; at <= 2; at++) {
+        var coordinator = cluster.machine(at).node.coordinator();
+        var write = WriteRequest.readModifyWrite(keys("k"), TestUpdates.append("a"), 3);
+        assertFailedInTime(cluster.get(at, "k", 3));
+        assertFailedInTime(
+            cluster.<Result<byte[]>>call(done -> coordinator.write(write, done), "the write"));
+      }
+    }
+  }
+
+  private static void assertFailedInTime(Result<?> result) {
+    long millis = assertInstanceOf(Failure.NoQuorum.class, result.failure()).waitedMillis();
+    assertTrue(millis < SLOW_NANOS / 1_000_000, millis + " ms");
   }
 
   private void restartDrainedWithoutALink(int peer) {

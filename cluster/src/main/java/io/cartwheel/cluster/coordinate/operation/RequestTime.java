@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.shard.LocalRows;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 
 /**
@@ -65,7 +66,7 @@ public final class RequestTime {
   }
 
   /**
-   * The next deadline of a request that has reached its last one. While no peer is missing, the
+   * The next deadline of a request that has reached its last one. While no peer has failed, the
    * request gets more time again and again, up to a limit: a silent peer is then only busy, and
    * will answer. It gets none while this node's own engine has taken no writes for long, because
    * waiting would not help.
@@ -74,17 +75,23 @@ public final class RequestTime {
    * @return the same deadline if the request should be given up
    */
   public long deadlineAfter(long deadlineNanos, long begunMachineNanos) {
-    return deadlineAfter(deadlineNanos, begunMachineNanos, false);
+    return deadlineAfter(deadlineNanos, begunMachineNanos, 1, false);
   }
 
   /**
-   * The same, for a request that may be waiting for this node's own disk: then it gets more time
-   * also while that is slow.
+   * The same, for a request with a quorum of its own.
+   *
+   * @param neededNodes waiting does not help if a drained node's absence leaves fewer
+   * @param mayAwaitDisk whether it also gets more time while this node's own disk is slow
    */
-  public long deadlineAfter(long deadlineNanos, long begunMachineNanos, boolean mayAwaitDisk) {
+  public long deadlineAfter(
+      long deadlineNanos, long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
+    Ring ring = shard.ring();
+    boolean willPeersAnswer =
+        ring.isWhole() || (neededNodes <= 1 + ring.reachable().size() && ring.isHealthy());
     long tookNanos = machineNanos() - begunMachineNanos;
     boolean isBusy =
-        (shard.ring().isWhole() || (mayAwaitDisk && rows.isDiskSlow()))
+        (willPeersAnswer || (mayAwaitDisk && rows.isDiskSlow()))
             && !rows.isStalledForLong()
             && tookNanos < BUSY_TIMEOUTS * settings.requestTimeoutNanos();
     if (!isBusy) {

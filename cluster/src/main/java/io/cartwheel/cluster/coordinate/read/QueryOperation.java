@@ -144,7 +144,7 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
         route);
   }
 
-  /** Past the first deadline no node is missing and all are busy: more attempts would not help. */
+  /** Past the first deadline no node has failed and all are busy: more attempts would not help. */
   private void await() {
     boolean isLast = shard.self().equals(last) || shard.time().nanos() >= firstDeadlineNanos;
     retryIn(
@@ -241,8 +241,11 @@ public final class QueryOperation<R> extends Operation implements Calls.TimedAns
   protected void onTimer() {
     long now = shard.time().nanos();
     if (now >= deadlineNanos) {
+      // No other node can stand in for the one that holds a snapshot.
+      int neededNodes = readsSnapshots() && !isAwaited ? Integer.MAX_VALUE : 1;
+      boolean isHere = isAwaited && lastCall == 0;
       deadlineNanos =
-          shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, isAwaited && lastCall == 0);
+          shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, neededNodes, isHere);
     }
     if (now >= deadlineNanos) {
       giveUp();

@@ -380,7 +380,8 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
       tracker.onTimeout(now);
       boolean isEnough = tracker.hasMet(plan.quorum) && missing() == null;
       if (!isEnough && plan.isPatient) {
-        deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
+        deadlineNanos =
+            shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, plan.quorum.size(), false);
       }
       if (isEnough || now >= deadlineNanos) {
         finish(isEnough ? End.ENOUGH : End.TOO_FEW);

@@ -178,7 +178,8 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
       tracker.onTimeout(now);
       isEnough = tracker.hasMet(tracker.quorum());
       if (!isEnough) {
-        deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
+        deadlineNanos =
+            shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, needed(), false);
       }
       if (isEnough || now >= deadlineNanos) {
         finish();

@@ -150,7 +150,7 @@ final class KeyRequests extends Operation {
         // The partition may be waiting for the locks of an attempt that waits for ours.
         fail(refusal, false);
       } else if (waitedNanos
-          >= settings.requestTimeoutNanos() * (shard.ring().isWhole() ? BUSY_TIMEOUTS : 1)) {
+          >= settings.requestTimeoutNanos() * (shard.ring().isHealthy() ? BUSY_TIMEOUTS : 1)) {
         fail(AttemptResult.NOT_SERVING, true);
       } else if (nowNanos >= dueNanos) {
         send();

@@ -181,7 +181,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
     if (shard.time().nanos() >= deadlineNanos) {
       // An attempt at this node ends by itself.
       boolean isHere = attempts.state() == Attempts.State.UNDER_WAY && shard.self().equals(last);
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, isHere);
+      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, needed, isHere);
     }
     return shard.time().nanos() >= deadlineNanos;
   }
@@ -211,7 +211,7 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
     long nanos = shard.time().nanos();
     long leftMillis = Math.max(1, (deadlineNanos - nanos) / NANOS_PER_MILLI);
     // A read-modify-write is not sent again after silence, so its one attempt may use all the time.
-    // Past the first deadline no node is missing and all are busy: more attempts would not help.
+    // Past the first deadline no node has failed and all are busy: more attempts would not help.
     boolean takesAllTime = own || !attempts.isResendable() || nanos >= firstDeadlineNanos;
     long millis = takesAllTime ? leftMillis : Math.min(leftMillis, attemptTimeoutMillis());
     long deadlineMillis = HybridClock.millisOf(Math.max(now, itsClock)) + millis;

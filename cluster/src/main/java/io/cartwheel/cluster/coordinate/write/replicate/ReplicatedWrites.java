@@ -263,8 +263,11 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
     onProgress();
     for (PendingWrite write : writes) {
       if (!write.isEnded() && write.deadlineNanos() <= now) {
+        int needed = write.hasRows() ? replications[0].quorum(write.write().w()).size() : 1;
         write.extendDeadline(
-            shard.time().deadlineAfter(write.deadlineNanos(), begunMachineNanos, !isStoredHere));
+            shard
+                .time()
+                .deadlineAfter(write.deadlineNanos(), begunMachineNanos, needed, !isStoredHere));
       }
       if (!write.isEnded() && write.hasRows() && write.deadlineNanos() <= now) {
         Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
