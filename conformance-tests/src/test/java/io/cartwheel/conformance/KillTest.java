@@ -251,6 +251,7 @@ class KillTest {
   }
 
   @Test
+  @Tag("long")
   void pausedNode_doesNotStopTheOthers() throws IOException {
     try (TestCluster own = TestCluster.start(3, "cartwheel.request-timeout=8s")) {
       TestNode sleeper = own.node(0);

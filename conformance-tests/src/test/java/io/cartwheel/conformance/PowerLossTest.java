@@ -113,6 +113,7 @@ class PowerLossTest {
 
   /** Nothing else takes to the disk what was written: nobody writes with {@code always}. */
   @Test
+  @Tag("long")
   void allAtOnce_nothingOlderThanASecondIsMissingWithEverysec() throws IOException {
     cutAll(
         LONG ? 20 : 1,
