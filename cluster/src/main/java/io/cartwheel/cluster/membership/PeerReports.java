@@ -134,7 +134,7 @@ public final class PeerReports {
     return drained.contains(peer);
   }
 
-  /** Unlike {@link #isDrained}, this holds on while the peer reconnects. */
+  /** Unlike {@link #isDrained}, this stays true while the peer reconnects. */
   boolean wasLastSeenDrained(NodeName peer) {
     Heartbeat heartbeat = last.get(peer);
     return heartbeat != null && heartbeat.isDrained();

@@ -183,7 +183,9 @@ class DrainTest extends TransactionCluster {
       cluster.machine(0).kill();
       for (int at = 1; at <= 2; at++) {
         var coordinator = cluster.machine(at).node.coordinator();
-        var write = WriteRequest.readModifyWrite(keys("k"), TestUpdates.append("a"), 3);
+        // In the strict keyspace, it is the write's read that lacks its quorum.
+        int w = keyspaces.equals(strict) ? 2 : 3;
+        var write = WriteRequest.readModifyWrite(keys("k"), TestUpdates.append("a"), w);
         assertFailedInTime(cluster.get(at, "k", 3));
         assertFailedInTime(
             cluster.<Result<byte[]>>call(done -> coordinator.write(write, done), "the write"));

@@ -81,7 +81,7 @@ public final class RequestTime {
   /**
    * The same, for a request with a quorum of its own.
    *
-   * @param neededNodes waiting does not help if a drained node's absence leaves fewer
+   * @param neededNodes size of the quorum; waiting does not help if fewer nodes are reachable
    * @param mayAwaitDisk whether it also gets more time while this node's own disk is slow
    */
   public long deadlineAfter(
