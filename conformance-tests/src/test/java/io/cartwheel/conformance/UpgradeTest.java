@@ -51,10 +51,10 @@ class UpgradeTest {
       awaitWhole();
       restartUnderLoad(upgraded(0));
       restartUnderLoad(upgraded(1));
-      awaitStatus("version=1 state=mixed target=2");
+      awaitStatus("version=2 state=mixed target=3");
       assertTrue(ask(0, "RING", "UPGRADE", "FINALIZE").contains("upgrade them"));
       restartUnderLoad(upgraded(2));
-      awaitStatus("version=1 state=ready target=2");
+      awaitStatus("version=2 state=ready target=3");
       assertTrue(ask(0, "INFO", "ring").contains("upgrade_pending:1"));
       assertEquals(Set.of(OLD_HINT_BYTES), stopWithHints());
       cluster.node(0).start();
@@ -62,13 +62,13 @@ class UpgradeTest {
       awaitWhole();
 
       restartUnderLoad(cluster.node(1).withOwnClasses());
-      awaitStatus("version=1 state=mixed target=2");
+      awaitStatus("version=2 state=mixed target=3");
       restartUnderLoad(upgraded(1));
 
       Load load = startLoad(cluster.nodes());
       assertEquals("+OK", ask(1, "RING", "UPGRADE", "FINALIZE"));
       finish(load);
-      awaitStatus("version=2 state=finalized");
+      awaitStatus("version=3 state=finalized");
       assertEquals(Set.of(NEW_HINT_BYTES), stopWithHints());
 
       assertOldBuildRefusesToStart(cluster.node(0));
@@ -76,7 +76,7 @@ class UpgradeTest {
       assertOldBuildCannotJoin(cluster.node(2));
       upgraded(2).start();
       awaitWhole();
-      awaitStatus("version=2 state=finalized");
+      awaitStatus("version=3 state=finalized");
       for (TestNode node : cluster.nodes()) {
         assertFalse(node.log().contains("it sent a message of type"), node.log());
         for (Load earlier : loads) {
@@ -145,7 +145,7 @@ class UpgradeTest {
   private static void assertOldBuildRefusesToStart(TestNode node) throws IOException {
     Map<Path, String> before = files(node.dataDirectory());
     assertEquals(1, node.withOwnClasses().start().awaitEnd());
-    assertTrue(node.log().contains("start a release that supports version 2"), node.log());
+    assertTrue(node.log().contains("start a release that supports version 3"), node.log());
     assertEquals(before, files(node.dataDirectory()));
   }
 
@@ -156,7 +156,7 @@ class UpgradeTest {
     Await.quietly(
         "the old build says why it cannot join",
         60_000,
-        () -> ask(index, "INFO", "ring").contains("supports 1..1; upgrade "));
+        () -> ask(index, "INFO", "ring").contains("supports 1..2; upgrade "));
     node.stop();
   }
 

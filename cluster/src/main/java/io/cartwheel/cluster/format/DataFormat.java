@@ -43,7 +43,7 @@ public enum DataFormat {
   public static final int FIRST_VERSION = 1;
 
   /** The cluster versions that this build supports. */
-  public static final VersionRange SUPPORTED = new VersionRange(1, 1);
+  public static final VersionRange SUPPORTED = new VersionRange(1, 2);
 
   @SuppressWarnings("ImmutableEnumChecker") // Never written, and never handed out.
   private final int[] byVersion;
