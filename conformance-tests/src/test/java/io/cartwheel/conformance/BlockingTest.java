@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -200,7 +201,7 @@ class BlockingTest {
 
   @Test
   void workersOnQueuesOfSeveralSlots_getEachJobOnce(TestCluster cluster) throws IOException {
-    int workers = Boolean.getBoolean("cartwheel.long") ? 300 : 30;
+    int workers = Tier.isLong() ? 300 : 30;
     int jobsEach = 5;
     for (int i = 0; i < workers; i++) {
       connect(cluster.node(i % 3))

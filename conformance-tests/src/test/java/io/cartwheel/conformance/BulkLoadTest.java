@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.bench.load.Burners;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,10 +28,9 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("load")
 class BulkLoadTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int BURST = 500;
-  private static final int KEYS = LONG ? 1_000_000 : 20_000;
-  private static final int LARGE_VALUES = LONG ? 50 : 5;
+  private static final int KEYS = Tier.size(20_000, 100_000, 1_000_000);
+  private static final int LARGE_VALUES = Tier.size(5, 12, 50);
 
   /** Close to the default of {@code max-value-size}. */
   private static final int LARGE_BYTES = 15 << 20;

@@ -3,6 +3,7 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.bench.load.Burners;
 import io.cartwheel.conformance.bench.load.ClosedLoop;
 import io.cartwheel.conformance.bench.load.ClosedLoop.Result;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("load")
 class BusyMachineTest {
-  private static final int SECONDS = Boolean.getBoolean("cartwheel.long") ? 30 : 3;
+  private static final int SECONDS = Tier.size(3, 8, 30);
 
   private static TestCluster cluster;
   private static Burners burners;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.clients.Driver;
 import io.cartwheel.conformance.clients.Driver.Topic;
 import io.cartwheel.conformance.clients.Library;
@@ -141,8 +142,7 @@ class ClientMatrixTest {
 
     assertEquals(values, client.getAll(keys));
     // A scan goes through all that other tests have left in the cluster.
-    if ((clusterMode && protocol == library.latestProtocol())
-        || Boolean.getBoolean("cartwheel.long")) {
+    if ((clusterMode && protocol == library.latestProtocol()) || Tier.isLong()) {
       assertEquals(keys, client.scan(key + "*").stream().sorted().toList());
     }
     assertLives(SHORT, keys.get(0));

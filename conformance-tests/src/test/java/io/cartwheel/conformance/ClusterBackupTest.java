@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +223,7 @@ class ClusterBackupTest {
 
   @Test
   void memoryIsFlat_fromATenthOfTheKeysToAll() throws Exception {
-    int keys = Integer.getInteger("cartwheel.backup.keys", 1_000_000);
+    int keys = Integer.getInteger("cartwheel.backup.keys", Tier.size(100_000, 1_000_000));
     List<Integer> peaks = new ArrayList<>();
     try (TestCluster cluster = TestCluster.start(1);
         RawClient client = new RawClient(cluster.node(0).port(), 120_000)) {

@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node gives the space of deleted and expired data back by itself. */
 @Timeout(240)
@@ -24,8 +27,13 @@ class DiskReclaimTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
 
+  static Stream<String> engines() {
+    List<String> others = Tier.inRotation(List.of("bdb", "mvstore", "memory-log", "jdbc"));
+    return Stream.concat(Stream.of("rocksdb"), others.stream());
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"rocksdb", "jdbc", "bdb", "mvstore", "memory-log"})
+  @MethodSource("engines")
   void deletedAndExpiredStringsAndCollections(String engine) throws IOException {
     try (FaultyCluster faulty = FaultyCluster.start(1, "cartwheel.storage.engine=" + engine);
         RawClient client = new RawClient(faulty.node(0).port())) {
@@ -57,7 +65,7 @@ class DiskReclaimTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rocksdb", "jdbc", "bdb", "mvstore", "memory-log"})
+  @MethodSource("engines")
   void aFullNodeRefusesValues_andRecoversAfterDeletes(String engine) throws IOException {
     try (FaultyCluster faulty = FaultyCluster.prepare(1, "cartwheel.storage.engine=" + engine);
         SmallDisk disk = SmallDisk.mount(faulty.node(0), "96m")) {

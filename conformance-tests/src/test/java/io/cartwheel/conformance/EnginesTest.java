@@ -1,9 +1,11 @@
 package io.cartwheel.conformance;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,16 +17,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("storage")
 class EnginesTest {
 
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-
   /** For each node one; the last has one more for some of the keys. */
   private static final List<String> MIXED = List.of("bdb", "mvstore", "memory-log,rocksdb");
 
   static List<List<String>> engines() {
     List<List<String>> all = new ArrayList<>(List.of(MIXED));
-    if (LONG) {
-      MIXED.forEach(engines -> all.add(Collections.nCopies(3, engines)));
-      all.add(Collections.nCopies(3, "jdbc"));
+    if (Tier.isLong()) {
+      List<String> each = Stream.concat(MIXED.stream(), Stream.of("jdbc")).toList();
+      Tier.inRotation(each).forEach(engines -> all.add(Collections.nCopies(3, engines)));
     }
     return all;
   }

@@ -3,6 +3,7 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("load")
 class GrowthTest {
-  private static final int KEYS = Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 20_000;
+  private static final int KEYS = Tier.size(20_000, 100_000, 1_000_000);
 
   /** A million keys take a minute or two. */
   private static final int MOVE_MILLIS = Math.max(120_000, KEYS / 10 * 7);

@@ -2,6 +2,7 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.history.History;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,11 +24,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Timeout(1_800)
 @Tag("faults")
 class HistoryTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-  private static final int ROUNDS = LONG ? 10 : 1;
+  private static final int ROUNDS = Tier.size(1, 3, 10);
 
-  private final long seed =
-      Long.getLong("cartwheel.seed", LONG ? System.nanoTime() % 1_000_000 : 1);
+  private final long seed = Tier.firstSeed(1);
 
   @Test
   void whatClientsSeeInBadWeather_keepsThePromises() throws IOException {

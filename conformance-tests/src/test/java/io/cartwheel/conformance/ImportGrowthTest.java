@@ -4,6 +4,7 @@ import static io.cartwheel.conformance.MigrationKit.ask;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("migration")
 class ImportGrowthTest {
-  private static final int KEYS = Integer.getInteger("import.keys", 1_000_000);
+  private static final int KEYS = Integer.getInteger("import.keys", Tier.size(200_000, 1_000_000));
   private static final int PIPELINE = 1_000;
 
   /** Less than 20 bytes for each further key, at the full size. */

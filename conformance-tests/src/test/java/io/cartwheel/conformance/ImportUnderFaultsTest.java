@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,8 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @Tag("migration")
 class ImportUnderFaultsTest extends MigrationFixture {
-  private static final int KEYS = Integer.getInteger("import.keys", 1_000_000);
-  private static final int FIELDS = Integer.getInteger("import.fields", 2_000_000);
+  private static final int KEYS = Integer.getInteger("import.keys", Tier.size(100_000, 1_000_000));
+  private static final int FIELDS =
+      Integer.getInteger("import.fields", Tier.size(200_000, 2_000_000));
   private static final int WRITES_PER_SECOND = Integer.getInteger("import.writes", 2_000);
   private static final int FEW_WRITES_PER_SECOND = 100;
 

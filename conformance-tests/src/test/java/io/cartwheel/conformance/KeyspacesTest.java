@@ -3,6 +3,7 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("load")
 class KeyspacesTest {
-  private static final int KEYS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 5_000;
+  private static final int KEYS = Tier.size(5_000, 25_000, 100_000);
   private static final int PER_WRITE = 500;
   private static final int CHANGE_MILLIS = 240_000;
   private static final String[] SETTINGS =

@@ -3,6 +3,7 @@ package io.cartwheel.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("faults")
 @Tag("engines")
 class KillTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 
   /**
    * On a busy machine a node may be silent for long without being dead, and is then worked round
@@ -69,7 +69,7 @@ class KillTest {
 
   @Test
   void oneOfThreeKilled_isNotNoticedByClientsOfTheOthers() throws IOException {
-    for (int round = 0; round < (LONG ? 12 : 1); round++) {
+    for (int round = 0; round < Tier.size(1, 3, 12); round++) {
       TestNode victim = cluster.node(round % 3);
       int a = cluster.node((round + 1) % 3).port();
       int b = cluster.node((round + 2) % 3).port();
@@ -97,7 +97,7 @@ class KillTest {
   @Test
   void allKilled_nothingAcknowledgedIsMissingInAnyFsyncMode() throws IOException {
     int[] ports = cluster.nodes().stream().mapToInt(TestNode::port).toArray();
-    for (int round = 0; round < (LONG ? 8 : 1); round++) {
+    for (int round = 0; round < Tier.size(1, 2, 8); round++) {
       try (Load load = new Load()) {
         for (String mode : List.of("always:", "everysec:", "no:")) {
           load.plain(mode + round + ":", ports[0], ports[1], ports[2])
@@ -127,7 +127,7 @@ class KillTest {
         }
         own.node(1).kill();
         own.node(2).kill();
-        for (int i = 0; i < (LONG ? 5 : 1); i++) {
+        for (int i = 0; i < Tier.size(1, 2, 5); i++) {
           expectInTime(client, "-NOQUORUM 1 of 2 replicas answered in \\d+ ms", "GET", "two:" + i);
           expectInTime(
               client,

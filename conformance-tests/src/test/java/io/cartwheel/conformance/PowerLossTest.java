@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("faults")
 @Tag("engines")
 class PowerLossTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 
   /**
    * A sync that is due each second takes its time, and begins when the machine gets round to it. On
@@ -51,8 +51,7 @@ class PowerLossTest {
     "cartwheel.keyspaces.\"one:\".w=1"
   };
 
-  private final long seed =
-      Long.getLong("cartwheel.seed", LONG ? System.nanoTime() % 1_000_000 : 1);
+  private final long seed = Tier.firstSeed(1);
   private final SplittableRandom random = new SplittableRandom(seed);
 
   /** One round's load, and when the power of each node went. */
@@ -88,7 +87,7 @@ class PowerLossTest {
   @Test
   void allAtOnce_nothingAcknowledgedWithAlwaysIsMissing() throws IOException {
     cutAll(
-        LONG ? 20 : 1,
+        Tier.size(1, 5, 20),
         (cluster, number, round) -> {
           TestNode one = cluster.node(number / 2 % 3);
           boolean onlyOne = number % 2 == 0;
@@ -102,7 +101,7 @@ class PowerLossTest {
             }
           }
           // The first cut comes soon after the first start: what that has made must be there, too.
-          int writes = number == 0 ? 50 : LONG ? 1_000 : 250;
+          int writes = number == 0 ? 50 : Tier.isLong() ? 1_000 : 250;
           round.always.awaitMore(writes);
           round.alwaysOneCopy.awaitMore(writes);
           round.alwaysOnce.awaitMore(writes);
@@ -116,7 +115,7 @@ class PowerLossTest {
   @Tag("long")
   void allAtOnce_nothingOlderThanASecondIsMissingWithEverysec() throws IOException {
     cutAll(
-        LONG ? 20 : 1,
+        Tier.size(1, 5, 20),
         (cluster, number, round) -> {
           for (TestNode node : cluster.nodes()) {
             String prefix = number + ":" + node.port() + ":";
@@ -253,7 +252,7 @@ class PowerLossTest {
         }
         writes.carts("cart:", node.port());
       }
-      for (int i = 0; i < (LONG ? 12 : 3); i++) {
+      for (int i = 0; i < Tier.size(3, 3, 12); i++) {
         writes.awaitMore(1_000);
         List<TestNode> one = List.of(faulty.node(i % 3));
         machines.cut(one, i % 2 == 0 ? 0 : 1 + random.nextInt(1_000_000));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,16 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A round is some hundred commands of {@code redis-grammar.txt}, which two connections at any of
  * the nodes send in pipelines, by turns. Each round has a seed and keys of its own, and can be
  * repeated alone. Rounds go on for a minute or 15,000 commands, whichever ends first; with {@code
- * -Dcartwheel.commands=N} for that many, with {@code -Dcartwheel.long=true} for a million.
+ * -Dcartwheel.commands=N} for that many, and in the long tier for up to a million.
  */
 @Tag("compatibility")
 @Tag("engines")
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
-      Long.getLong("cartwheel.commands", Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 0);
+      Long.getLong("cartwheel.commands", Tier.size(0, 100_000, 1_000_000));
   private static final long USUAL_COMMANDS = 15_000;
   private static final long USUAL_SECONDS = 60;
-  private static final long FIRST_SEED = Long.getLong("seed", 1);
+  private static final long FIRST_SEED = Long.getLong("seed", Tier.firstSeed(1));
   private static final int ROUNDS_AT_ONCE = 16;
   private static final int MAX_FAILED_ROUNDS = 25;
 

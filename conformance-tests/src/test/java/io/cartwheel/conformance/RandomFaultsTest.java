@@ -2,6 +2,7 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.LinkProxy.Flow;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -20,12 +21,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("faults")
 class RandomFaultsTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-  private static final int ROUNDS = LONG ? 60 : 4;
+  private static final int ROUNDS = Tier.size(4, 15, 60);
   private static final int LONGEST_MILLIS = 2_500;
 
-  private final long seed =
-      Long.getLong("cartwheel.seed", LONG ? System.nanoTime() % 1_000_000 : 1);
+  private final long seed = Tier.firstSeed(1);
   private final SplittableRandom random = new SplittableRandom(seed);
 
   @Test

@@ -2,6 +2,7 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -17,14 +18,13 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("faults")
 class RealFaultsTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
 
   @Test
   void nodesKilledInTurn_loseNothingAcknowledged() throws IOException {
     try (FaultyCluster faulty = FaultyCluster.start(3);
         AcknowledgedWrites writes = new AcknowledgedWrites()) {
       everywhere(faulty, writes);
-      for (int round = 0; round < (LONG ? 12 : 4); round++) {
+      for (int round = 0; round < Tier.size(4, 4, 12); round++) {
         TestNode victim = faulty.node(round % 3);
         writes.awaitMore(500);
         writes.resetGaps();

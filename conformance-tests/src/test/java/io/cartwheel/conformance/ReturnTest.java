@@ -2,6 +2,7 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +19,12 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("faults")
 class ReturnTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-  private static final int KEYS = LONG ? 100_000 : 10_000;
+  private static final int KEYS = Tier.isLong() ? 100_000 : 10_000;
 
   /** How long it may take; a machine that is busy with other tests has more time. */
-  private static final long HINTS_MILLIS = LONG ? 15_000 : 30_000;
+  private static final long HINTS_MILLIS = Tier.isLong() ? 15_000 : 30_000;
 
-  private static final long EXCHANGE_MILLIS = LONG ? 30_000 : 60_000;
+  private static final long EXCHANGE_MILLIS = Tier.isLong() ? 30_000 : 60_000;
   private static final int PIPELINE = 500;
 
   @Test

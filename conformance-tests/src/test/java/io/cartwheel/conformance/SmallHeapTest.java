@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -221,7 +222,7 @@ class SmallHeapTest {
   @Test
   @Timeout(600)
   void aLargeHash_isListedThroughEveryNodeAtOnce_asItWasBeforeItsDeletion() throws Exception {
-    int fields = Boolean.getBoolean("cartwheel.long") ? 1_000_000 : 20_000;
+    int fields = Tier.size(20_000, 200_000, 1_000_000);
     RawClient writer = client(0);
     for (int from = 0; from < fields; from += 1_000) {
       List<String> words = new ArrayList<>(List.of("HSET", "hash"));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.conformance.Weather.Spell;
 import io.cartwheel.server.tls.LocalAuthority;
 import java.io.File;
@@ -23,9 +24,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Five nodes with TLS serve applications for half an hour ({@code -Dsoak.minutes}), under one fault
- * after the other. The history checker judges what clients see, and the nodes' resources must level
- * off.
+ * Five nodes with TLS serve applications for up to half an hour ({@code -Dsoak.minutes}), under one
+ * fault after the other. The history checker judges what clients see, and the nodes' resources must
+ * level off.
  *
  * <p>The first third has the join, the leave and the backup, and lets caches fill. After it the
  * nodes' shares of the data stay the same, and two of them are measured. Those two are paused and
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("soak")
 @EnabledOnOs(OS.LINUX)
 class SoakTest {
-  private static final Duration DURATION = Duration.ofMinutes(Long.getLong("soak.minutes", 30));
+  private static final Duration DURATION =
+      Duration.ofMinutes(Long.getLong("soak.minutes", Tier.size(10, 30)));
   private static final int NODES = 5;
   private static final int WATCHED = 2;
 

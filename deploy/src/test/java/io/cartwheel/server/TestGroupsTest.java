@@ -24,8 +24,8 @@ class TestGroupsTest {
   private static final Path ROOT = Path.of("..");
   private static final String LONG = "long";
 
-  /** The property by which a class runs all its rounds. */
-  private static final String ALL_ROUNDS = "\"cartwheel." + LONG + "\"";
+  /** The call by which a class runs more rounds in a group. */
+  private static final String ALL_ROUNDS = "Tier" + ".size(";
 
   private static final Pattern GROUP = Pattern.compile("(?m)^  (\\w+)  ");
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"(.*)\"\\)");

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.cartwheel.cluster.collection.ModelWorld.Command;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.ring.Keyspace.Conflicts;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,9 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("simulation")
 class CollectionModelTest {
-  private static final boolean IS_LONG = Boolean.getBoolean("cartwheel.long");
-  private static final int DEPTH = IS_LONG ? 5 : 4;
-  private static final int WALKS = IS_LONG ? 20_000 : 600;
+  private static final int DEPTH = Tier.size(4, 4, 5);
+  private static final int WALKS = Tier.size(600, 5_000, 20_000);
   private static final int LONGEST_WALK = 60;
 
   private record Step(String name, Predicate<ModelWorld> changes) {

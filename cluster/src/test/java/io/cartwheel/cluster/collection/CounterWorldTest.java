@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.cartwheel.cluster.collection.CounterWorld.Action;
 import io.cartwheel.cluster.collection.CounterWorld.State;
 import io.cartwheel.cluster.collection.CounterWorld.Subject;
+import io.cartwheel.cluster.kit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,7 +16,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** No increment counts twice, and none is lost unless a writer has seen and overwritten it. */
 @Tag("simulation")
 class CounterWorldTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final List<Action> ACTIONS = List.of(Action.values());
   private static final int REPLICAS = 3;
 
@@ -23,7 +23,7 @@ class CounterWorldTest {
   @EnumSource
   void everyShortHistoryOfTwoReplicas_keepsThePromises(Subject subject) {
     int moves = 2 * (ACTIONS.size() + 1);
-    int length = LONG ? 5 : 3;
+    int length = Tier.size(3, 4, 5);
     for (int history = 0; history < Math.pow(moves, length); history++) {
       for (Action common : List.of(Action.RESTART, Action.INCREMENT, Action.SET)) {
         CounterWorld world = new CounterWorld(subject, 2);
@@ -52,7 +52,9 @@ class CounterWorldTest {
   @ParameterizedTest
   @EnumSource
   void randomWalks_keepThePromises(Subject subject) {
-    for (int seed = 0; seed < Integer.getInteger("cartwheel.walks", LONG ? 20_000 : 400); seed++) {
+    for (int seed = 0;
+        seed < Integer.getInteger("cartwheel.walks", Tier.size(400, 5_000, 20_000));
+        seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       assertDoesNotThrow(() -> walk(new CounterWorld(subject, REPLICAS), random), "seed " + seed);
     }

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.collection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.version.RequestId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("simulation")
 class ListPositionTest {
-  private static final int WALKS = Boolean.getBoolean("cartwheel.long") ? 40_000 : 2_000;
+  private static final int WALKS = Tier.size(2_000, 10_000, 40_000);
   private static final long[] PROCESSES = {
     Long.MIN_VALUE, Long.MAX_VALUE, Long.MAX_VALUE - 1, -1, 0, 0x5eed_0123_4567_89abL
   };

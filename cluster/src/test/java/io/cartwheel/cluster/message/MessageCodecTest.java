@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message.ReadRow;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("simulation")
 class MessageCodecTest {
-  private static final int ROUNDS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 15_000;
+  private static final int ROUNDS = Tier.isLong() ? 100_000 : 15_000;
 
   static List<Class<?>> types() {
     return RandomMessages.types();

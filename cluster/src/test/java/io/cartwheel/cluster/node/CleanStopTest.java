@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.version.VersionVector;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("simulation")
 class CleanStopTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
   private static final int KEYS = 24;
 
   @TempDir Path directory;
@@ -32,7 +32,7 @@ class CleanStopTest {
    */
   @Test
   void writesMeanwhile_leaveNoSiblingsWhenItReturns() {
-    for (int seed = 1; seed <= (LONG ? 20 : 3); seed++) {
+    for (int seed = 1; seed <= Tier.size(3, 5, 20); seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, 3, 2)) {
         cluster.startAll();
         cluster.time.advanceMillis(3_000);
@@ -65,7 +65,7 @@ class CleanStopTest {
   /** Its answer would be lost with the connection, and it could not be sent again. */
   @Test
   void appendsMeanwhile_areAllAnswered_andSoon() {
-    for (int seed = 1; seed <= (LONG ? 8 : 2); seed++) {
+    for (int seed = 1; seed <= Tier.size(2, 2, 8); seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(directory, seed, 3, 2)) {
         cluster.startAll();
         cluster.time.advanceMillis(1_000);

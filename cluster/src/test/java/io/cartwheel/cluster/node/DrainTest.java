@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** A node is drained, undrained and restarted while the clients of other nodes go on. */
 @Tag("simulation")
 class DrainTest extends TransactionCluster {
-  private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 10 : 1;
+  private static final int SEEDS = Tier.size(1, 3, 10);
   private static final int KEYS = 6;
   private static final long SLOW_NANOS = NodeSettings.Timeouts.DEFAULTS.request() * 1_500_000L;
   private static final NodeName FIRST = new NodeName("n0");

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Message.Write.Kind;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** What is sent and stored for a large collection follows what changes in it, not its size. */
 @Tag("simulation")
 class ElementCostsTest extends OneCollection {
-  private static final int FIELDS = Boolean.getBoolean("cartwheel.long") ? 100_000 : 6_000;
+  private static final int FIELDS = Tier.size(6_000, 25_000, 100_000);
 
   private long sentBytes;
 

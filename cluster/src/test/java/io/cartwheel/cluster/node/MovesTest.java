@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -24,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class MovesTest {
   private static final int KEYS = 16;
-  private static final int SEEDS =
-      Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 100 : 1);
+  private static final int SEEDS = Integer.getInteger("cartwheel.seeds", Tier.size(1, 10, 100));
 
   /** Of nodes that have ever been there. */
   private static final int MAX_NODES = 8;
@@ -34,14 +34,14 @@ class MovesTest {
 
   @Test
   void clientsNoticeNothing_andAllRowsAreWhereTheyBelong() {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = Tier.firstSeed(1); seed < Tier.firstSeed(1) + SEEDS; seed++) {
       run(seed, false);
     }
   }
 
   @Test
   void nodesThatDieMeanwhile_loseNothing() {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = Tier.firstSeed(1); seed < Tier.firstSeed(1) + SEEDS; seed++) {
       run(seed, true);
     }
   }

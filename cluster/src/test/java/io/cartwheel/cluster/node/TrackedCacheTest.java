@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.EntryId;
@@ -26,8 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("simulation")
 class TrackedCacheTest {
-  private static final int SEEDS =
-      Integer.getInteger("cartwheel.seeds", Boolean.getBoolean("cartwheel.long") ? 300 : 10);
+  private static final int SEEDS = Integer.getInteger("cartwheel.seeds", Tier.size(10, 75, 300));
   private static final int NODES = 4;
   private static final int KEYS = 40;
 
@@ -104,7 +104,7 @@ class TrackedCacheTest {
 
   @Test
   void whateverFails_nothingOutOfDateStaysInTheCache() {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = Tier.firstSeed(1); seed < Tier.firstSeed(1) + SEEDS; seed++) {
       Keyspaces keyspaces =
           new Keyspaces(
               List.of(

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.cartwheel.cluster.kit.Tier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 @Tag("long")
 class EngineSimulationTest {
-  private static final long SEEDS = Boolean.getBoolean("cartwheel.long") ? 200 : 3;
+  private static final long SEEDS = Tier.size(3, 20, 200);
 
   @BeforeAll
   static void silence() {
@@ -32,8 +33,8 @@ class EngineSimulationTest {
   void everyEngineKeepsWhatTheLogGaveIt(String engine) throws InterruptedException {
     new Seeds(Plan.Given.NOTHING, engine, false, Run.SILENT)
         .run(
-            0,
-            SEEDS - 1,
+            Tier.firstSeed(0),
+            Tier.firstSeed(0) + SEEDS - 1,
             report -> {
               assertNull(report.failure(), report::toString);
               return true;

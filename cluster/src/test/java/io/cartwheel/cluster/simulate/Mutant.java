@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.simulate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +103,13 @@ record Mutant(
     SortedMap<String, String> sources = new TreeMap<>();
     hunks.forEach((path, ofFile) -> sources.put(path, applied(root.resolve(path), ofFile)));
     return sources;
+  }
+
+  /** Of the changed sources, so it changes with the patch and with the files that it patches. */
+  String checksum(Path root) {
+    CRC32 checksum = new CRC32();
+    applied(root).values().forEach(source -> checksum.update(source.getBytes(UTF_8)));
+    return "%08x".formatted(checksum.getValue());
   }
 
   private String applied(Path file, List<Hunk> ofFile) {

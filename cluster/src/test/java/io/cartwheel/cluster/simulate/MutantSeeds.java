@@ -13,15 +13,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For each mutant, the seed that caught it last. These are only hints that save a search: any
- * change to the nodes or to the simulator can change what a seed does.
+ * For each mutant, the seed that caught it last, and a checksum of its sources at that time. A seed
+ * is only a hint that saves a search: any change to the nodes or to the simulator can change what
+ * it does.
  */
 final class MutantSeeds {
   private static final String HEADER =
-      "# The seed to try first for each mutant. Written by: deploy/bin/simulate mutants --record";
+      "# The checksum of each mutant's sources when it was last caught, and the seed to try first.\n"
+          + "# Written by: deploy/bin/simulate mutants --record";
+
+  /** Without a seed if a test catches the mutant. */
+  private record Catch(String checksum, @Nullable Long seed) {
+    static Catch parse(String text) {
+      String[] words = text.split(" ", -1);
+      return new Catch(words[0], words.length > 1 ? Long.valueOf(words[1]) : null);
+    }
+
+    @Override
+    public String toString() {
+      return seed == null ? checksum : checksum + " " + seed;
+    }
+  }
 
   private final Path file;
-  private final SortedMap<String, Long> seeds = new TreeMap<>();
+  private final SortedMap<String, Catch> seeds = new TreeMap<>();
 
   /** Reads the seeds of the mutants in a directory. */
   MutantSeeds(Path directory) {
@@ -34,17 +49,22 @@ final class MutantSeeds {
         throw new UncheckedIOException(failure);
       }
     }
-    read.forEach((name, seed) -> seeds.put((String) name, Long.valueOf((String) seed)));
+    read.forEach((name, seed) -> seeds.put((String) name, Catch.parse((String) seed)));
     seeds.keySet().retainAll(Mutant.all(directory).stream().map(Mutant::name).toList());
   }
 
   @Nullable Long get(String mutant) {
-    return seeds.get(mutant);
+    return seeds.containsKey(mutant) ? seeds.get(mutant).seed : null;
+  }
+
+  /** Whether the mutant was caught when its sources had this {@link Mutant#checksum}. */
+  boolean wasCaught(String mutant, String checksum) {
+    return seeds.containsKey(mutant) && seeds.get(mutant).checksum.equals(checksum);
   }
 
   /** Writes the file at once, so that a search that is interrupted keeps what it has found. */
-  void put(String mutant, long seed) {
-    seeds.put(mutant, seed);
+  void put(String mutant, String checksum, @Nullable Long seed) {
+    seeds.put(mutant, new Catch(checksum, seed));
     List<String> lines = new ArrayList<>(List.of(HEADER));
     seeds.forEach((name, itsSeed) -> lines.add(name + "=" + itsSeed));
     try {

@@ -1,11 +1,14 @@
 package io.cartwheel.cluster.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +45,10 @@ class MutantTest {
   @ParameterizedTest
   @MethodSource("mutants")
   void everyMutant_isCaught(Mutant mutant) throws InterruptedException {
-    Optional<Mutants.Failure> failure =
-        new Mutants(ROOT, 0, Mutants.DEFAULT_SEEDS - 1).search(mutant);
+    Mutants mutants = new Mutants(ROOT, 0, Mutants.DEFAULT_SEEDS - 1);
+    assumeTrue(Tier.isRelease() || mutants.hasChanged(mutant), "unchanged since it was caught");
+
+    Optional<Mutants.Failure> failure = mutants.search(mutant);
 
     assertTrue(failure.isPresent(), mutant.name() + " survives: " + mutant.breaks());
     System.out.println(mutant.name() + " is caught by " + failure.get());
@@ -54,12 +59,14 @@ class MutantTest {
       throws IOException {
     Files.write(directory.resolve("kept.patch"), List.of("# breaks nothing."));
     MutantSeeds written = new MutantSeeds(directory);
-    written.put("kept", 7);
-    written.put("deleted", 8);
+    written.put("kept", "0a", 7L);
+    written.put("deleted", "0b", 8L);
 
     MutantSeeds read = new MutantSeeds(directory);
 
     assertEquals(7L, read.get("kept"));
+    assertTrue(read.wasCaught("kept", "0a"));
+    assertFalse(read.wasCaught("kept", "0b"));
     assertNull(read.get("deleted"));
   }
 

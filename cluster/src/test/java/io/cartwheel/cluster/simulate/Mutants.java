@@ -96,12 +96,17 @@ final class Mutants {
         outcome = "BROKEN: " + broken.getMessage();
       }
       System.out.printf("%-42s %s%n", mutant.name(), outcome);
-      if (records && failure.isPresent() && failure.get().seed() != null) {
-        recorded.put(mutant.name(), failure.get().seed());
+      if (records && failure.isPresent()) {
+        recorded.put(mutant.name(), mutant.checksum(root), failure.get().seed());
       }
       allCaught &= failure.isPresent();
     }
     return allCaught;
+  }
+
+  /** Whether the patch, or a file that it patches, has changed since its catch was recorded. */
+  boolean hasChanged(Mutant mutant) {
+    return !recorded.wasCaught(mutant.name(), mutant.checksum(root));
   }
 
   /**

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.cartwheel.cluster.kit.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,11 +21,12 @@ import org.slf4j.LoggerFactory;
 
 @Tag("simulation")
 class SimulationTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
-  private static final long SEEDS = LONG ? 2_000 : 100;
+  private static final long SEEDS = Tier.size(100, 500, 2_000);
 
   /** The first seeds run twice, to see that a run is deterministic. */
-  private static final long REPEATED_SEEDS = LONG ? SEEDS : 10;
+  private static final long REPEATED_SEEDS = Tier.size(10, 50, 2_000);
+
+  private static final long FIRST = Tier.firstSeed(0);
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.cartwheel");
   private static Level levelBefore;
@@ -56,10 +58,11 @@ class SimulationTest {
           return true;
         };
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, true, Run.SILENT)
-        .run(0, REPEATED_SEEDS - 1, collect);
+        .run(FIRST, FIRST + REPEATED_SEEDS - 1, collect);
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT)
-        .run(REPEATED_SEEDS, SEEDS - 1, collect);
-    System.out.println(SEEDS + " seeds; reached: " + reached + "; excused: " + excused);
+        .run(FIRST + REPEATED_SEEDS, FIRST + SEEDS - 1, collect);
+    System.out.println(
+        SEEDS + " seeds from " + FIRST + "; reached: " + reached + "; excused: " + excused);
     assertTrue(
         failed.isEmpty(),
         () ->
@@ -69,7 +72,8 @@ class SimulationTest {
                 + "\n"
                 + failed.get(0));
     for (Fault fault : Fault.values()) {
-      boolean isTooRare = fault == Fault.EXECUTED_LATE || (fault == Fault.REMOVED && !LONG);
+      boolean isTooRare =
+          fault == Fault.EXECUTED_LATE || (fault == Fault.REMOVED && !Tier.isRelease());
       assertTrue(
           reached.of(fault) > 0 || isTooRare || fault.isOfUpgrades(),
           fault.label() + " was never reached");
@@ -81,8 +85,8 @@ class SimulationTest {
   void changesOfKeyspaces_keepAllPromises() throws InterruptedException {
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.KEYSPACES))
         .run(
-            0,
-            LONG ? 199 : 9,
+            FIRST,
+            FIRST + Tier.size(10, 50, 200) - 1,
             report -> {
               assertNull(
                   report.failure(),
@@ -97,8 +101,8 @@ class SimulationTest {
     Fault.Counts reached = new Fault.Counts();
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.UPGRADES))
         .run(
-            0,
-            LONG ? 199 : 19,
+            FIRST,
+            FIRST + Tier.size(20, 50, 200) - 1,
             report -> {
               assertNull(
                   report.failure(),

@@ -3,6 +3,7 @@ package io.cartwheel.resp.rdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ class RdbFuzzTest {
   @Tag("long")
   @Tag("migration")
   void manyMoreDamagedFiles_areRefusedWithAnOffset() throws IOException {
-    fuzz(100_000);
+    fuzz(Tier.size(25_000, 100_000));
   }
 
   private static void fuzz(int seeds) throws IOException {
@@ -39,7 +40,8 @@ class RdbFuzzTest {
       files.add(RdbText.recorded(server));
     }
     Long only = Long.getLong("seed");
-    for (long seed = only == null ? 1 : only; seed <= (only == null ? seeds : only); seed++) {
+    long first = only == null ? Tier.firstSeed(1) : only;
+    for (long seed = first; seed < first + (only == null ? seeds : 1); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       byte[] file = files.get(random.nextInt(files.size()));
       byte[] damaged = file;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.resp.fake.RealRedis;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ class RandomScriptTest {
   @Tag("long")
   @Tag("lua")
   void manyPrograms_computeWhatTheyDoInRedis() throws IOException {
-    comparePrograms(100_000);
+    comparePrograms(Tier.size(15_000, 100_000));
   }
 
   @Test
@@ -77,7 +78,7 @@ class RandomScriptTest {
   @Tag("long")
   @Tag("lua")
   void manyDamagedPrograms_getTheSyntaxErrorsOfRedis() throws IOException {
-    compareSyntax(20_000);
+    compareSyntax(Tier.size(5_000, 20_000));
   }
 
   private void comparePrograms(int count) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("simulation")
 class CommandSimulationTest {
-  private static final boolean LONG = Boolean.getBoolean("cartwheel.long");
+  private static final int FIRST = Tier.firstSeed(0);
+  private static final int LAST = FIRST + Tier.size(2, 100, 500) - 1;
   private static final String[] SEEDS =
-      System.getProperty("cartwheel.seeds", LONG ? "0..499" : "0..1").split("\\.\\.", -1);
+      System.getProperty("cartwheel.seeds", FIRST + ".." + LAST).split("\\.\\.", -1);
 
   private static final String WORKLOADS =
       System.getProperty("cartwheel.workloads", String.join(",", Simulation.WORKLOADS.keySet()));
@@ -85,7 +87,7 @@ class CommandSimulationTest {
   @Tag("long")
   void seed_determinesTheTrace() throws IOException {
     long previous = 0;
-    for (long seed = 2; seed <= 20; seed++) {
+    for (long seed = 2; seed <= Tier.size(6, 20); seed++) {
       long trace = run(seed, false).trace();
       assertEquals(trace, run(seed, false).trace(), "a second run of seed " + seed);
       assertNotEquals(previous, trace);

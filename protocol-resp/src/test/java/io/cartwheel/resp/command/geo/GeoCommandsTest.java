@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.RealRedis;
 import java.io.IOException;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("compatibility")
 class GeoCommandsTest {
-  private static final long SEED = Long.getLong("seed", 1);
-  private static final int ROUNDS = Boolean.getBoolean("cartwheel.long") ? 1_000 : 40;
+  private static final long SEED = Long.getLong("seed", Tier.firstSeed(1));
+  private static final int ROUNDS = Tier.size(40, 250, 1_000);
   private static final int PLACES = 150;
   private static final double METERS_PER_DEGREE = 111_000;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("simulation")
 class StreamCutTest {
-  private static final int SEEDS = Boolean.getBoolean("cartwheel.long") ? 3_000 : 150;
+  private static final int SEEDS = Tier.size(150, 750, 3_000);
   private static final Pattern VALUE = Pattern.compile("v\\d+");
   private static final Pattern ID = Pattern.compile("\\d+-\\d+");
 
@@ -156,7 +157,7 @@ class StreamCutTest {
 
   @Test
   void randomMerges_loseNoEntry_andRepeatNoId() {
-    long first = Long.getLong("seed", 1);
+    long first = Long.getLong("seed", Tier.firstSeed(1));
     for (long seed = first; seed < first + SEEDS; seed++) {
       assertDoesNotThrow(new Walk(seed)::run, "-Dseed=" + seed);
     }
