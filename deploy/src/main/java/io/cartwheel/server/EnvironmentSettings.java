@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,9 @@ final class EnvironmentSettings {
     List<String> injected = new ArrayList<>();
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       String name = variable.getKey();
-      if (!name.startsWith(PREFIX) || name.equals(JAVA_OPTS)) {
+      if (!name.startsWith(PREFIX)
+          || name.equals(JAVA_OPTS)
+          || name.startsWith(Cli.VARIABLE_PREFIX)) {
         continue;
       }
       String path = pathOf(name);

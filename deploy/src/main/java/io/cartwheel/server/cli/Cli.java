@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -20,6 +21,9 @@ import picocli.CommandLine.ParseResult;
 
 /** Runs the subcommand that the arguments name. A user's error is one line and an exit code. */
 public final class Cli {
+  /** Begins the environment variables that give the tools their connection options. */
+  public static final String VARIABLE_PREFIX = "CARTWHEEL_CLI_";
+
   private static final int HELP_COLUMNS = 100;
 
   private final Class<?> main;
@@ -84,29 +88,77 @@ public final class Cli {
     if (args.get(0).equals("server") && new ServerCommand(starter).startIfPlain(rest)) {
       return 0;
     }
-    switch (args.get(0)) {
-      case "--version" ->
-          System.out.println(
-              "cartwheel " + Version.current() + " (commit " + Version.commit() + ")");
-      case "-h", "--help", "help" -> printHelp(rest.isEmpty() ? "" : rest.get(0), System.out);
-      default -> {
-        return execute(find(args.get(0)), rest);
+    String first = args.get(0);
+    if (first.equals("--version")) {
+      System.out.println("cartwheel " + Version.current() + " (commit " + Version.commit() + ")");
+    } else if (first.equals("--help") || first.equals("help") || args.equals(List.of("-h"))) {
+      printHelp(rest.isEmpty() ? "" : rest.get(0), System.out);
+    } else if (first.equals("-h") && rest.size() == 1) {
+      printHelp(annotation(find(rest.get(0))).name(), System.out);
+    } else {
+      List<String> others = new ArrayList<>(args);
+      return execute(find(others.remove(indexOfSubcommand(args))), others);
+    }
+    return 0;
+  }
+
+  /** Skips the options before the subcommand, whose values may look like its name. */
+  private int indexOfSubcommand(List<String> args) {
+    if (!args.get(0).startsWith("-")) {
+      return 0;
+    }
+    for (Callable<Integer> subcommand : subcommands()) {
+      String name = annotation(subcommand).name();
+      if (args.contains(name)) {
+        Map<String, OptionSpec> options = CommandSpec.forAnnotatedObject(subcommand).optionsMap();
+        int at = 0;
+        while (at < args.size() && args.get(at).startsWith("-")) {
+          OptionSpec option = options.get(args.get(at));
+          at += option == null ? 1 : 1 + option.arity().min();
+        }
+        if (at < args.size() && args.get(at).equals(name)) {
+          return at;
+        }
       }
     }
     return 0;
   }
 
+  /**
+   * Whether {@code -h} stands alone. After arguments that describe a job it is a missing host: a
+   * script with an unset variable must not take the help for success.
+   */
+  private static boolean isShortHelp(Callable<Integer> subcommand, List<String> args) {
+    int actions = subcommand instanceof BackupCommand ? 1 : 0;
+    return !args.isEmpty() && args.size() <= actions + 1 && args.get(args.size() - 1).equals("-h");
+  }
+
   /** Builds the model of this subcommand only, because each model takes time. */
   private int execute(Callable<Integer> subcommand, List<String> args) throws Exception {
+    if (isShortHelp(subcommand, args)) {
+      printHelp(annotation(subcommand).name(), System.out);
+      return 0;
+    }
+    CommandSpec command = withHelp(CommandSpec.forAnnotatedObject(subcommand));
     // Keys, paths and passwords may begin with @ or a dash, and the last of a repeated option wins.
     CommandLine parser =
-        new CommandLine(withHelp(CommandSpec.forAnnotatedObject(subcommand)))
+        new CommandLine(command)
             .setExpandAtFiles(false)
             .setAllowOptionsAsOptionParameters(true)
-            .setOverwrittenOptionsAllowed(true);
+            .setOverwrittenOptionsAllowed(true)
+            // Otherwise -host would name the host "ost".
+            .setPosixClusteredShortOptionsAllowed(!connects(command));
     ParseResult parsed = parser.parseArgs(args.toArray(String[]::new));
     if (!parsed.isUsageHelpRequested()) {
-      return subcommand.call();
+      int code = subcommand.call();
+      if (code == 0 && connects(command) && System.out.checkError()) {
+        throw new UserError(UserError.OTHER, "cannot write to standard output");
+      }
+      return code;
+    }
+    int shortHelp = args.indexOf("-h");
+    if (!args.contains("--help") && shortHelp >= 0 && shortHelp < args.size() - 1) {
+      throw UserError.usage(command.name() + " takes no host; -h alone prints its help");
     }
     // Picocli overlooks wrong arguments once it has seen -h, even as the first letter of -host.
     for (String argument : args) {
@@ -175,8 +227,14 @@ public final class Cli {
         .sortOptions(false)
         .sortSynopsis(false)
         .width(HELP_COLUMNS);
-    return command.addOption(
-        OptionSpec.builder("-h", "--help").usageHelp(true).description("Print this help.").build());
+    OptionSpec.Builder help =
+        connects(command) ? OptionSpec.builder("--help") : OptionSpec.builder("-h", "--help");
+    return command.addOption(help.usageHelp(true).description("Print this help.").build());
+  }
+
+  /** Whether the command has {@link NodeOptions}. */
+  private static boolean connects(CommandSpec command) {
+    return command.optionsMap().containsKey("--host");
   }
 
   /** Prints the help of a subcommand, or the overview if there is none of that name. */

@@ -131,6 +131,7 @@ final class ExportCommand implements Callable<Integer> {
   }
 
   private LiveCopy.Options what(Selection selection, @Nullable ServerUrl deletesExtra) {
+    node.requireAnswer();
     return new LiveCopy.Options(
         node.url(node.address()),
         new Shard.Options(

@@ -301,6 +301,7 @@ final class ImportCommand implements Callable<Integer> {
     ServerUrl source = options.redis(latest == null ? words.get(1) : latest.text("source"));
     Selection selection =
         options.selection(latest == null ? Selection.of(source) : Selection.of(latest));
+    node.requireAnswer();
     Report report = output.newReport();
     Verification verification =
         new Verification(

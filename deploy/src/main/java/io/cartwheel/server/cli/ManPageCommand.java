@@ -41,6 +41,9 @@ final class ManPageCommand implements Callable<Integer> {
       .BI CARTWHEEL_ SETTING
       A setting of a node, such as CARTWHEEL_RESP_PORT.
       .TP
+      .BI CARTWHEEL_CLI_ OPTION
+      The default of a connection option: URL, HOST, PORT, USER, TLS, CACERT, CERT or KEY.
+      .TP
       .B JAVA_HOME
       The Java to run, version 17 or later. Default: that on the PATH.
       .TP

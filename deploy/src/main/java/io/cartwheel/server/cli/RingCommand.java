@@ -10,13 +10,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,18 +52,35 @@ final class RingCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "WORD",
+      parameterConsumer = Words.class,
       description =
           "status, for a table of the nodes and transfers; or a subcommand of RING, such as nodes,"
               + " partitions, where KEY, join NODE, plan, commit, transfers, keyspace list or help.")
   private List<String> words = new ArrayList<>();
 
-  private CommandSpec spec = CommandSpec.create();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Options end at the first word, because a key may begin with a dash. */
-  @Spec
-  void configure(CommandSpec spec) {
-    this.spec = spec;
-    spec.parser().stopAtPositional(true);
+  /** Takes a key, prefix, pattern or password as it is, also if it looks like an option. */
+  static final class Words implements IParameterConsumer {
+    private static final Pattern BEFORE_TEXT =
+        Pattern.compile("(?is)where|explain|keyspace (set|del)|import .* (match|auth|cacert)");
+
+    @Override
+    public void consumeParameters(Stack<String> args, ArgSpec parameter, CommandSpec command) {
+      List<String> words = parameter.getValue();
+      words.add(args.pop());
+      if (!args.isEmpty() && BEFORE_TEXT.matcher(String.join(" ", words)).matches()) {
+        words.add(args.pop());
+      }
+      // The field of RING EXPLAIN is optional, so there the name of an option is that option.
+      if (words.size() == 2
+          && words.get(0).equalsIgnoreCase("explain")
+          && !args.isEmpty()
+          && !args.peek().equals("--")
+          && !command.optionsMap().containsKey(args.peek().split("=", 2)[0])) {
+        words.add(args.pop());
+      }
+    }
   }
 
   @Override

@@ -51,8 +51,8 @@ class CliTest {
           local --port 0x10       | option --port is '0x10'; allowed: a whole number from 1 to 65535
           local --port 55534      | option --port is '55534'; allowed: up to 55533, because each node also uses its port + 10000
           ring                    | ring: no word given; allowed: status, nodes, partitions, where KEY, help
-          ring -a secret nodes    | option '-a'; allowed: --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
-          ring -1 nodes           | option '-1'; allowed: --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
+          ring -a secret nodes    | option '-a'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
+          ring -1 nodes           | option '-1'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --wait, --help
           ring --host u:secret@h  | option --host has a user or password; allowed: a password in REDISCLI_AUTH
           import                  | import: no source given; allowed: a file, a directory, redis://host:port, status, stop, verify [URL]
           import u:secret@h       | import: no such file; a URL begins with redis://
@@ -60,6 +60,11 @@ class CliTest {
           import a.rdb --once     | option --once does not apply to the import of a file
           import a --on-conflict x | option --on-conflict is 'x'; allowed: keep, replace
           export a.rdb --follow   | option --follow does not apply to the export to a file
+          ring oktostop -h        | option --host has no value
+          backup create d -h -p 1 | option --host is '-p'; allowed: a host name or an IP address
+          local -h 127.0.0.1      | local takes no host; -h alone prints its help
+          doctor -psecret         | option '-p'; allowed: --url URL, --host HOST, --port PORT, --user NAME, --tls, --cacert FILE, --cert FILE, --key FILE, --json, --help
+          doctor -u redis://:secret@127.0.0.1/1 | option --url names a database, but stands for the whole cluster
           ring --port u:secret@1  | option --port has a user or password; allowed: a password in REDISCLI_AUTH
           """)
   void wrongUsage_isOneLineWithoutPasswords(String words, String message) throws Exception {
@@ -75,7 +80,19 @@ class CliTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--help", "-h", "help", "help ring", "server -h", "local --help --frob"})
+  @ValueSource(
+      strings = {
+        "--help",
+        "-h",
+        "help",
+        "help ring",
+        "server -h",
+        "ring -h",
+        "-h ring",
+        "backup create -h",
+        "ring nodes --help",
+        "local --help --frob"
+      })
   void help_goesToStandardOutput(String words) throws Exception {
     Ended ended = run(words.split(" "));
     assertEquals(0, ended.code);
@@ -110,16 +127,57 @@ class CliTest {
     assertEquals(List.of(file + " " + overrides), started);
   }
 
-  @Test
-  void ring_sendsAllAfterTheFirstWordToTheNode() throws Exception {
-    String request = "*5\r\n$4\r\nRING\r\n$5\r\nwhere\r\n$2\r\n--\r\n$6\r\n--json\r\n$2\r\n-h\r\n";
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ring -h 127.0.0.1 -p PORT nodes        | RING nodes
+          -h 127.0.0.1 -p PORT --json ring nodes | RING nodes
+          ring oktostop --wait -p PORT           | RING oktostop
+          ring status -u redis://127.0.0.1:PORT  | RING NODES
+          ring where --json -p PORT              | RING where --json
+          ring explain -p -f -p PORT             | RING explain -p -f
+          ring -p PORT where --                  | RING where --
+          ring keyspace set -h n 1 -p PORT       | RING keyspace set -h n 1
+          ring -p PORT -- join --json -h         | RING join --json -h
+          """)
+  void options_standAnywhere_andKeysStayKeys(String words, String command) throws Exception {
+    assertEquals(
+        new Ended(1, "", "cartwheel: the node answers: ERR no\n"),
+        runAgainstRefusal(words, command, "ERR no"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          backup create unused -p PORT   | PING         | NOAUTH
+          export unused.rdb -p PORT      | PING         | NOAUTH
+          --user ring doctor -p PORT     | 'AUTH ring ' | WRONGPASS
+          import status --user u -p PORT | 'AUTH u '    | WRONGPASS
+          """)
+  void missingPassword_namesItsVariable(String words, String command, String error)
+      throws Exception {
+    Ended ended = runAgainstRefusal(words, command, error);
+    assertEquals(1, ended.code);
+    assertTrue(ended.err.contains("no password was given; set REDISCLI_AUTH"), ended.err);
+  }
+
+  /** Runs a tool against a node that expects one command, and answers it with an error. */
+  private Ended runAgainstRefusal(String words, String command, String error) throws Exception {
+    String[] expected = command.split(" ", -1);
+    StringBuilder request = new StringBuilder("*" + expected.length + "\r\n");
+    for (String word : expected) {
+      request.append("$" + word.length() + "\r\n" + word + "\r\n");
+    }
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CompletableFuture<String> received = answerOnce(node, request.length(), "-ERR no\r\n");
-
-      Ended ended = run("ring", "--port", "" + node.getLocalPort(), "where", "--", "--json", "-h");
-
-      assertEquals(new Ended(1, "", "cartwheel: the node answers: ERR no\n"), ended);
-      assertEquals(request, received.get());
+      CompletableFuture<String> received = answerOnce(node, request.length(), "-" + error + "\r\n");
+      Ended ended = run(words.replace("PORT", "" + node.getLocalPort()).split(" "));
+      assertTrue(ended.err.contains(error), ended.err);
+      assertEquals(request.toString(), received.get());
+      return ended;
     }
   }
 
