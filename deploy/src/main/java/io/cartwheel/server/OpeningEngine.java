@@ -16,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class OpeningEngine {
   private final CompletableFuture<StorageEngine> engine;
 
+  private OpeningEngine(CompletableFuture<StorageEngine> engine) {
+    this.engine = engine;
+  }
+
   /** Begins to open it. */
-  OpeningEngine(Settings settings, Path data, int filesEach, boolean isCheckpoint) {
+  static OpeningEngine start(Settings settings, Path data, int filesEach, boolean isCheckpoint) {
     String plugins = settings.text("node.plugins-dir");
     Path pluginsDirectory = plugins.isEmpty() ? null : Path.of(plugins);
-    this.engine =
+    return new OpeningEngine(
         CompletableFuture.supplyAsync(
             () ->
                 settings
@@ -32,7 +36,7 @@ final class OpeningEngine {
                         settings.keyspaces(),
                         filesEach,
                         old -> Preflight.checkOwner(settings, old, isCheckpoint)),
-            task -> new Thread(task, "open-engine").start());
+            task -> new Thread(task, "open-engine").start()));
   }
 
   /** Waits for it; throws what the opening has thrown. */

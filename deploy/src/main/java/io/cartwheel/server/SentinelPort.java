@@ -90,6 +90,7 @@ final class SentinelPort {
                 settings.yes("sentinel.tls") ? security.forClients() : null),
             loops,
             ServerLimits.of(settings.number("request-timeout")));
+    server.start();
     for (String host : settings.hosts("resp")) {
       server.listen(new InetSocketAddress(host, port));
     }

@@ -91,7 +91,7 @@ final class Server implements AutoCloseable {
     NodeSecurity security = new NodeSecurity(settings, metrics);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine =
-        new OpeningEngine(
+        OpeningEngine.start(
             settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());

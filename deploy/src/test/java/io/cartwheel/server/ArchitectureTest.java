@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -57,6 +58,11 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("org.rocksdb..")
         .check(HOUSE);
+  }
+
+  @Test
+  void constructorsStartNoWork() {
+    assertEquals("", String.join("\n", EagerConstructors.in(HOUSE)));
   }
 
   @Test

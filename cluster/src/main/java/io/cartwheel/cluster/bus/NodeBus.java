@@ -98,7 +98,7 @@ public final class NodeBus implements ClusterBus {
     shard
         .loop()
         .execute(
-            () -> new TrackOperation(shard, settings.replicaTimeoutMillis, onEnded).start(key));
+            () -> new TrackOperation(shard, onEnded).start(key, settings.replicaTimeoutMillis));
   }
 
   @Override

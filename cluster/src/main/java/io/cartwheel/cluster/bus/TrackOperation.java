@@ -20,18 +20,18 @@ final class TrackOperation implements Calls.Answer {
   private final Shard shard;
   private final Consumer<Boolean> done;
   private final List<Long> open = new ArrayList<>();
-  private final EventLoop.Timer timer;
+  private EventLoop.Timer timer = () -> {};
 
   /**
    * @param done told within the timeout whether all of them will, and one at least
    */
-  TrackOperation(Shard shard, int timeoutMillis, Consumer<Boolean> done) {
+  TrackOperation(Shard shard, Consumer<Boolean> done) {
     this.shard = shard;
     this.done = done;
-    this.timer = shard.loop().schedule(timeoutMillis, () -> end(false));
   }
 
-  void start(EntryId entry) {
+  void start(EntryId entry, int timeoutMillis) {
+    timer = shard.loop().schedule(timeoutMillis, () -> end(false));
     if (shard.ring().table() != null) {
       Owners owners = shard.ring().ownersOf(entry);
       long nowMillis = shard.hybrid().expiry().nowMillis();

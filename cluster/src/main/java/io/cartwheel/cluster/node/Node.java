@@ -87,6 +87,8 @@ public final class Node {
   private final NodeBudgets budgets;
   private final HybridClock clock;
   private final FreeSpace space;
+  private final NodeStore store;
+  private final Transactions transactions;
   private final Membership membership;
   private final NodeRing ring;
   private final NodeDrain drain;
@@ -141,8 +143,7 @@ public final class Node {
             metrics);
     Reclaimer reclaimer =
         new Reclaimer(ports.engine(), space, ports.io(), ports.control(), ports.clock(), metrics);
-    NodeStore store =
-        NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
+    this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
     VersionStore versions = new VersionStore(store, ports.build());
     Restore restore =
         new Restore(
@@ -188,8 +189,8 @@ public final class Node {
     }
     List<ShardService> elementAnswers =
         all.stream().map(shard -> replica.elements(shard.index()).answers(freshness)).toList();
-    Transactions transactions = assembly.transactions(coordinators, elementAnswers, ports.io());
-    transactions.restore(store.recordChunks(), settings.partitions());
+    this.transactions = assembly.transactions(coordinators, elementAnswers, ports.io());
+
     List<HandoffShard> handoffs = assembly.handoffs(budget);
     List<OwnershipShard> successions = assembly.successions(budget);
     this.handoff =
@@ -372,6 +373,7 @@ public final class Node {
    * a loop's. If the network cannot listen, its exception is passed on.
    */
   public void start() {
+    transactions.restore(store.recordChunks(), settings.partitions());
     space.start();
     replica.start();
     load.start();

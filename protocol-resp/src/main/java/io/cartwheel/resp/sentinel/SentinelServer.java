@@ -71,6 +71,10 @@ public final class SentinelServer implements AutoCloseable {
     CommandTable commands = new CommandTable(new SentinelCommands(sentinel, settings, told)::specs);
     server = new RespServer(backend, commands, loops, limits);
     loop = loops.all().get(0);
+  }
+
+  /** Begins to watch the ring. */
+  public void start() {
     loop.execute(this::update);
   }
 

@@ -50,6 +50,8 @@ public final class FrontEnd {
   private final SessionRegistry registry;
   private final NodeServices services;
   private final List<SessionScheduler> shares = new ArrayList<>();
+  private final PushRouter router;
+  private final Clock clock;
   private volatile boolean closed;
 
   public FrontEnd(
@@ -62,14 +64,15 @@ public final class FrontEnd {
     Pause pause = new Pause(backend.clock());
     this.registry = new SessionRegistry(budget, pause);
     ServerConfig config = backend.config();
-    PushRouter router =
+    this.clock = backend.clock();
+    this.router =
         new PushRouter(
             backend.notices(),
             config::keyspaceEvents,
             () -> budget.maxBytes() / TRACKED_SHARE,
             registry::client);
     ScriptCache scripts = ScriptCache.of(backend.system(), backend.clock());
-    router.start();
+
     this.services =
         new NodeServices(
             backend.coordinator(),
@@ -95,9 +98,16 @@ public final class FrontEnd {
       SessionScheduler scheduler =
           new SessionScheduler(loop, backend.clock(), budget, window, limits.stallMillis());
       shares.add(scheduler);
-      sweepLater(scheduler);
     }
-    measureLater(shares.get(0), backend.clock());
+  }
+
+  /**
+   * Starts its periodic work, and listens to the cluster bus. Once, before the first connection.
+   */
+  public void start() {
+    router.start();
+    shares.forEach(this::sweepLater);
+    measureLater(shares.get(0));
   }
 
   private AccessControl accessControl(Backend backend, CommandTable commands) {
@@ -187,7 +197,7 @@ public final class FrontEnd {
         });
   }
 
-  private void measureLater(SessionScheduler scheduler, Clock clock) {
+  private void measureLater(SessionScheduler scheduler) {
     scheduler.loop.schedule(
         SWEEP_MILLIS,
         () -> {
@@ -195,7 +205,7 @@ public final class FrontEnd {
             services.frontMetrics().onSecond(clock.monotonicNanos());
             registry.onSecond();
             services.acl().audit().onSecond();
-            measureLater(scheduler, clock);
+            measureLater(scheduler);
           }
         });
   }

@@ -52,6 +52,7 @@ public final class RespServer implements AutoCloseable {
   private final Services services;
   private final AcceptLimit acceptLimit;
   private final List<Channel> listening = new ArrayList<>();
+  private boolean isStarted;
   private volatile boolean closed;
 
   public RespServer(Backend backend, CommandTable commands, NettyLoops loops, ServerLimits limits) {
@@ -107,6 +108,10 @@ public final class RespServer implements AutoCloseable {
 
   private InetSocketAddress listen(
       InetSocketAddress address, NodeServices face, @Nullable TlsAcceptor tls) throws IOException {
+    if (!isStarted) {
+      isStarted = true;
+      frontEnd.start();
+    }
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops.group())

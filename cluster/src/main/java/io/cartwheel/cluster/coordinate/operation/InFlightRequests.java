@@ -69,10 +69,6 @@ public final class InFlightRequests {
   void onBegun(Running begun) {
     begun.place = running.size();
     running.add(begun);
-    if (!time.isWatched()) {
-      time.watch(true);
-      loop.schedule(PauseAwareClock.WATCH_MILLIS, this::watch);
-    }
   }
 
   private void watch() {
@@ -106,6 +102,10 @@ public final class InFlightRequests {
    * sooner. Only while it is under way.
    */
   void setTimer(Running waiting, long dueNanos) {
+    if (!time.isWatched()) {
+      time.watch(true);
+      loop.schedule(PauseAwareClock.WATCH_MILLIS, this::watch);
+    }
     timers.set(waiting, dueNanos);
     if (dueNanos < nextLookNanos) {
       lookAt(dueNanos);

@@ -107,6 +107,7 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     PinnedKey held = open.get(key);
     if (held == null) {
       held = new PinnedKey(ports, key, roots, journals, common);
+      held.open.start();
       young.add(held);
       open.put(key, held);
       count(held);

@@ -85,6 +85,10 @@ final class OpenKey {
     this.layout = new KeyLayout(ports, key);
     this.fetched = new FetchedRows(ports, layout, this::onFetched);
     this.root = new IndexRoot(key, pages, roots);
+  }
+
+  /** Takes the root of the index from the cache, if it is there. Once, before any other use. */
+  void start() {
     ByteReader cached = root.findCached();
     if (cached != null) {
       onRead(cached);

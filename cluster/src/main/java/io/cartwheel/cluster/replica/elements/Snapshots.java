@@ -46,7 +46,9 @@ final class Snapshots {
 
   void take(long name, StoredRow head, ElementIndex index) {
     open.use();
-    all.put(name, new Snapshot(name, head, index));
+    Snapshot taken = new Snapshot(name, head, index);
+    all.put(name, taken);
+    taken.awaitIdle();
   }
 
   @Nullable StoredKey find(long name) {
@@ -94,7 +96,7 @@ final class Snapshots {
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
     private final Reservation reservation = new Reservation(open.ports.budget());
-    private EventLoop.Timer timer = open.ports.loop().schedule(IDLE_MILLIS, this::onTimer);
+    private EventLoop.Timer timer = () -> {};
     private boolean wasUsed;
 
     Snapshot(long name, StoredRow head, ElementIndex now) {
@@ -113,10 +115,14 @@ final class Snapshots {
       return isFirst;
     }
 
+    private void awaitIdle() {
+      timer = open.ports.loop().schedule(IDLE_MILLIS, this::onTimer);
+    }
+
     private void onTimer() {
       if (wasUsed) {
         wasUsed = false;
-        timer = open.ports.loop().schedule(IDLE_MILLIS, this::onTimer);
+        awaitIdle();
       } else {
         drop(name);
       }

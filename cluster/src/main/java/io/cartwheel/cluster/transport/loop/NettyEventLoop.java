@@ -39,6 +39,7 @@ public final class NettyEventLoop implements ChannelLoop {
   private final int index;
   private final SingleThreadEventLoop netty;
   private final Consumer<Throwable> onBroken;
+  private boolean knowsItsThread;
   private final Runnable endTurn = this::endTurn;
   private final Map<Phase, List<Runnable>> atTurnEnd = new EnumMap<>(Phase.class);
   private List<Runnable> spare = new ArrayList<>();
@@ -62,7 +63,6 @@ public final class NettyEventLoop implements ChannelLoop {
     for (Phase phase : PHASES) {
       atTurnEnd.put(phase, new ArrayList<>());
     }
-    netty.execute(() -> PRESENT.set(this));
   }
 
   /** Tasks for another loop, which reach it together. */
@@ -206,6 +206,10 @@ public final class NettyEventLoop implements ChannelLoop {
 
   @Override
   public void run(Runnable task) {
+    if (!knowsItsThread) {
+      knowsItsThread = true;
+      PRESENT.set(this);
+    }
     if (broken) {
       return;
     }

@@ -54,7 +54,7 @@ public final class Witness {
 
   /** Takes over a record from the disk, which has been counted as overdue. */
   public void restore(StoredRecord record) {
-    Kept kept = new Kept(record);
+    Kept kept = new Kept(record).start();
     records.put(record.attempt().id(), kept);
     kept.isOverdue = true;
     kept.isStored = record.isComplete();
@@ -92,7 +92,7 @@ public final class Witness {
     storage.stageChunk(chunk.name(), chunk.encode());
     Kept kept = earlier;
     if (kept == null) {
-      kept = new Kept(new StoredRecord(chunk));
+      kept = new Kept(new StoredRecord(chunk)).start();
       records.put(asked.attemptId(), kept);
     } else {
       kept.record.chunks().add(chunk);
@@ -207,7 +207,11 @@ public final class Witness {
     Kept(StoredRecord record) {
       super(Witness.this.shard);
       this.record = record;
+    }
+
+    Kept start() {
       setTimer(shard.settings().requestTimeoutNanos());
+      return this;
     }
 
     @Override

@@ -72,7 +72,8 @@ final class Holders {
     }
     holders
         .computeIfAbsent(
-            attempt.id(), id -> new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id))))
+            attempt.id(),
+            id -> new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id)).start()))
         .byPartition
         .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
         .put(key, new Held(key, shard.locks().lock(key, attempt), bytes, copies));

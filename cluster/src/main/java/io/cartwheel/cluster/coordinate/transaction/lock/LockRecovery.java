@@ -34,7 +34,11 @@ final class LockRecovery extends Operation {
     this.attempt = attempt;
     this.onOrphaned = onOrphaned;
     this.heardNanos = shard.time().nanos();
+  }
+
+  LockRecovery start() {
     setTimer(heardNanos, shard.settings().replicaTimeoutNanos());
+    return this;
   }
 
   /** The attempt holds no more locks here. */
