@@ -119,6 +119,8 @@ final class Call {
       return array.items().stream().flatMap(item -> texts(item).stream()).toList();
     } else if (reply instanceof Reply.Set set) {
       return texts(new Reply.Array(set.items()));
+    } else if (reply instanceof Reply.Map map) {
+      return texts(new Reply.Array(map.keysAndValues()));
     } else if (reply instanceof Reply.Bulk bulk) {
       return List.of(new String(bulk.bytes(), ISO_8859_1));
     } else if (reply instanceof Reply.Int number) {

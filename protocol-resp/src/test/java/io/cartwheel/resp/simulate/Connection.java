@@ -35,12 +35,21 @@ final class Connection {
   private record Pending(Call call, Runnable then) {}
 
   Connection(Simulation simulation, SimulatedNode node) {
+    this(
+        simulation,
+        node,
+        simulation.random.nextLong(20_000, 300_000),
+        simulation.random.nextInt(node.process().loops().size()));
+  }
+
+  /** With this delay in each direction, to the loop with this index. */
+  Connection(Simulation simulation, SimulatedNode node, long delayNanos, int index) {
     this.simulation = simulation;
     this.time = simulation.time;
     this.node = node;
-    this.delayNanos = simulation.random.nextLong(20_000, 300_000);
+    this.delayNanos = delayNanos;
     SimulatedNode.ServerProcess process = node.process();
-    int index = simulation.random.nextInt(process.loops().size());
+
     this.loop = process.loops().get(index);
     process.onKilled().add(() -> time.after(delayNanos, this::onBroken));
     atServer(
@@ -90,6 +99,7 @@ final class Connection {
   }
 
   private void onBytes(byte[] bytes) {
+    long allocated = CostMeter.allocated();
     time.note(Arrays.hashCode(bytes));
     received.writeBytes(bytes);
     ReplyReader.Prefix prefix = ReplyReader.readPrefix(received.toByteArray());
@@ -102,6 +112,7 @@ final class Connection {
         end(next);
       }
     }
+    simulation.meter.leaveOutSince(allocated);
   }
 
   private void onClosedByServer() {

@@ -53,6 +53,9 @@ final class SimulatedNode {
   /** For its next start. */
   NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
 
+  /** Counts its work, from its next start on. */
+  CostMeter meter = new CostMeter();
+
   private final Setup setup;
   private final SimulatedTime time;
   private final VirtualNetwork network;
@@ -123,7 +126,7 @@ final class SimulatedNode {
                     task.run();
                   }
                 });
-    scriptThreads = new SimulatedThreads(time);
+    scriptThreads = new SimulatedThreads(time, meter);
     Commands.Catalogue commands = Commands.forNode(scriptThreads);
     MetricRegistry metrics = new MetricRegistry();
     NodePorts ports =
@@ -132,7 +135,7 @@ final class SimulatedNode {
             List.<EventLoop>copyOf(loops),
             control,
             network.forProcess(control, loops),
-            disk,
+            meter.metered(disk),
             DiskSpace.AMPLE,
             io,
             io,
@@ -180,6 +183,7 @@ final class SimulatedNode {
             loops,
             control,
             new ArrayList<>());
+    process.frontEnd.start();
   }
 
   private NodeSettings settings() {

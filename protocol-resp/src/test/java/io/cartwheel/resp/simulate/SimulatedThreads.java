@@ -23,6 +23,7 @@ final class SimulatedThreads implements ScriptThreads {
   private static final ScriptThreads REAL = new PooledThreads();
 
   private final SimulatedTime time;
+  private final CostMeter meter;
   private final SplittableRandom random;
   private final Semaphore simulationTurn = new Semaphore(0);
 
@@ -39,7 +40,8 @@ final class SimulatedThreads implements ScriptThreads {
     private static final long serialVersionUID = 1;
   }
 
-  SimulatedThreads(SimulatedTime time) {
+  SimulatedThreads(SimulatedTime time, CostMeter meter) {
+    this.meter = meter;
     this.time = time;
     this.random = time.newRandom();
   }
@@ -51,7 +53,7 @@ final class SimulatedThreads implements ScriptThreads {
 
   private void runToEnd(Runnable task) {
     try {
-      task.run();
+      meter.count(task);
     } catch (Killed expected) {
       // Nothing of the process is left to tell.
     } catch (RuntimeException | Error thrown) {

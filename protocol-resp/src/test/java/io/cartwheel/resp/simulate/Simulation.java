@@ -59,6 +59,7 @@ final class Simulation {
   final List<SimulatedNode> nodes = new ArrayList<>();
   final Clients clients;
   final VirtualNetwork network;
+  final CostMeter meter = new CostMeter();
   private final FaultInjector faults;
   private final boolean verbose;
   private final Map<String, Long> counts = new TreeMap<>();
@@ -78,6 +79,7 @@ final class Simulation {
     this.network = new VirtualNetwork(time, this::throughCodec);
     for (int i = 0; i < setup.nodes(); i++) {
       nodes.add(new SimulatedNode(i, setup, time, network, directory));
+      nodes.get(i).meter = meter;
     }
     this.clients = new Clients(this);
     this.faults = new FaultInjector(this, network);
@@ -157,7 +159,11 @@ final class Simulation {
 
   /** Only the length enters the trace: a script travels with a truly random seed for Lua. */
   private Message throughCodec(Message message) {
+    long allocated = CostMeter.allocated();
     byte[] bytes = Wire.bytes(message);
+    // A real link encodes into a buffer that it reuses.
+    meter.leaveOutSince(allocated);
+    meter.onSent(message, bytes.length, time.monotonicNanos());
     time.note(bytes.length);
     return Wire.message(bytes);
   }

@@ -1,0 +1,157 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A job queue as the libraries build it: one script adds a job, and another finishes a job and
+ * takes the next. They derive the keys of a job from its number, probe keys that do not exist, and
+ * trim old jobs and events. No key has a hash tag.
+ */
+final class JobQueueLoad implements CostLoad {
+  private static final int WORKERS = 24;
+  private static final int JOBS = 2 * WORKERS;
+  private static final int KEPT = 1_000;
+  private static final String DATA = "x".repeat(200);
+  private static final List<String> KEYS =
+      Stream.of("id", "wait", "active", "done", "events", "meta", "delayed", "marker")
+          .map(name -> "q:" + name)
+          .toList();
+
+  private static final String COMMON =
+      """
+      local ids, wait, active, done, events, meta, delayed, marker = unpack(KEYS)
+      local kept = tonumber(redis.call('HGET', meta, 'kept'))
+      local function emit(event, id)
+        redis.call('XADD', events, 'MAXLEN', '~', kept, '*', 'event', event, 'job', id)
+      end
+      """;
+
+  private static final String ADD =
+      """
+      local id = redis.call('INCR', ids)
+      redis.call('HSET', ARGV[1] .. id, 'name', 'mail', 'data', ARGV[2], 'delay', 0)
+      emit('added', id)
+      redis.call('LPUSH', wait, id)
+      redis.call('ZADD', marker, 0, 'ready')
+      emit('waiting', id)
+      return id
+      """;
+
+  private static final String FINISH_AND_TAKE =
+      """
+      local prefix, finished, token = unpack(ARGV)
+      if finished ~= '' then
+        local job = prefix .. finished
+        assert(redis.call('GET', job .. ':lock') == token)
+        assert(redis.call('SCARD', job .. ':children') == 0)
+        redis.call('DEL', job .. ':lock')
+        assert(redis.call('LREM', active, -1, finished) == 1)
+        redis.call('HSET', job, 'result', 'sent')
+        redis.call('ZADD', done, finished, finished)
+        for _, id in ipairs(redis.call('ZREVRANGE', done, kept, -1)) do
+          local old = prefix .. id
+          assert(redis.call('DEL', old, old .. ':logs', old .. ':children', old .. ':errors') == 1)
+        end
+        redis.call('ZREMRANGEBYRANK', done, 0, -kept - 1)
+        emit('completed', finished)
+      end
+      assert(#redis.call('ZRANGEBYSCORE', delayed, 0, 1, 'LIMIT', 0, 100) == 0)
+      local id = redis.call('RPOPLPUSH', wait, active)
+      redis.call('SET', prefix .. id .. ':lock', token, 'PX', 600000)
+      redis.call('HINCRBY', prefix .. id, 'attempts', 1)
+      emit('active', id)
+      return {id, redis.call('HGET', prefix .. id, 'data')}
+      """;
+
+  private final Simulation simulation;
+  private final Connection producer;
+  private final Connection workers;
+  private final String[] jobOfWorker = new String[WORKERS];
+  private String add;
+  private String finishAndTake;
+  private int lastAdded = KEPT;
+  private int lastTaken = KEPT;
+
+  JobQueueLoad(Simulation simulation) {
+    this.simulation = simulation;
+    this.producer = CostLoad.connect(simulation, 0);
+    this.workers = CostLoad.connect(simulation, 1);
+    Arrays.fill(jobOfWorker, "");
+  }
+
+  /** Plain commands write the queue's history, which is much quicker than running those jobs. */
+  @Override
+  public void warmUp() {
+    List<Call> history =
+        new ArrayList<>(
+            List.of(new Call("SET", "q:id", KEPT), new Call("HSET", "q:meta", "kept", KEPT)));
+    for (int id = 1; id <= KEPT; id++) {
+      history.add(new Call("XADD", "q:events", "*", "event", "completed", "job", id));
+    }
+    history.add(
+        new Call(
+            "ZADD",
+            "q:done",
+            IntStream.rangeClosed(1, KEPT).boxed().flatMap(id -> Stream.of(id, id)).toList()));
+    for (int id = 1; id <= RUNS * JOBS + WORKERS; id++) {
+      history.add(new Call("HSET", "q:" + id, "data", DATA));
+    }
+    simulation.query(history);
+    add = simulation.query("SCRIPT", "LOAD", COMMON + ADD).texts().get(0);
+    finishAndTake = simulation.query("SCRIPT", "LOAD", COMMON + FINISH_AND_TAKE).texts().get(0);
+    IntStream.range(0, 2 * WORKERS).forEach(job -> addJob());
+    simulation.await("first jobs", () -> lastAdded == KEPT + 2 * WORKERS);
+    work(2 * WORKERS);
+  }
+
+  @Override
+  public int run() {
+    work(JOBS);
+    return JOBS;
+  }
+
+  private void work(int jobs) {
+    int end = lastAdded + jobs;
+    IntStream.range(0, WORKERS).forEach(worker -> takeJobs(worker, jobs / WORKERS));
+    simulation.await("end of the jobs", () -> lastAdded == end);
+  }
+
+  private void addJob() {
+    Call call = new Call("EVALSHA", add, KEYS.size(), KEYS, "q:", DATA);
+    producer.send(call, () -> assertEquals(List.of("" + ++lastAdded), call.texts()));
+  }
+
+  private void takeJobs(int worker, int left) {
+    Call call =
+        new Call(
+            "EVALSHA",
+            finishAndTake,
+            KEYS.size(),
+            KEYS,
+            "q:",
+            jobOfWorker[worker],
+            "worker" + worker);
+    workers.send(
+        call,
+        () -> {
+          jobOfWorker[worker] = "" + ++lastTaken;
+          assertEquals(List.of(jobOfWorker[worker], DATA), call.texts());
+          addJob();
+          if (left > 1) {
+            takeJobs(worker, left - 1);
+          }
+        });
+  }
+
+  /** All jobs take turns on the queue's keys. */
+  @Override
+  public int independentOperations() {
+    return 1;
+  }
+}
