@@ -74,7 +74,8 @@ class ManualTest {
             .find("(?m)^\\d+\\. `\\w+\\.\\w+`:")
             .size();
     assertTrue(hops > 25, "a tour of " + hops + " hops");
-    int tests = ManualPage.read("docs/internals/testing.md").find("`\\w+Test\\.\\w+`").size();
+    int tests =
+        ManualPage.read("docs/internals/guarantee-tests.md").find("`\\w+Test\\.\\w+`").size();
     assertTrue(tests > 15, tests + " tests are named");
   }
 
