@@ -422,6 +422,34 @@ public sealed interface Message
       implements Reply {}
 
   /**
+   * A {@link Scan} that the receiver may answer with {@link NoLiveKeys} instead of its tombstones.
+   *
+   * @param nowMillis the sender's time, by which expiry is judged
+   */
+  record ScanIfLive(Scan scan, long nowMillis) implements Request {
+    /** The first cluster version with this request and its reply. */
+    public static final int SINCE = 2;
+
+    @Override
+    public long id() {
+      return scan.id();
+    }
+
+    @Override
+    public int partition() {
+      return scan.partition();
+    }
+
+    @Override
+    public long epoch() {
+      return scan.epoch();
+    }
+  }
+
+  /** The sender's replica of the partition has no live key of the database. */
+  record NoLiveKeys(long id, boolean current) implements Reply {}
+
+  /**
    * Asks what the receiver holds of a key and its elements.
    *
    * @param ignoresLocks as for {@link ReadRow}

@@ -15,11 +15,13 @@ import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
+import io.cartwheel.cluster.message.Message.NoLiveKeys;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.message.Message.RowChecked;
 import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
+import io.cartwheel.cluster.message.Message.ScanIfLive;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
@@ -171,25 +173,22 @@ final class RowFormats {
                       readWrite(in),
                       in.readBoolean())),
           new Format<>(6, Forwarded.class, RowFormats::forwarded, RowFormats::readForwarded),
+          new Format<>(7, Scan.class, RowFormats::scan, RowFormats::readScan),
           new Format<>(
-              7,
-              Scan.class,
-              (out, m) -> {
-                request(out, m);
-                Fields.databaseOrAll(out, m.database());
-                place(out, m.from());
-                place(out, m.to());
-                out.writeVarint(m.limit());
-              },
-              in ->
-                  new Scan(
-                      in.readLong(),
-                      partition(in),
-                      in.readVarint(),
-                      Fields.databaseOrAll(in),
-                      place(in),
-                      place(in),
-                      in.readVarint(Integer.MAX_VALUE))),
+                  165,
+                  ScanIfLive.class,
+                  (out, m) -> {
+                    scan(out, m.scan());
+                    out.writeLong(m.nowMillis());
+                  },
+                  in -> new ScanIfLive(readScan(in), in.readLong()))
+              .since(ScanIfLive.SINCE),
+          new Format<>(
+                  166,
+                  NoLiveKeys.class,
+                  (out, m) -> out.writeLong(m.id()).writeBoolean(m.current()),
+                  in -> new NoLiveKeys(in.readLong(), in.readBoolean()))
+              .since(ScanIfLive.SINCE),
           new Format<>(
               8,
               Scanned.class,
@@ -201,6 +200,25 @@ final class RowFormats {
               in -> new Scanned(in.readLong(), in.readBoolean(), rows(in), place(in))));
 
   private RowFormats() {}
+
+  private static void scan(ByteWriter out, Scan m) {
+    request(out, m);
+    Fields.databaseOrAll(out, m.database());
+    place(out, m.from());
+    place(out, m.to());
+    out.writeVarint(m.limit());
+  }
+
+  private static Scan readScan(ByteReader in) {
+    return new Scan(
+        in.readLong(),
+        partition(in),
+        in.readVarint(),
+        Fields.databaseOrAll(in),
+        place(in),
+        place(in),
+        in.readVarint(Integer.MAX_VALUE));
+  }
 
   private static ReadRow readReadRow(ByteReader in) {
     long id = in.readLong();

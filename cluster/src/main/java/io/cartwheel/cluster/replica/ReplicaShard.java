@@ -3,12 +3,14 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CheckRow;
 import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.message.Message.NoLiveKeys;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.PassedOver;
 import io.cartwheel.cluster.message.Message.ReadRow;
 import io.cartwheel.cluster.message.Message.RowChecked;
 import io.cartwheel.cluster.message.Message.RowRead;
 import io.cartwheel.cluster.message.Message.Scan;
+import io.cartwheel.cluster.message.Message.ScanIfLive;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hints.Hints;
@@ -199,6 +201,8 @@ public final class ReplicaShard implements ShardService, LocalRows {
       onPassedOver(from, told);
     } else if (message instanceof Scan asked) {
       onScan(from, asked);
+    } else if (message instanceof ScanIfLive asked) {
+      onScanIfLive(from, asked);
     } else {
       return false;
     }
@@ -284,6 +288,20 @@ public final class ReplicaShard implements ShardService, LocalRows {
     // At another epoch, its exchanges have begun again.
     if (ring.refusal(from, told) == null) {
       inSync.onMissed(told.partition());
+    }
+  }
+
+  /** Answers from the counts if the partition has only dead rows, so that none is read. */
+  private void onScanIfLive(NodeName from, ScanIfLive asked) {
+    int partition = asked.partition();
+    // Nodes activate a version moments apart, so the reply may not be allowed here yet.
+    if (ring.clusterVersion() < ScanIfLive.SINCE
+        || !counts.hasNoLiveKeys(asked.scan().database(), partition, asked.nowMillis())) {
+      onScan(from, asked.scan());
+    } else if (!refuses(from, asked)) {
+      NoLiveKeys reply = new NoLiveKeys(asked.id(), inSync.isCurrent(partition));
+      // The counts include staged deletions, which a crash could still undo.
+      rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, reply)));
     }
   }
 

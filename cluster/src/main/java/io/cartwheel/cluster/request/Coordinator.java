@@ -184,6 +184,12 @@ public interface Coordinator {
     public ScanRequest(int database, long from, long to, int limit, int granularityBits) {
       this(database, from, to, limit, granularityBits, true, PartitionSet.ALL);
     }
+
+    /** The same request from another position on. */
+    public ScanRequest startingAt(long position) {
+      return new ScanRequest(
+          database, position, to, limit, granularityBits, misses, partitions, types, filter);
+    }
   }
 
   /**

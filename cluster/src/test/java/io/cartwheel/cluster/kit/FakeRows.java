@@ -217,6 +217,12 @@ public final class FakeRows implements LocalRows {
           () ->
               reply.accept(
                   new Message.Merged(merge.id(), current, true, List.of(), false, Row.EMPTY)));
+    } else if (request instanceof Message.ScanIfLive asked) {
+      if (hasCounted && !hasLiveKey(asked.partition(), asked.nowMillis())) {
+        reply.accept(new Message.NoLiveKeys(asked.id(), current));
+      } else {
+        onRequest(asked.scan(), reply);
+      }
     } else if (request instanceof Message.Scan scan) {
       Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));
@@ -248,6 +254,14 @@ public final class FakeRows implements LocalRows {
                     List.of(),
                     !held[0].isEmpty(),
                     held[0])));
+  }
+
+  private boolean hasLiveKey(int partition, long nowMillis) {
+    return disk.entrySet().stream()
+        .anyMatch(
+            entry ->
+                entry.getKey().partition(node.table.partitions()) == partition
+                    && entry.getValue().row().liveCount(nowMillis) > 0);
   }
 
   private Scanned page(int partition, StorageKey from, StorageKey to, int limit) {

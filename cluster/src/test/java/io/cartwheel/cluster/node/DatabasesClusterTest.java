@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Coordinator;
@@ -117,7 +118,40 @@ class DatabasesClusterTest {
     }
   }
 
-  /** A replica may skip a partition only if it has no tombstone of the database either. */
+  @Test
+  void scan_readsNoTombstonesOfPartitionsWithoutLiveKeys() {
+    for (int i = 0; i < 100; i++) {
+      write(key(1, "k" + i), TestUpdates.set("v"));
+      write(key(1, "k" + i), TestUpdates.delete());
+    }
+    write(key(1, "expired"), TestUpdates.setUntil(at(0).nowMillis() + 100, "v"));
+    write(key(Database.SYSTEM, "k1"), TestUpdates.set("v"));
+    cluster.time.advanceMillis(1_500);
+    List<Message.KeyedRow> sent = new ArrayList<>();
+    cluster.onMessage =
+        message -> {
+          if (message instanceof Message.Scanned page) {
+            sent.addAll(page.rows());
+          }
+        };
+
+    assertEquals(List.of(), scan(1, Database.ALL));
+    write(key(2, "k1"), TestUpdates.set("v"));
+    assertEquals(List.of(), scan(1, 1));
+    assertEquals(List.of(), sent);
+
+    Key revived = key(1, "k7");
+    write(revived, TestUpdates.set("v"));
+    assertEquals(List.of(revived), scan(1, 1));
+    assertEquals(
+        List.of(revived.partition(SimulatedCluster.PARTITIONS)),
+        sent.stream()
+            .map(row -> row.entry().partition(SimulatedCluster.PARTITIONS))
+            .distinct()
+            .toList());
+  }
+
+  /** The replicas without live keys must still send their tombstones. */
   @Test
   void scan_doesNotShowADeletedKeyThatAStaleReplicaHolds() {
     Key key = key(1, "k");

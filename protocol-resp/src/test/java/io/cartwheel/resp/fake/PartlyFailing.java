@@ -38,6 +38,9 @@ public final class PartlyFailing implements Coordinator {
   /** Is given each read of a key, and may hold it back. */
   public volatile Executor reads = Runnable::run;
 
+  /** Pages of a scan end after this many keys, as if they had met many tombstones. */
+  public volatile int maxPageKeys = Integer.MAX_VALUE;
+
   public final AtomicInteger transactions = new AtomicInteger();
   public final AtomicInteger endedTransactions = new AtomicInteger();
 
@@ -104,7 +107,18 @@ public final class PartlyFailing implements Coordinator {
 
   @Override
   public void scan(ScanRequest request, Consumer<Result<ScanPage>> done) {
-    healthy.scan(request, done);
+    healthy.scan(
+        new ScanRequest(
+            request.database(),
+            request.from(),
+            request.to(),
+            Math.min(request.limit(), maxPageKeys),
+            request.granularityBits(),
+            request.misses(),
+            request.partitions(),
+            request.types(),
+            request.filter()),
+        done);
   }
 
   @Override

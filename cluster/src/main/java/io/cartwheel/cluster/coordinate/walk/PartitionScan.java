@@ -4,6 +4,8 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.ReadTracker;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.NoLiveKeys;
+import io.cartwheel.cluster.message.Message.ScanIfLive;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -14,7 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Asks R owners of one partition for a page of the same range. */
+/**
+ * Asks R owners of one partition for a page of the same range.
+ *
+ * <p>An owner without live keys only says so, which makes a partition of tombstones as cheap as an
+ * empty one. If another owner sends rows, the first is asked again for its page, because its
+ * tombstones may supersede those rows.
+ */
 final class PartitionScan extends Operation implements Calls.TimedAnswer {
   /** A node that serves too many scans at once is done with some of them after this long. */
   private static final long BUSY_NANOS = 5 * NANOS_PER_MILLI;
@@ -32,6 +40,11 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   private final Runnable done;
   private final ReadTracker tracker;
   private final Scanned[] pages;
+
+  /** The owners whose answer so far is {@link NoLiveKeys}. */
+  private final List<NodeName> withoutLiveKeys = new ArrayList<>();
+
+  private boolean needsTombstones;
   private boolean moved;
   private boolean isEnough;
 
@@ -110,35 +123,49 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
 
   private void ask(NodeName node) {
     tracker.onAsked(node, shard.time().nanos());
-    int partition = owners.partition();
-    if (call(
-            node,
-            this,
-            id ->
-                new Message.Scan(
-                    id,
-                    partition,
-                    owners.epoch(),
-                    range.database,
-                    range.from,
-                    range.to,
-                    range.limit))
-        == 0) {
+    if (call(node, this, this::request) == 0) {
       tracker.onFailed(node);
     }
   }
 
-  private void onPage(NodeName from, Scanned page) {
-    pages[tracker.candidates().indexOf(from)] = page;
-    tracker.onAnswered(from, page.current());
+  private Message request(long id) {
+    Message.Scan scan =
+        new Message.Scan(
+            id,
+            owners.partition(),
+            owners.epoch(),
+            range.database,
+            range.from,
+            range.to,
+            range.limit);
+    return needsTombstones || shard.ring().clusterVersion() < ScanIfLive.SINCE
+        ? scan
+        : new ScanIfLive(scan, shard.hybrid().expiry().nowMillis());
+  }
+
+  private void onAnswer(NodeName from, boolean isCurrent) {
+    shard.reports().onTold(owners.partition(), from, isCurrent);
+    tracker.onAnswered(from, isCurrent);
+    if (needsTombstones) {
+      // Withdraws their answers, and lets them be asked again.
+      withoutLiveKeys.forEach(tracker::onFailed);
+      withoutLiveKeys.forEach(tracker::onReachable);
+      withoutLiveKeys.clear();
+    }
     step();
   }
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
     if (reply instanceof Scanned page && page.until().compareTo(range.from) > 0) {
-      shard.reports().onTold(owners.partition(), from, page.current());
-      onPage(from, page);
+      pages[tracker.candidates().indexOf(from)] = page;
+      needsTombstones |= !page.rows().isEmpty();
+      onAnswer(from, page.current());
+      return;
+    }
+    if (reply instanceof NoLiveKeys none) {
+      withoutLiveKeys.add(from);
+      onAnswer(from, none.current());
       return;
     }
     if (reply instanceof Message.StaleEpoch stale) {

@@ -45,6 +45,9 @@ public final class ScanOperation {
   /** Rows asked for beyond the keys wanted, because some may be dead. */
   private static final int SPARE_ROWS = 16;
 
+  /** The rows asked of each partition once the partitions have turned out to be small. */
+  private static final int SMALL_PARTITION_ROWS = 512;
+
   private final RequestShard shard;
   private final ScanRequest request;
   private final Consumer<Result<ScanPage>> done;
@@ -209,6 +212,10 @@ public final class ScanOperation {
       windowSize = 1;
     } else if (whole) {
       windowSize *= 2;
+      if (crossed > 0 && passedRows / crossed < SMALL_PARTITION_ROWS / 2) {
+        // A large limit would otherwise leave room for only one partition at a time.
+        rowLimit = Math.min(rowLimit, SMALL_PARTITION_ROWS);
+      }
     } else {
       rowLimit = Math.max(rowLimit, Math.min(2 * rowLimit, MAX_ROWS_AT_ONCE));
     }

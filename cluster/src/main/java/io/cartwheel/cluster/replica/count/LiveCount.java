@@ -108,6 +108,11 @@ final class LiveCount {
     return forever + expiring;
   }
 
+  /** Whether no row lives at this time, which may be earlier than that of an earlier call. */
+  boolean isZeroAt(long millis) {
+    return forever == 0 && droppedUpTo <= millis && (buckets == 0 || ends[buckets - 1] <= millis);
+  }
+
   /** How many of the rows that {@link #live} has last counted will expire. */
   long expiring() {
     return expiring;

@@ -108,6 +108,12 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     return database != Database.ALL && count != null && !count.hasRows(database);
   }
 
+  /** Whether a partition of this shard is known to have no live key of a database at this time. */
+  public boolean hasNoLiveKeys(int database, int partition, long millis) {
+    PartitionCounts count = isOwn(partition) ? complete(share.placeOf(partition)) : null;
+    return count != null && count.hasNoLiveKeys(database, millis);
+  }
+
   private boolean isOwn(int partition) {
     return partition >= 0 && partition < partitions && share.has(partition);
   }

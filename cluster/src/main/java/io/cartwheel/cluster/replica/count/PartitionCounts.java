@@ -78,4 +78,14 @@ final class PartitionCounts {
     OfDatabase counts = byDatabase.get(database);
     return counts != null && counts.rows > 0;
   }
+
+  /** Whether no key of a database, or of {@link Database#ALL}, lives at this time. */
+  boolean hasNoLiveKeys(int database, long millis) {
+    if (database == Database.ALL) {
+      return byDatabase.keySet().stream()
+          .allMatch(each -> each == Database.SYSTEM || hasNoLiveKeys(each, millis));
+    }
+    OfDatabase counts = byDatabase.get(database);
+    return counts == null || counts.live.isZeroAt(millis);
+  }
 }

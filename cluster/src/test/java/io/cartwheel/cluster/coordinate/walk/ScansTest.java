@@ -151,6 +151,20 @@ class ScansTest {
     assertEquals(all, walk(10));
   }
 
+  @Test
+  void walk_asksReplicasWithoutLiveKeysForTombstones_ifAStaleOneHasKeys() {
+    Set<String> all = fill(40);
+    cluster.kill(2, 0);
+    cluster.settle();
+    all.forEach(key -> cluster.awaitReply(cluster.write(1, key, Kind.PLAIN, "DEL")));
+    cluster.restart(2);
+    cluster.settle();
+    for (Class<?> late : List.of(Scanned.class, Message.NoLiveKeys.class)) {
+      cluster.extraMillis = message -> late.isInstance(message) ? 5 : 0;
+      assertEquals(Set.of(), walk(10));
+    }
+  }
+
   /** This many rows whose keys are deleted, at each of the partition's owners. */
   private static void plantDeadRows(CoordinatorCluster cluster, int count) {
     cluster.awaitReply(cluster.set(1, "dead", "v"));
@@ -179,7 +193,7 @@ class ScansTest {
             .filter(s -> s.is(Scanned.class))
             .mapToLong(s -> ((Scanned) s.message()).rows().size())
             .sum();
-    long ranges = cluster.sentCount(s -> s.is(Scan.class));
+    long ranges = cluster.sentCount(s -> s.is(Scan.class) || s.is(Message.ScanIfLive.class));
     assertTrue(rows < 3 * 6_000, rows + " rows were sent");
     assertTrue(ranges < 400, ranges + " ranges were asked for");
   }
@@ -188,6 +202,8 @@ class ScansTest {
   void page_passesOverABoundedNumberOfDeadRows() {
     CoordinatorCluster one = cluster(1);
     plantDeadRows(one, 2 * ScanOperation.MAX_PASSED_ROWS);
+    // Replicas that are still counting cannot tell that all their rows are dead.
+    one.nodes.values().forEach(node -> node.rows.hasCounted = false);
     Later<Result<ScanPage>> later = new Later<>();
     ScanRequest request = new ScanRequest(0, 0, 0, 10, CURSOR_BITS);
     one.node(1).loop.execute(() -> one.node(1).coordinator.scan(request, later::set));
@@ -210,7 +226,7 @@ class ScansTest {
     page(1, 0, 10);
     cluster.sent.clear();
     page(1, 0, 10);
-    long scans = cluster.sentCount(s -> s.is(Scan.class));
+    long scans = cluster.sentCount(s -> s.is(Scan.class) || s.is(Message.ScanIfLive.class));
     assertTrue(scans >= 16 && scans <= 32, scans + " scans");
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.count;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
@@ -150,5 +151,15 @@ class LiveCountTest {
 
   private static long naive(List<Long> rows, long now) {
     return rows.stream().filter(until -> until > now).count();
+  }
+
+  @Test
+  void isZeroAt_anEarlierTime_remembersTheRowsThatWereDropped() {
+    LiveCount count = new LiveCount(LiveCount.MAX_BUCKETS);
+    count.add(5_000, 1);
+    assertFalse(count.isZeroAt(4_999));
+    assertTrue(count.isZeroAt(5_000));
+    assertEquals(0, count.live(9_000));
+    assertFalse(count.isZeroAt(4_999));
   }
 }

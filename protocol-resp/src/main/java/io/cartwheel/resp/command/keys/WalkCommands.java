@@ -5,6 +5,7 @@ import static io.cartwheel.resp.command.CommandSpec.command;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
+import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
@@ -18,7 +19,9 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.walk.KeyspaceScan;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -97,18 +100,18 @@ final class WalkCommands {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
     }
-    return page(call, cursor, (int) Math.min(count, MAX_COUNT), matches, types);
+    return page(call, cursor, count, matches, types);
   }
 
   private static Plan page(
-      Call call, long cursor, int count, Predicate<byte[]> wanted, IntPredicate types) {
+      Call call, long cursor, long count, Predicate<byte[]> wanted, IntPredicate types) {
     long from = cursor << (64 - KeyspaceScan.CURSOR_BITS);
     ScanRequest request =
         new ScanRequest(
             call.database(),
             from,
             0,
-            count,
+            (int) Math.min(count, MAX_COUNT),
             KeyspaceScan.CURSOR_BITS,
             true,
             call.services().scope(),
@@ -116,9 +119,61 @@ final class WalkCommands {
             key -> true);
     return new Plan.Task(
         done ->
-            call.scan(
+            scanOnce(
+                call,
                 request,
+                count,
                 page -> done.accept(Failures.orReply(page, found -> reply(found, wanted)))));
+  }
+
+  /**
+   * Reads one page, or the whole database if it has no more than {@code count} keys. Applications
+   * rely on that, but a page ends early after many empty partitions or tombstones.
+   */
+  private static void scanOnce(
+      Call call, ScanRequest request, long count, Consumer<Result<ScanPage>> done) {
+    call.scan(
+        request,
+        first -> {
+          if (request.from() != 0
+              || first.failure() != null
+              || first.value().next() == 0
+              || first.value().keys().size() >= count) {
+            done.accept(first);
+            return;
+          }
+          Coordinator coordinator = call.services().coordinator();
+          coordinator.count(
+              request.database(),
+              request.partitions(),
+              size -> {
+                if (size.failure() == null && size.value() <= count) {
+                  extend(call, request, first.value(), count, done);
+                } else {
+                  done.accept(first);
+                }
+              });
+        });
+  }
+
+  /**
+   * Adds the following pages to the first, unless the database grows beyond {@code count}
+   * meanwhile.
+   */
+  private static void extend(
+      Call call, ScanRequest request, ScanPage first, long count, Consumer<Result<ScanPage>> done) {
+    List<Key> keys = new ArrayList<>(first.keys());
+    KeyspaceScan.walk(
+        call::scan,
+        request.startingAt(first.next()),
+        page -> {
+          keys.addAll(page);
+          return keys.size() <= count;
+        },
+        next ->
+            done.accept(
+                new Result<>(
+                    next.failure() == null ? new ScanPage(keys, next.value()) : first, null)));
   }
 
   private static Reply reply(ScanPage page, Predicate<byte[]> wanted) {

@@ -46,34 +46,56 @@ public final class KeyspaceScan {
       long atMost,
       Predicate<byte[]> wanted,
       Consumer<Result<List<byte[]>>> done) {
+    ScanRequest first =
+        new ScanRequest(
+            part.database(),
+            part.from(),
+            part.to(),
+            PAGE_KEYS,
+            CURSOR_BITS,
+            true,
+            part.partitions());
     List<byte[]> keys = new ArrayList<>();
-    long[] next = {part.from()};
+    walk(
+        scan,
+        first,
+        page -> {
+          page.stream()
+              .map(Key::bytes)
+              .filter(wanted)
+              .limit(atMost - keys.size())
+              .forEach(keys::add);
+          return keys.size() < atMost;
+        },
+        end -> done.accept(new Result<>(end.failure() == null ? keys : null, end.failure())));
+  }
+
+  /**
+   * Reads one page after the other.
+   *
+   * @param onPage takes a page's keys, and returns whether it wants more
+   * @param done gets the position of the next page, or 0 at the end of the range
+   */
+  public static void walk(
+      BiConsumer<ScanRequest, Consumer<Result<ScanPage>>> scan,
+      ScanRequest first,
+      Predicate<List<Key>> onPage,
+      Consumer<Result<Long>> done) {
+    long[] next = {first.from()};
     AsyncLoop.run(
         again ->
             scan.accept(
-                new ScanRequest(
-                    part.database(),
-                    next[0],
-                    part.to(),
-                    PAGE_KEYS,
-                    CURSOR_BITS,
-                    true,
-                    part.partitions()),
+                first.startingAt(next[0]),
                 page -> {
                   if (page.failure() != null) {
                     done.accept(new Result<>(null, page.failure()));
                     return;
                   }
-                  for (Key key : page.value().keys()) {
-                    if (keys.size() < atMost && wanted.test(key.bytes())) {
-                      keys.add(key.bytes());
-                    }
-                  }
-                  next[0] = page.value().next();
-                  if (isLast(next[0], part.to()) || keys.size() >= atMost) {
-                    done.accept(new Result<>(keys, null));
-                  } else {
+                  next[0] = isLast(page.value().next(), first.to()) ? 0 : page.value().next();
+                  if (onPage.test(page.value().keys()) && next[0] != 0) {
                     again.run();
+                  } else {
+                    done.accept(new Result<>(next[0], null));
                   }
                 }));
   }

@@ -55,6 +55,18 @@ class WalkCommandsTest {
   }
 
   @Test
+  void scan_ofFewerKeysThanCount_takesOneCallHoweverShortThePagesAre() {
+    fill(60);
+    console.line("RPUSH list a");
+    console.faults.maxPageKeys = 7;
+    String atEnd = "*2\r\n$1\r\n0\r\n";
+    assertTrue(console.line("SCAN 0 COUNT 62").startsWith(atEnd + "*61\r\n"));
+    assertTrue(console.line("SCAN 0 COUNT 99999999999 TYPE string").startsWith(atEnd + "*60\r\n"));
+    assertTrue(console.line("SCAN 0 COUNT 100 MATCH key1*").startsWith(atEnd + "*11\r\n"));
+    assertTrue(console.line("SCAN 0 COUNT 30").contains("\r\n*7\r\n"), "a larger database");
+  }
+
+  @Test
   void scan_filters() {
     fill(50);
     assertEquals(11, scanAll(" MATCH key1*").size());
