@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
@@ -50,7 +51,7 @@ public final class RepairShard implements ShardService {
     /** When all partitions are to be exchanged again. */
     long dueNanos;
 
-    int backoffMillis = LEAST_GAP_MILLIS;
+    final Backoff backoff = new Backoff(LEAST_GAP_MILLIS, MAX_BACKOFF_MILLIS);
     PeerSync sync = PeerSync.NONE;
 
     Peer(HintsFirst hints) {
@@ -95,7 +96,7 @@ public final class RepairShard implements ShardService {
   public void onReachability(NodeName name, boolean reachable) {
     freshness.onMissedWith(name);
     Peer peer = peer(name);
-    peer.backoffMillis = LEAST_GAP_MILLIS;
+    peer.backoff.reset();
     peer.notBeforeNanos = now();
     if (reachable) {
       peer.hints.onMet(now());
@@ -124,7 +125,7 @@ public final class RepairShard implements ShardService {
   /** Exchanges everything with this peer soon, or as soon as it can be reached. */
   void repair(NodeName name) {
     Peer peer = peer(name);
-    peer.backoffMillis = LEAST_GAP_MILLIS;
+    peer.backoff.reset();
     peer.notBeforeNanos = now();
     makeDue(peer);
     publish();
@@ -247,7 +248,7 @@ public final class RepairShard implements ShardService {
     peer.sync = peer.sync.withRunning(false);
     if (complete) {
       metrics.exchanges.inc();
-      peer.backoffMillis = LEAST_GAP_MILLIS;
+      peer.backoff.reset();
       if (peer.isInRound && !peer.hints.isAnyPutOff()) {
         endRound(peer);
       }
@@ -262,15 +263,13 @@ public final class RepairShard implements ShardService {
         makeDue(peer);
       }
     }
-    peer.notBeforeNanos = now() + jittered(peer.backoffMillis);
-    if (!complete) {
-      peer.backoffMillis = Math.min(MAX_BACKOFF_MILLIS, peer.backoffMillis * 2);
-    }
+    long gapMillis = complete ? LEAST_GAP_MILLIS : peer.backoff.nextMillis();
+    peer.notBeforeNanos = now() + jittered(gapMillis);
     publish();
   }
 
   /** A random time from three to five quarters of this one, in nanoseconds. */
-  private long jittered(int millis) {
+  private long jittered(long millis) {
     long nanos = millis * NANOS_PER_MILLI;
     return nanos - nanos / 4 + ports.random().nextLong(nanos / 2 + 1);
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
@@ -59,7 +60,7 @@ final class HintDispatcher {
   private EventLoop.@Nullable Timer resting;
 
   private long restingUntilNanos;
-  private long restMillis = FIRST_REST_MILLIS;
+  private final Backoff backoff = new Backoff(FIRST_REST_MILLIS, LONGEST_REST_MILLIS);
   private EventLoop.@Nullable Timer answerTimer;
   private boolean fillComes;
 
@@ -91,7 +92,7 @@ final class HintDispatcher {
     bytesUnderWay = 0;
     large.clear();
     last = null;
-    restMillis = FIRST_REST_MILLIS;
+    backoff.reset();
   }
 
   private void stopResting() {
@@ -125,8 +126,8 @@ final class HintDispatcher {
       last = null;
       // A partition moves in many small steps, and who is to take it may learn of each a bit later.
       boolean isMoving = ports.hints().isDepartingTo(target);
+      long restMillis = backoff.nextMillis();
       rest(isMoving ? Math.min(restMillis, MOVING_REST_MILLIS) : restMillis);
-      restMillis = Math.min(2 * restMillis, LONGEST_REST_MILLIS);
     }
   }
 
@@ -235,7 +236,7 @@ final class HintDispatcher {
     underWay.remove(sent);
     bytesUnderWay -= sent.bytes;
     if (sender.isTaken(sent, reply)) {
-      restMillis = FIRST_REST_MILLIS;
+      backoff.reset();
       comeToFill();
     } else {
       restLonger();

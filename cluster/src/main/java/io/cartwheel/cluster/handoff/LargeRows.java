@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
@@ -47,7 +48,7 @@ final class LargeRows {
   /** Ends the current pause, or the wait for an answer; null if there is neither. */
   private EventLoop.@Nullable Timer timer;
 
-  private long restMillis = FIRST_REST_MILLIS;
+  private final Backoff backoff = new Backoff(FIRST_REST_MILLIS, LONGEST_REST_MILLIS);
 
   LargeRows(RowSender sender, HandoffPorts ports, NodeName target) {
     this.sender = sender;
@@ -80,7 +81,7 @@ final class LargeRows {
     underWay = null;
     close(late);
     late = null;
-    restMillis = FIRST_REST_MILLIS;
+    backoff.reset();
   }
 
   private void close(RowSender.@Nullable Sent sent) {
@@ -140,12 +141,11 @@ final class LargeRows {
         ports
             .loop()
             .schedule(
-                restMillis,
+                backoff.nextMillis(),
                 () -> {
                   timer = null;
                   next();
                 });
-    restMillis = Math.min(2 * restMillis, LONGEST_REST_MILLIS);
   }
 
   private void onSilence(RowSender.Sent sent) {
@@ -168,7 +168,7 @@ final class LargeRows {
     underWay = null;
     stopTimer();
     if (isTaken) {
-      restMillis = FIRST_REST_MILLIS;
+      backoff.reset();
       forget(sent.entry);
     } else {
       restWith(sent.entry);

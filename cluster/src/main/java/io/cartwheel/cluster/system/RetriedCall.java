@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.system;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
@@ -21,7 +22,7 @@ final class RetriedCall<R extends Message.Reply> {
   private final NodeName peer;
   private final Class<R> expected;
   private final Runnable onTimeout;
-  private long timeoutMillis = FIRST_TIMEOUT_MILLIS;
+  private final Backoff timeout = new Backoff(FIRST_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS);
   private long id;
   private EventLoop.@Nullable Timer timer;
 
@@ -42,10 +43,10 @@ final class RetriedCall<R extends Message.Reply> {
         shard
             .loop()
             .schedule(
-                timeoutMillis,
+                timeout.millis(),
                 () -> {
                   close();
-                  timeoutMillis = Math.min(MAX_TIMEOUT_MILLIS, 2 * timeoutMillis);
+                  timeout.nextMillis();
                   onTimeout.run();
                 });
     id =
@@ -57,7 +58,7 @@ final class RetriedCall<R extends Message.Reply> {
                 (from, reply) -> {
                   if (expected.isInstance(reply)) {
                     close();
-                    timeoutMillis = FIRST_TIMEOUT_MILLIS;
+                    timeout.reset();
                     onReply.accept(expected.cast(reply));
                   }
                 });

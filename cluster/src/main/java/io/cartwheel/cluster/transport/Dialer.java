@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.transport;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.transport.DialTarget.Endpoint;
@@ -163,8 +164,7 @@ final class Dialer implements LinkTable.Watcher {
   }
 
   private DialTarget target(String address, boolean learned) {
-    Backoff backoff =
-        new Backoff(settings.minBackoffMillis(), settings.maxBackoffMillis(), random.split());
+    Backoff backoff = new Backoff(settings.minBackoffMillis(), settings.maxBackoffMillis());
     DialTarget target = new DialTarget(address, learned, backoff);
     targets.put(address, target);
     return target;
@@ -217,7 +217,7 @@ final class Dialer implements LinkTable.Watcher {
     target.cancelTimer();
     if (isWanted(target)) {
       boolean isIdle = target.node == null && target.leadsTo(this::isLinked);
-      long millis = target.backoff.nextMillis() * (isIdle ? IDLE_FACTOR : 1);
+      long millis = target.backoff.nextJitteredMillis(random) * (isIdle ? IDLE_FACTOR : 1);
       target.timer = control.schedule(millis, () -> attempt(target));
     }
   }

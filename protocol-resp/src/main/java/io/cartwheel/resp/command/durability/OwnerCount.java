@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.durability;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
@@ -144,7 +145,7 @@ final class OwnerCount {
       if (known() >= wanted) {
         wait.end();
       } else {
-        long nextMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+        long nextMillis = Backoff.doubled(pauseMillis, 1, LONGEST_PAUSE_MILLIS);
         wait.after(pauseMillis, () -> new Round(wait, nextMillis).run());
       }
     }

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.replica.rows.commit;
 
+import io.cartwheel.cluster.environment.Backoff;
+
 /**
  * How long a shard's commit has waited for an engine that takes no writes, when to try it again,
  * and whether it is time to refuse new work. Time is an argument, in nanoseconds of a clock that
@@ -22,10 +24,10 @@ public final class WriteStall {
   /** To find out whether others still come first takes next to nothing. */
   private static final long QUEUED_RETRY_MILLIS = 5;
 
+  private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
   private boolean waiting;
   private boolean refuses;
   private long sinceNanos;
-  private long retryMillis;
 
   /**
    * The engine did not take the batch.
@@ -34,9 +36,7 @@ public final class WriteStall {
    */
   long onRefused(long nowNanos) {
     begin(nowNanos);
-    long millis = retryMillis;
-    retryMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryMillis);
-    return millis;
+    return backoff.nextMillis();
   }
 
   /**
@@ -53,7 +53,7 @@ public final class WriteStall {
     if (!waiting) {
       waiting = true;
       sinceNanos = nowNanos;
-      retryMillis = FIRST_RETRY_MILLIS;
+      backoff.reset();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows.disk;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.storage.DiskUsage;
 
 /**
@@ -41,7 +42,7 @@ final class ReclaimPolicy {
   /** Whether clients wrote meanwhile, so that the residue may be new garbage. */
   private boolean isResidueInDoubt;
 
-  private long backoffMillis = FIRST_BACKOFF_MILLIS;
+  private final Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
   private long retryAtMillis;
 
   boolean isDue(DiskUsage usage, Activity activity, long nowMillis) {
@@ -61,9 +62,8 @@ final class ReclaimPolicy {
     residueBytes = after.reclaimableBytes();
     isResidueInDoubt = wasWritten;
     if (isFruitful) {
-      backoffMillis = FIRST_BACKOFF_MILLIS;
+      backoff.reset();
     }
-    retryAtMillis = nowMillis + backoffMillis;
-    backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
+    retryAtMillis = nowMillis + backoff.nextMillis();
   }
 }

@@ -1,29 +1,13 @@
 package io.cartwheel.cluster.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
-  @Test
-  void waits_doubleUpToTheLimitLessUpToHalf() {
-    Backoff backoff = new Backoff(50, 1_000, new SplittableRandom(1));
-    for (int round = 0; round < 2; round++) {
-      long full = 50;
-      for (int i = 0; i < 10; i++) {
-        long wait = backoff.nextMillis();
-        assertTrue(wait >= full / 2 && wait <= full, wait + " of " + full);
-        full = Math.min(1_000, full * 2);
-      }
-      backoff.reset();
-    }
-  }
-
+class RepeatedWarningsTest {
   @Test
   void sameWarning_isLoggedOnceInAnIntervalAndThenCounted() {
     List<String> log = new ArrayList<>();
