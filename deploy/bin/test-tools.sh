@@ -53,6 +53,7 @@ install_tools_for() { # the quick tier or a group
       install_fonts
       install_kvrocks
       ;;
+    backup) install_object_storage ;;
     apps) install_applications ;;
     storage) install_databases ;;
     packaging) install_packaging_tools ;;
@@ -143,6 +144,19 @@ install_migration_servers() {
     micromamba create -y -q -p "$prefix" -c conda-forge "$package" ||
       echo "cartwheel: $package could not be installed; its tests are skipped" >&2
   done
+}
+
+# Debian has no S3 server, conda-forge has. The tests skip what is missing.
+install_object_storage() {
+  if can_apt && ! { has rclone && has fusermount3; }; then
+    apt_install "rclone is" rclone fuse3
+  fi
+  local prefix="$home/.cartwheel/servers/seaweedfs-4.18"
+  if [ ! -x "$prefix/bin/weed" ]; then
+    echo "cartwheel: installing seaweedfs from conda-forge" >&2
+    { has micromamba && micromamba create -y -q -p "$prefix" -c conda-forge seaweedfs=4.18; } ||
+      echo "cartwheel: SeaweedFS could not be installed with micromamba; the tests of S3 are skipped" >&2
+  fi
 }
 
 # For the benchmark's plots. A headless JDK only recommends these.

@@ -136,11 +136,7 @@ class ClusterBackupTest {
     Map<String, String> quietKeys;
     try (TestCluster source = TestCluster.start(4);
         RawClient client = new RawClient(source.node(0).port())) {
-      for (int i = 0; i < ACCOUNTS; i++) {
-        for (Bank bank : Bank.values()) {
-          assertEquals(":" + BALANCE, client.ask(bank.add(i, BALANCE)));
-        }
-      }
+      openAccounts(client);
       writeQuietKeys(client, "early");
       try (Tellers tellers = new Tellers(source.nodes().subList(0, 3))) {
         for (int i = 0; i < BACKUPS; i++) {
@@ -150,10 +146,11 @@ class ClusterBackupTest {
             writeQuietKeys(client, "late");
           }
           long[] counts = tellers.awaitProgress();
-          String text = create(source.node(i % 3)).text();
+          BackupTool made = create(source.node(i % 3));
+          String text = made.text();
           System.out.println(text);
           assertTrue(text.matches("(?s).*pause[^\\n]*\\d ms.*"), text);
-          acknowledgedBefore.put(text.replaceAll("(?s).*backup: (\\w+).*", "$1"), counts);
+          acknowledgedBefore.put(made.id(), counts);
         }
         tellers.awaitProgress();
       }
@@ -180,13 +177,7 @@ class ClusterBackupTest {
       for (Map.Entry<String, long[]> backup : acknowledgedBefore.entrySet()) {
         BackupTool.succeed(
             "restore", backups, backup.getKey(), "--replace", "--port", one.node(0).port());
-        for (Bank bank : Bank.values()) {
-          assertEquals(ACCOUNTS * BALANCE, bank.total(client), bank + " in " + backup.getKey());
-        }
-        for (int i = 0; i < TELLERS; i++) {
-          long restored = Long.parseLong(RawClient.text(client.call("HGET", "transfers", "" + i)));
-          assertTrue(restored >= backup.getValue()[i], "an acknowledged write is missing");
-        }
+        assertBanksAreWhole(client, backup.getKey(), backup.getValue());
       }
       assertEquals(quietKeys, contents(client, "quiet:*"));
       inOneNode = contents(client, "*");
@@ -197,6 +188,77 @@ class ClusterBackupTest {
       assertEquals(inOneNode, contents(client, "*"));
     }
     verifyFindsDamage();
+  }
+
+  @Test
+  void bankUnderLoad_isBackedUpToS3_throughAKilledNodeAndARestartOfTheServer() throws Exception {
+    String place = "s3://" + SeaweedFs.BUCKET + "/bank";
+    TreeMap<String, long[]> acknowledgedBefore = new TreeMap<>();
+    try (SeaweedFs s3 = SeaweedFs.start(backups)) {
+      Map<String, String> aws = s3.environment();
+      try (TestCluster source = TestCluster.start(3);
+          RawClient client = new RawClient(source.node(0).port(), 120_000)) {
+        openAccounts(client);
+        Object[] create = {"backup", "create", place, "-p", source.node(0).port(), "--wait", 120};
+        try (Tellers tellers = new Tellers(source.nodes().subList(0, 2))) {
+          for (int round = 0; round < 3; round++) {
+            // Changes every segment, so that the faults come while there is much left to upload.
+            writeThousand(client, round * 1_000);
+            long[] counts = tellers.awaitProgress();
+            try (BackupTool.Running tool = BackupTool.start(aws, create)) {
+              Await.until("the upload", 120_000, () -> tool.output().contains("copying: "));
+              if (round == 1) {
+                source.node(2).kill();
+              } else if (round == 2) {
+                s3.kill();
+                Await.until("a retry", 120_000, () -> tool.output().contains("trying again: s3:"));
+                s3.restart();
+              }
+              BackupTool made = tool.await().ok();
+              System.out.println(made.text());
+              acknowledgedBefore.put(made.id(), counts);
+            }
+          }
+        }
+      }
+
+      String pruned = BackupTool.runWith(aws, "backup", "prune", place, "--keep", 2).ok().text();
+      assertTrue(
+          pruned.contains("deleted: " + acknowledgedBefore.pollFirstEntry().getKey()), pruned);
+      assertEquals(2, s3.keys("bank/backups/").size());
+      try (TestCluster one = TestCluster.start(1);
+          RawClient client = new RawClient(one.node(0).port())) {
+        int members = 100;
+        for (Map.Entry<String, long[]> backup : acknowledgedBefore.entrySet()) {
+          BackupTool.runWith(
+                  aws, "restore", place, backup.getKey(), "--replace", "-p", one.node(0).port())
+              .ok();
+          assertBanksAreWhole(client, backup.getKey(), backup.getValue());
+          members += 100;
+          assertEquals(":" + members, client.ask("SCARD", "large"));
+        }
+      }
+      assertEquals(List.of(), s3.keys("bank/locks/"));
+    }
+  }
+
+  private static void openAccounts(RawClient client) throws IOException {
+    for (int i = 0; i < ACCOUNTS; i++) {
+      for (Bank bank : Bank.values()) {
+        assertEquals(":" + BALANCE, client.ask(bank.add(i, BALANCE)));
+      }
+    }
+  }
+
+  private static void assertBanksAreWhole(RawClient client, String id, long[] acknowledged)
+      throws IOException {
+    for (Bank bank : Bank.values()) {
+      assertEquals(ACCOUNTS * BALANCE, bank.total(client), bank + " in " + id);
+    }
+    for (int i = 0; i < TELLERS; i++) {
+      long restored = Long.parseLong(RawClient.text(client.call("HGET", "transfers", "" + i)));
+      assertTrue(restored >= acknowledged[i], "an acknowledged write is missing");
+    }
   }
 
   private void verifyFindsDamage() throws Exception {

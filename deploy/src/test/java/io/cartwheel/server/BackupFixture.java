@@ -10,11 +10,14 @@ import io.cartwheel.server.backup.BackupJob;
 import io.cartwheel.server.backup.Counts;
 import io.cartwheel.server.backup.Listener;
 import io.cartwheel.server.backup.Manifest;
+import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.backup.Verifier;
+import io.cartwheel.server.backup.store.DirectoryStore;
+import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerUrl;
@@ -23,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +47,8 @@ abstract class BackupFixture {
       fraction -> {
         throw new UncheckedIOException(new IOException("interrupted by the test"));
       };
+
+  static final Pruner.Retention KEEP_ONE = new Pruner.Retention(1, Instant.MAX, null);
 
   @TempDir Path temporary;
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -76,7 +82,11 @@ abstract class BackupFixture {
   }
 
   RedisConnection node() throws IOException {
-    OneNode node = new OneNode(temporary.resolve("node-" + opened.size()));
+    return connect(new OneNode(temporary.resolve("node-" + opened.size())));
+  }
+
+  /** Closes the node after the test. */
+  RedisConnection connect(OneNode node) throws IOException {
     opened.add(node);
     node.connectWhenServing().close();
     RedisConnection connection =
@@ -89,14 +99,22 @@ abstract class BackupFixture {
     return temporary.resolve("backups");
   }
 
+  Repository open(Store.Use use) throws IOException {
+    return new Repository(DirectoryStore.open(directory(), use));
+  }
+
   List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(directory())) {
       return all.filter(Files::isRegularFile).toList();
     }
   }
 
+  long storedBytes() throws IOException {
+    return files().stream().mapToLong(file -> file.toFile().length()).sum();
+  }
+
   Manifest create(RedisConnection node) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.ADD)) {
+    try (Repository repository = open(Store.Use.ADD)) {
       return new BackupJob(repository, node.url(), listener).run(Duration.ofSeconds(60));
     }
   }
@@ -106,13 +124,13 @@ abstract class BackupFixture {
   }
 
   Counts restore(RedisConnection node, RestoreOptions options) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+    try (Repository repository = open(Store.Use.READ)) {
       return new RestoreJob(repository, node.url(), options, listener).run(repository.find(null));
     }
   }
 
   List<String> problems(String id) throws IOException {
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+    try (Repository repository = open(Store.Use.READ)) {
       List<String> problems = new ArrayList<>();
       boolean isWhole = new Verifier(repository, listener).verify(id, problems::add);
       assertEquals(problems.isEmpty(), isWhole);

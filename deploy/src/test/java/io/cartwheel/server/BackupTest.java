@@ -11,6 +11,7 @@ import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerUrl;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -219,18 +219,21 @@ class BackupTest extends BackupFixture {
     Manifest third = create(node);
     assertTrue(third.facts().addedBytes() < first.bytes() / 50, third.toString());
     run(node, "SADD set member");
+    Manifest fourth = create(node);
+    assertTrue(fourth.facts().addedBytes() < first.bytes() / 50, fourth.toString());
+    run(node, "DEL set");
     Manifest last = create(node);
-    assertTrue(last.facts().addedBytes() < first.bytes() / 3, last.toString());
 
-    try (Repository repository = Repository.open(directory(), Repository.Use.PRUNE)) {
+    try (Repository repository = open(Store.Use.PRUNE)) {
       assertFails("is in use", () -> create(node));
-      Pruner.Outcome pruned = Pruner.prune(repository, 1, Instant.MAX, listener);
+      Pruner.Outcome pruned = Pruner.prune(repository, KEEP_ONE, listener);
       assertEquals(List.of(last.id()), repository.ids());
-      assertEquals(3, pruned.deleted().size());
+      assertEquals(4, pruned.deleted().size());
       assertTrue(pruned.freedBytes() > 0);
     }
     assertEquals(List.of(), problems(last.id()));
-    assertEquals(last.chunks() + 3, files().size(), "chunks, definitions, manifest and LOCK");
+    assertEquals(
+        last.bytes() + Files.size(last.file()), storedBytes(), "only its chunks and manifest");
   }
 
   @Test
@@ -242,7 +245,7 @@ class BackupTest extends BackupFixture {
     onCopying = INTERRUPT;
     assertThrows(UncheckedIOException.class, () -> create(node));
 
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+    try (Repository repository = open(Store.Use.READ)) {
       assertEquals(List.of(), repository.ids());
       assertFails("has no finished backup", () -> repository.find(null));
       assertFails("was not finished", () -> repository.find(repository.unfinishedIds().get(0)));
@@ -260,8 +263,8 @@ class BackupTest extends BackupFixture {
     create(node);
     Files.delete(create(node).file());
 
-    try (Repository repository = Repository.open(directory(), Repository.Use.PRUNE)) {
-      assertFails("nothing was deleted", () -> Pruner.prune(repository, 1, Instant.MAX, listener));
+    try (Repository repository = open(Store.Use.PRUNE)) {
+      assertFails("nothing was deleted", () -> Pruner.prune(repository, KEEP_ONE, listener));
       assertEquals(2, repository.ids().size());
     }
   }
@@ -303,7 +306,7 @@ class BackupTest extends BackupFixture {
   @Tag("backup")
   void backupOfALaterRelease_isNotCalledDamaged() throws Exception {
     Manifest backup = create(node());
-    String text = "cartwheel-backup 2\n";
+    String text = "cartwheel-backup 99\n";
     byte[] checksum = MessageDigest.getInstance("SHA-256").digest(bytes(text));
     Files.writeString(backup.file(), text + "sha256 " + HexFormat.of().formatHex(checksum) + "\n");
 

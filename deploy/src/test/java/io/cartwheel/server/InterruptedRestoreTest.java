@@ -9,6 +9,7 @@ import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.RedisConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,7 +60,7 @@ class InterruptedRestoreTest extends BackupFixture {
   void restore_whoseKeysAnotherHasDeleted_reportsNoSuccess() throws IOException {
     RestoreOptions replacing = new RestoreOptions(Mode.REPLACE, bytes(""), only(), Set.of(), false);
     // A process can lock the directory only once.
-    try (Repository repository = Repository.open(directory(), Repository.Use.READ)) {
+    try (Repository repository = open(Store.Use.READ)) {
       String id = repository.find(null);
       Executable restore =
           () -> new RestoreJob(repository, node.url(), replacing, listener).run(id);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * back. {@code released-directory/record.sh} has the commands that wrote them.
  */
 class ReleasedDirectoryTest {
-  private static final Map<String, String> SETTINGS =
+  static final Map<String, String> SETTINGS =
       Map.of("storage.engine", "rocksdb", "node.name", "recorded", "cluster.partitions", "8");
 
   /** Runs a command, and returns the strings and numbers of its reply, joined by spaces. */
@@ -40,7 +40,7 @@ class ReleasedDirectoryTest {
 
   @Test
   void everyType_isReadBack_andCanBeChanged() throws IOException {
-    unpack("0.1.0.zip");
+    unpack("0.1.0.zip", directory);
     try (OneNode node = new OneNode(directory, SETTINGS);
         OneNode.Connection client = node.connectWhenServing()) {
       assertEquals(":40", client.line("DBSIZE"));
@@ -113,9 +113,10 @@ class ReleasedDirectoryTest {
     }
   }
 
-  private void unpack(String archive) throws IOException {
+  static void unpack(String archive, Path directory) throws IOException {
     try (ZipInputStream zip =
-        new ZipInputStream(getClass().getResourceAsStream("/released-directory/" + archive))) {
+        new ZipInputStream(
+            ReleasedDirectoryTest.class.getResourceAsStream("/released-directory/" + archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.isDirectory()) {
           Files.createDirectories(directory.resolve(entry.getName()));

@@ -37,7 +37,7 @@ public enum DataFormat {
   FUNCTION_LIBRARY(1),
   IMPORT_STATE(1),
   /** The manifest and the files of a backup. */
-  BACKUP(1);
+  BACKUP(1, 2);
 
   /** The version of a data directory that records none. */
   public static final int FIRST_VERSION = 1;

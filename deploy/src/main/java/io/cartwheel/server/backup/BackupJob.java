@@ -1,10 +1,13 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Adds a backup of a running cluster to a repository. */
 public final class BackupJob {
@@ -102,7 +106,10 @@ public final class BackupJob {
     Instant time = Instant.ofEpochMilli(snapshot.timeMillis());
     String id = repository.nextId(time);
     ChunkStore chunks = repository.chunks();
-    try (Manifest.Writer manifest = repository.begin(id)) {
+    int format = DataFormat.BACKUP.at(ring.clusterVersion());
+    try (Manifest.Writer manifest = repository.begin(id, format);
+        SegmentEncoder encoder =
+            new SegmentEncoder(chunks, format, previousSegments(ring, format), listener)) {
       KeyAssembler keys =
           new KeyAssembler(
               new Keyspaces(
@@ -110,7 +117,9 @@ public final class BackupJob {
                       .map(KeyspaceLine::forReading)
                       .toList()),
               snapshot.timeMillis(),
-              new ChunkWriter((content, length) -> manifest.add(chunks.put(content, length))));
+              new Segmenter(
+                  format,
+                  (start, content, length) -> manifest.add(encoder.store(start, content, length))));
       snapshot
           .rows()
           .forEach(
@@ -121,8 +130,9 @@ public final class BackupJob {
               });
       SortedMap<Integer, Long> counts = keys.finish();
       byte[] encoded = definitions.encode();
-      Chunk stored = chunks.put(encoded, encoded.length);
+      Chunk stored = chunks.put(format, ChunkStore.compress(encoded, encoded.length));
       manifest.finish(
+          ring.clusterId(),
           new Manifest.Facts(
               time,
               ring.clusterName(),
@@ -133,7 +143,26 @@ public final class BackupJob {
               chunks.addedBytes()),
           stored);
     }
-    repository.commit(id);
+    repository.commit(id, format);
     return repository.manifest(id);
+  }
+
+  /** Those of the cluster's latest backup that deltas can build on; null if there is none. */
+  private Manifest.@Nullable Segments previousSegments(RingInfo ring, int format)
+      throws IOException {
+    List<String> ids = format == 1 ? List.of() : repository.ids();
+    for (int i = ids.size() - 1; i >= 0; i--) {
+      try {
+        Manifest earlier = repository.manifest(ids.get(i));
+        if (earlier.clusterId().equals(ring.clusterId())) {
+          return earlier.format() == format ? earlier.openSegments() : null;
+        }
+      } catch (Store.UnavailableException e) {
+        throw e;
+      } catch (IOException e) {
+        listener.note("warning: " + FailureText.of(e));
+      }
+    }
+    return null;
   }
 }

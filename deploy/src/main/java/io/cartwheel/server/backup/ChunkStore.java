@@ -1,40 +1,29 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.server.backup.store.Store;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compressed files that are named after their checksums, so that backups share what they have in
  * common. For one thread.
  */
 final class ChunkStore {
-  private static final String TEMPORARY = "writing";
-  private static final String DIGITS = "0123456789abcdef";
-
-  private final Path directory;
+  private final Store store;
   private long addedBytes;
 
-  ChunkStore(Path directory) {
-    this.directory = directory;
-  }
-
-  Path pathOf(Chunk chunk) {
-    return directory.resolve(chunk.sha256().substring(0, 1)).resolve(chunk.sha256());
+  ChunkStore(Store store) {
+    this.store = store;
   }
 
   /** How much {@link #put} has had to write. */
@@ -42,26 +31,21 @@ final class ChunkStore {
     return addedBytes;
   }
 
-  /** Stores the content unless an intact copy is there; so it also repairs earlier backups. */
-  Chunk put(byte[] content, int length) throws IOException {
-    byte[] file = compress(content, length);
-    Chunk chunk = Chunk.of(file);
-    Path path = pathOf(chunk);
-    if (isPresent(chunk) && Arrays.equals(Files.readAllBytes(path), file)) {
-      return chunk;
+  /**
+   * Stores a file unless an intact copy is there; so it also repairs earlier backups.
+   *
+   * @param file from {@link #compress}
+   */
+  Chunk put(int format, byte[] file) throws IOException {
+    Chunk chunk = Chunk.of(format, file);
+    if (!Arrays.equals(read(chunk), file)) {
+      store.write(chunk.name(), file);
+      addedBytes += file.length;
     }
-    PrivateFiles.createDirectories(Objects.requireNonNull(path.getParent()));
-    Path temporary = directory.resolve(TEMPORARY);
-    try (FileChannel out = PrivateFiles.open(temporary)) {
-      Channels.newOutputStream(out.truncate(0)).write(file);
-      out.force(true);
-    }
-    Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-    addedBytes += file.length;
     return chunk;
   }
 
-  private static byte[] compress(byte[] content, int length) throws IOException {
+  static byte[] compress(byte[] content, int length) throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     try (DeflaterOutputStream out = new DeflaterOutputStream(file, deflater, 1 << 16)) {
@@ -72,37 +56,22 @@ final class ChunkStore {
     return file.toByteArray();
   }
 
-  /** Makes all that {@link #put} has returned durable. */
-  void sync() throws IOException {
-    for (Path folder : folders()) {
-      PrivateFiles.syncDirectory(folder);
+  /** Null if it is missing. One byte more shows that a file is too long. */
+  private byte @Nullable [] read(Chunk chunk) throws IOException {
+    try {
+      return store.read(chunk.name(), chunk.bytes() + 1);
+    } catch (NoSuchFileException e) {
+      return null;
     }
-    PrivateFiles.syncDirectory(directory);
-  }
-
-  private List<Path> folders() {
-    return DIGITS
-        .chars()
-        .mapToObj(digit -> directory.resolve(Character.toString(digit)))
-        .filter(Files::isDirectory)
-        .toList();
-  }
-
-  /** Whether there is a file of the right name and size. */
-  boolean isPresent(Chunk chunk) throws IOException {
-    Path path = pathOf(chunk);
-    return Files.isRegularFile(path) && Files.size(path) == chunk.bytes();
   }
 
   /** The file, after a check of its checksum. */
   byte[] check(Chunk chunk) throws IOException {
-    Path path = pathOf(chunk);
-    if (Files.notExists(path)) {
-      throw new IOException(path + " is missing");
-    }
-    byte[] file = isPresent(chunk) ? Files.readAllBytes(path) : new byte[0];
-    if (!Chunk.of(file).equals(chunk)) {
-      throw new IOException(path + " is damaged: its checksum is wrong");
+    byte[] file = read(chunk);
+    if (file == null) {
+      throw new IOException(store.describe(chunk.name()) + " is missing");
+    } else if (!Chunk.of(chunk.format(), file).equals(chunk)) {
+      throw new IOException(store.describe(chunk.name()) + " is damaged: its checksum is wrong");
     }
     return file;
   }
@@ -113,21 +82,26 @@ final class ChunkStore {
     }
   }
 
-  /** Deletes all chunks but those with these checksums; returns their bytes. */
-  long retain(Set<String> checksums) throws IOException {
-    Files.deleteIfExists(directory.resolve(TEMPORARY));
-    long freed = 0;
-    for (Path folder : folders()) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-        for (Path file : files) {
-          String name = file.getFileName().toString();
-          if (name.matches("[0-9a-f]{64}") && !checksums.contains(name)) {
-            freed += Files.size(file);
-            Files.delete(file);
-          }
-        }
-      }
+  /** The content of a base with its deltas applied. */
+  byte[] get(List<Chunk> chain) throws IOException {
+    byte[] content = get(chain.get(0));
+    for (Chunk delta : chain.subList(1, chain.size())) {
+      content = Delta.apply(content, get(delta));
     }
-    return freed;
+    return content;
+  }
+
+  /** Deletes all chunks but those of these names; returns their bytes. */
+  long retain(Set<String> names) throws IOException {
+    long[] freed = {0};
+    store.forEachFile(
+        Chunk.FOLDER,
+        (name, bytes) -> {
+          if (Chunk.isName(name) && !names.contains(name)) {
+            store.delete(name);
+            freed[0] += bytes;
+          }
+        });
+    return freed[0];
   }
 }

@@ -38,12 +38,12 @@ final class KeyAssembler {
 
   private final Keyspaces keyspaces;
   private final long nowMillis;
-  private final ChunkWriter out;
+  private final Segmenter out;
   private final SortedMap<Integer, Long> counts = new TreeMap<>();
   private long keys;
   private @Nullable OpenKey open;
 
-  KeyAssembler(Keyspaces keyspaces, long nowMillis, ChunkWriter out) {
+  KeyAssembler(Keyspaces keyspaces, long nowMillis, Segmenter out) {
     this.keyspaces = keyspaces;
     this.nowMillis = nowMillis;
     this.out = out;
@@ -90,7 +90,7 @@ final class KeyAssembler {
     private byte type;
     private long bytes;
     private boolean isFirst = true;
-    private boolean endsChunk;
+    private Segment.@Nullable Boundary cut;
 
     OpenKey(Key key, Row stored) {
       this.key = key;
@@ -119,7 +119,7 @@ final class KeyAssembler {
       }
       int size = OVERHEAD_BYTES + element.name().length + element.value().length;
       if (!elements.isEmpty()
-          && (endsChunk
+          && (cut != null
               || kind.type() != type
               || elements.size() == PART_ELEMENTS
               || bytes + size > PART_BYTES)) {
@@ -132,7 +132,7 @@ final class KeyAssembler {
           new Element(element.name(), element.value(), HeldExpiry.real(element.expiryMillis())));
       // Each element's row repeats the key.
       bytes += size + key.bytes().length;
-      endsChunk = ChunkWriter.endsChunk(id, size);
+      cut = Segmenter.cutAfter(id, size);
     }
 
     private void writeElements(boolean isLast) throws IOException {
@@ -144,7 +144,7 @@ final class KeyAssembler {
       out.add(
           key,
           new KeyPart(type, isFirst, isLast, HeldExpiry.real(expiryMillis), note, elements),
-          endsChunk);
+          cut);
       elements = new ArrayList<>();
       bytes = 0;
     }
@@ -174,7 +174,7 @@ final class KeyAssembler {
                 expiryMillis,
                 one.value(),
                 List.of()),
-            ChunkWriter.endsChunk(key, OVERHEAD_BYTES + key.bytes().length + one.valueBytes()));
+            Segmenter.cutAfter(key, OVERHEAD_BYTES + key.bytes().length + one.valueBytes()));
       }
       return true;
     }

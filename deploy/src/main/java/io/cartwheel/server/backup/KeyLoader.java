@@ -54,13 +54,13 @@ final class KeyLoader {
   }
 
   Counts load(Manifest manifest, ChunkStore chunks, Listener listener) throws IOException {
-    manifest.forEachChunk(
-        (index, chunk) -> {
+    manifest.forEachSegment(
+        (index, segment) -> {
           if (index >= start.chunk()) {
-            if (load(index, new ByteReader(chunks.get(chunk)))) {
+            if (load(index, new ByteReader(chunks.get(segment.chunks())))) {
               store(index + 1, 0);
             }
-            listener.onProgress("restoring", (index + 1.0) / manifest.chunks(), counts.written());
+            listener.onProgress("restoring", (index + 1.0) / manifest.segments(), counts.written());
           }
         });
     return counts;

@@ -3,6 +3,7 @@ package io.cartwheel.server.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.server.backup.Segment.Boundary;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -22,26 +23,44 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a backup consists of: lines of text, of which the last is the checksum of the others. The
- * list of chunks is streamed, never kept in memory.
+ * list of segments is streamed, never kept in memory.
  *
+ * @param id the backup's name in its repository
+ * @param file a local copy
+ * @param clusterId empty in a backup of release 1.0.0
  * @param definitions the chunk with the {@link Definitions}
- * @param chunks how many hold keys
  * @param bytes of all its chunks
  */
-public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, long bytes) {
-  private static final int FORMAT = DataFormat.BACKUP.only();
+public record Manifest(
+    String id,
+    Path file,
+    String clusterId,
+    Facts facts,
+    Chunk definitions,
+    long segments,
+    long bytes) {
+  private static final int NEWEST_FORMAT = DataFormat.BACKUP.at(DataFormat.SUPPORTED.newest());
   private static final String HEADER = "cartwheel-backup ";
   private static final String CHECKSUM = "sha256 ";
+
+  /** A segment of format 1, which is one chunk. */
   private static final String CHUNK = "chunk ";
+
+  private static final String SEGMENT = "segment ";
   private static final Pattern CHUNK_FIELDS = Pattern.compile("([0-9a-f]{64}) (\\d{1,10})");
 
   /**
@@ -72,29 +91,83 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
   }
 
   @FunctionalInterface
-  interface ChunkVisitor {
-    void visit(long index, Chunk chunk) throws IOException;
+  interface Visitor<T> {
+    void visit(long segmentIndex, T item) throws IOException;
+  }
+
+  /** A cursor over the segments, in order. */
+  static final class Segments implements Closeable {
+    private final BufferedReader lines;
+    private final int format;
+    private @Nullable Segment next;
+
+    private Segments(BufferedReader lines, int format) {
+      this.lines = lines;
+      this.format = format;
+    }
+
+    boolean hasNext() throws IOException {
+      while (next == null) {
+        String line = lines.readLine();
+        if (line == null) {
+          return false;
+        }
+        next = segment(format, line);
+      }
+      return true;
+    }
+
+    /** Only after {@link #hasNext}. */
+    Segment peek() {
+      return Objects.requireNonNull(next);
+    }
+
+    Segment next() {
+      Segment taken = peek();
+      next = null;
+      return taken;
+    }
+
+    @Override
+    public void close() throws IOException {
+      lines.close();
+    }
   }
 
   /** Writes a manifest while the chunks are being made. */
   static final class Writer implements Closeable {
     private final FileChannel file;
+    private final int format;
     private final MessageDigest digest = Chunk.newDigest();
     private final OutputStream out;
 
-    Writer(Path path) throws IOException {
-      this.file = PrivateFiles.open(path);
+    Writer(FileChannel file, int format) throws IOException {
+      this.file = file;
+      this.format = format;
       this.out =
           new DigestOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)), digest);
-      line(HEADER + FORMAT);
+      line(HEADER + format);
     }
 
-    void add(Chunk chunk) throws IOException {
-      line(CHUNK + chunk.sha256() + " " + chunk.bytes());
+    void add(Segment segment) throws IOException {
+      String chunks = segment.chunks().stream().map(Writer::text).collect(Collectors.joining(","));
+      Boundary start = segment.start();
+      line(
+          format == 1
+              ? CHUNK + chunks
+              : SEGMENT
+                  + "%x %x %s %s"
+                      .formatted(start.position(), start.hash(), segment.contentBytes(), chunks));
     }
 
-    void finish(Facts facts, Chunk definitions) throws IOException {
-      line("definitions " + definitions.sha256() + " " + definitions.bytes());
+    private static String text(Chunk chunk) {
+      return chunk.sha256() + " " + chunk.bytes();
+    }
+
+    void finish(String clusterId, Facts facts, Chunk definitions) throws IOException {
+      line("definitions " + text(definitions));
+      // Also in format 1: release 1.0.0 ignores a line that it does not know.
+      line("cluster-id " + clusterId);
       line("time " + facts.time);
       line("cluster-name " + URLEncoder.encode(facts.clusterName, StandardCharsets.UTF_8));
       line("cluster-version " + facts.clusterVersion);
@@ -119,24 +192,29 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
     }
   }
 
-  /** Reads a manifest, after a check of its checksum. */
-  static Manifest read(Path file) throws IOException {
-    if (Files.notExists(file)) {
-      throw new IOException(file + " is missing");
-    } else if (!isIntact(file)) {
-      throw new IOException(file + " is damaged: its checksum is wrong");
+  /**
+   * Reads a manifest, after a check of its checksum.
+   *
+   * @param shown what messages call the file
+   */
+  static Manifest read(String id, Path file, String shown) throws IOException {
+    if (!isIntact(file)) {
+      throw new IOException(shown + " is damaged: its checksum is wrong");
     }
     try (BufferedReader lines = Files.newBufferedReader(file, ISO_8859_1)) {
-      if (!(HEADER + FORMAT).equals(lines.readLine())) {
-        throw new LaterReleaseException(file + " has a later format");
-      }
-      Manifest manifest = parse(file, lines);
+      String header = lines.readLine();
+      int format =
+          IntStream.rangeClosed(1, NEWEST_FORMAT)
+              .filter(known -> (HEADER + known).equals(header))
+              .findFirst()
+              .orElseThrow(() -> new LaterReleaseException(shown + " has a later format"));
+      Manifest manifest = parse(id, file, format, lines);
       if (manifest.facts.clusterVersion > DataFormat.SUPPORTED.newest()) {
-        throw new LaterReleaseException(file + " is of a later cluster version");
+        throw new LaterReleaseException(shown + " is of a later cluster version");
       }
       return manifest;
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new IOException(file + " is malformed: " + e.getMessage(), e);
+      throw new IOException(shown + " is malformed: " + e.getMessage(), e);
     }
   }
 
@@ -152,17 +230,19 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
     }
   }
 
-  private static Manifest parse(Path file, BufferedReader lines) throws IOException {
+  private static Manifest parse(String id, Path file, int format, BufferedReader lines)
+      throws IOException {
     Map<String, String> fields = new HashMap<>();
     SortedMap<Integer, Long> keys = new TreeMap<>();
-    long chunks = 0;
+    long segments = 0;
     long bytes = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       String[] words = line.split(" ", 2);
       String value = words.length == 2 ? words[1] : "";
-      if (line.startsWith(CHUNK)) {
-        chunks++;
-        bytes += chunk(value).bytes();
+      Segment segment = segment(format, line);
+      if (segment != null) {
+        segments++;
+        bytes += Segment.bytesOf(segment.chunks());
       } else if (words[0].equals("keys") && value.contains(" ")) {
         String[] numbers = value.split(" ", 2);
         keys.put(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1]));
@@ -179,38 +259,61 @@ public record Manifest(Path file, Facts facts, Chunk definitions, long chunks, l
             Long.parseLong(fields.getOrDefault("pause-ms", "")),
             keys,
             Long.parseLong(fields.getOrDefault("added-bytes", "")));
-    Chunk definitions = chunk(fields.getOrDefault("definitions", ""));
-    return new Manifest(file, facts, definitions, chunks, bytes + definitions.bytes());
+    Chunk definitions = chunk(format, fields.getOrDefault("definitions", ""));
+    String clusterId = fields.getOrDefault("cluster-id", "");
+    return new Manifest(
+        id, file, clusterId, facts, definitions, segments, bytes + definitions.bytes());
   }
 
-  private static Chunk chunk(String text) {
+  /** Null if the line is of another kind. */
+  private static @Nullable Segment segment(int format, String line) {
+    if (line.startsWith(CHUNK)) {
+      return new Segment(Boundary.FIRST, 0, List.of(chunk(format, line.substring(CHUNK.length()))));
+    } else if (!line.startsWith(SEGMENT)) {
+      return null;
+    }
+    String[] words = line.split(" ", 5);
+    if (words.length < 5) {
+      throw new IllegalArgumentException("a segment without chunks");
+    }
+    return new Segment(
+        new Boundary(Long.parseUnsignedLong(words[1], 16), Long.parseUnsignedLong(words[2], 16)),
+        Integer.parseInt(words[3]),
+        Stream.of(words[4].split(",", -1)).map(text -> chunk(format, text)).toList());
+  }
+
+  private static Chunk chunk(int format, String text) {
     Matcher fields = CHUNK_FIELDS.matcher(text);
     if (!fields.matches()) {
       throw new IllegalArgumentException("a chunk without a checksum and a size");
     }
-    return new Chunk(fields.group(1), Long.parseLong(fields.group(2)));
+    return new Chunk(format, fields.group(1), Integer.parseInt(fields.group(2)));
   }
 
-  /** The backup's name in its repository. */
-  public String id() {
-    return Objects.requireNonNull(file.getParent()).getFileName().toString();
+  int format() {
+    return definitions.format();
   }
 
-  /** The chunks with keys, in order. */
-  void forEachChunk(ChunkVisitor visitor) throws IOException {
-    try (BufferedReader lines = Files.newBufferedReader(file, ISO_8859_1)) {
-      long index = 0;
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(CHUNK)) {
-          visitor.visit(index++, chunk(line.substring(CHUNK.length())));
-        }
+  Segments openSegments() throws IOException {
+    return new Segments(Files.newBufferedReader(file, ISO_8859_1), format());
+  }
+
+  void forEachSegment(Visitor<Segment> visitor) throws IOException {
+    try (Segments all = openSegments()) {
+      for (long index = 0; all.hasNext(); index++) {
+        visitor.visit(index, all.next());
       }
     }
   }
 
-  /** The same, and last the definitions. */
-  void forEachFile(ChunkVisitor visitor) throws IOException {
-    forEachChunk(visitor);
-    visitor.visit(chunks, definitions);
+  /** The chunks of all segments, and last the definitions. */
+  void forEachFile(Visitor<Chunk> visitor) throws IOException {
+    forEachSegment(
+        (index, segment) -> {
+          for (Chunk chunk : segment.chunks()) {
+            visitor.visit(index, chunk);
+          }
+        });
+    visitor.visit(segments, definitions);
   }
 }

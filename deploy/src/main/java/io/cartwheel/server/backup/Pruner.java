@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes old and unfinished backups, and the chunks that no other backup needs. */
 public final class Pruner {
@@ -15,35 +16,41 @@ public final class Pruner {
   public record Outcome(List<String> deleted, int kept, long freedBytes) {}
 
   /**
-   * Deletes nothing unless the backups that stay are whole: an older one may be all that is left.
+   * Which backups stay, of each cluster by itself.
    *
-   * @param count so many of the latest stay; at least 1
-   * @param since those from this time on stay too
+   * @param count so many of the latest; at least 1
+   * @param since and those from this time on
+   * @param cluster the name or id of the only cluster to prune; null for all
    */
-  public static Outcome prune(Repository repository, int count, Instant since, Listener listener)
+  public record Retention(int count, Instant since, @Nullable String cluster) {}
+
+  /**
+   * Deletes nothing unless the backups that stay are whole: an older one may be all that is left.
+   */
+  public static Outcome prune(Repository repository, Retention retention, Listener listener)
       throws IOException {
-    List<String> ids = repository.ids();
     List<String> deleted = new ArrayList<>();
+    for (List<String> history : Catalog.read(repository, listener).histories(retention.cluster)) {
+      history.stream()
+          .limit(Math.max(0, history.size() - retention.count))
+          .filter(id -> Repository.timeOf(id).isBefore(retention.since))
+          .forEach(deleted::add);
+    }
+    List<String> kept = new ArrayList<>(repository.ids());
+    kept.removeAll(deleted);
     Set<String> needed = new HashSet<>();
     Verifier verifier = new Verifier(repository, listener);
-    for (int i = 0; i < ids.size(); i++) {
-      String id = ids.get(i);
-      if (i < ids.size() - count && Repository.timeOf(id).isBefore(since)) {
-        deleted.add(id);
-      } else if (verifier.verify(id, listener::note)) {
-        repository.manifest(id).forEachFile((index, chunk) -> needed.add(chunk.sha256()));
-      } else {
+    for (String id : kept) {
+      if (!verifier.verify(id, listener::note)) {
         throw new IOException(
-            "nothing was deleted, because backup %s would stay and is damaged; remove backups/%s"
-                    .formatted(id, id)
+            "nothing was deleted, because backup %s would stay and is damaged; remove %s"
+                    .formatted(id, repository.folderOf(id))
                 + " if you can do without it");
       }
+      repository.manifest(id).forEachFile((index, chunk) -> needed.add(chunk.name()));
     }
     repository.deleteUnfinished();
-    for (String id : deleted) {
-      repository.withdraw(id);
-    }
-    repository.deleteUnfinished();
-    return new Outcome(deleted, ids.size() - deleted.size(), repository.chunks().retain(needed));
+    repository.delete(deleted);
+    return new Outcome(deleted, kept.size(), repository.chunks().retain(needed));
   }
 }

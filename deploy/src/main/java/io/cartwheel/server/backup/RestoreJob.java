@@ -69,7 +69,7 @@ public final class RestoreJob {
   /** Tells this backup and selection from all others. */
   private String jobOf(Manifest manifest) {
     String what = manifest.facts() + " " + options.databases() + Arrays.toString(options.prefix());
-    return manifest.id() + "/" + Chunk.of(what.getBytes(StandardCharsets.UTF_8)).sha256();
+    return manifest.id() + "/" + Chunk.sha256(what.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Decides where to start, and leaves that position in the target. */

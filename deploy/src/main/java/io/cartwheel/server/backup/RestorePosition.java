@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param job names the backup and the selection
  * @param run the random ID of the invocation that owns the restore
  * @param skipped the definitions that any of its runs was told to leave alone
- * @param chunk the index in the manifest; {@link #PREPARING} until the target is ready for keys
- * @param record the index in that chunk
+ * @param chunk the index of a segment; {@link #PREPARING} until the target is ready for keys
+ * @param record the index in that segment
  * @param ownsKey whether the key of that record is the restore's, even if the target has it
  * @param counts of the keys before it
  */

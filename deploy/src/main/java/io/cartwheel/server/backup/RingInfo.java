@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** What backups and restores need of INFO ring. */
-record RingInfo(String clusterName, int clusterVersion) {
+record RingInfo(String clusterName, String clusterId, int clusterVersion) {
   static RingInfo of(RedisConnection node) throws IOException {
     Map<String, String> fields = new HashMap<>();
     for (String line : Replies.text(node.call("INFO", "ring")).lines().toList()) {
@@ -18,6 +18,7 @@ record RingInfo(String clusterName, int clusterVersion) {
     }
     return new RingInfo(
         fields.getOrDefault("cluster_name", ""),
+        fields.getOrDefault("cluster_id", ""),
         Integer.parseInt(fields.getOrDefault("cluster_version", "1")));
   }
 }

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 
 /**
- * A record of a chunk.
+ * A record of a segment.
  *
  * @param part an encoded {@link KeyPart}
  */

@@ -1,8 +1,6 @@
 package io.cartwheel.server.backup;
 
-import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -22,22 +20,20 @@ public final class Verifier {
    * Returns whether the backup is whole.
    *
    * @param problems told of each file that is missing or damaged
-   * @throws IOException if this release or user cannot tell; that is no reason to delete a backup
+   * @throws IOException if that cannot be told, see {@link Damage}
    */
   public boolean verify(String id, Consumer<String> problems) throws IOException {
     Manifest manifest;
     try {
       manifest = repository.manifest(id);
-    } catch (Manifest.LaterReleaseException | AccessDeniedException e) {
-      throw e;
     } catch (IOException e) {
-      problems.accept(FailureText.of(e));
+      problems.accept(Damage.describe(e));
       return false;
     }
     boolean[] isWhole = {true};
     manifest.forEachFile(
         (index, chunk) -> {
-          double fraction = (index + 1.0) / (manifest.chunks() + 1);
+          double fraction = (index + 1.0) / (manifest.segments() + 1);
           listener.onProgress(
               "verifying " + id, fraction, (long) (fraction * manifest.facts().allKeys()));
           try {
@@ -45,10 +41,8 @@ public final class Verifier {
               repository.chunks().check(chunk);
               intact.add(chunk);
             }
-          } catch (AccessDeniedException e) {
-            throw e;
           } catch (IOException e) {
-            problems.accept(FailureText.of(e));
+            problems.accept(Damage.describe(e));
             isWhole[0] = false;
           }
         });

@@ -4,10 +4,11 @@
  *
  * <p>{@link io.cartwheel.server.backup.BackupJob} has the nodes fix a {@code ClusterSnapshot},
  * merges their rows ({@code MergedRows}), turns those into keys without versions ({@code
- * KeyAssembler}), and stores them as chunks in a {@link io.cartwheel.server.backup.Repository}.
- * {@link io.cartwheel.server.backup.RestoreJob} writes them to any cluster.
+ * KeyAssembler}), cuts them into segments ({@code Segmenter}), and stores what has changed in each
+ * ({@code SegmentEncoder}) in a {@link io.cartwheel.server.backup.Repository}. {@link
+ * io.cartwheel.server.backup.RestoreJob} writes them to any cluster.
  *
- * <p>May import {@code client}, {@code migration.report} and {@code support}.
+ * <p>May import {@code backup.store}, {@code client}, {@code migration.report} and {@code support}.
  */
 @NullMarked
 package io.cartwheel.server.backup;

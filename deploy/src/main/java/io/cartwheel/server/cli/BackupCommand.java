@@ -8,10 +8,10 @@ import io.cartwheel.server.backup.Manifest;
 import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.Verifier;
+import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,14 +28,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code cartwheel backup}: makes, lists, checks and deletes the backups in a directory. */
+/** {@code cartwheel backup}: makes, lists, checks and deletes the backups in a place. */
 @Command(
     name = "backup",
     customSynopsis = {
-      "cartwheel backup create DIR [OPTION...]",
-      "       cartwheel backup list DIR",
-      "       cartwheel backup verify DIR [ID]",
-      "       cartwheel backup prune DIR [--keep COUNT] [--keep-days DAYS]"
+      "cartwheel backup create PLACE [OPTION...]",
+      "       cartwheel backup list PLACE",
+      "       cartwheel backup verify PLACE [ID]",
+      "       cartwheel backup prune PLACE [--keep COUNT] [--keep-days DAYS] [--cluster NAME|ID]"
     },
     description = {
       "Back up the whole cluster while it serves, and look after the backups.",
@@ -54,9 +54,9 @@ final class BackupCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       arity = "0..1",
-      paramLabel = "DIR",
-      description = "The directory of the backups. They share the files that have not changed.")
-  private String directory = "";
+      paramLabel = "PLACE",
+      description = StoreOptions.PLACE_HELP)
+  private String place = "";
 
   @Parameters(
       index = "2",
@@ -66,6 +66,7 @@ final class BackupCommand implements Callable<Integer> {
   private @Nullable String id;
 
   @Mixin private NodeOptions node = new NodeOptions();
+  @Mixin private StoreOptions store = new StoreOptions();
 
   @Option(
       names = "--wait",
@@ -78,7 +79,7 @@ final class BackupCommand implements Callable<Integer> {
       names = "--keep",
       paramLabel = "COUNT",
       converter = Positive.class,
-      description = "Prune keeps so many of the latest backups.")
+      description = "Prune keeps so many of the latest backups of each cluster.")
   private @Nullable Integer keptCount;
 
   @Option(
@@ -89,6 +90,12 @@ final class BackupCommand implements Callable<Integer> {
           "Prune keeps the backups of so many days, and the latest. Without either option it"
               + " deletes only what interrupted backups have left.")
   private @Nullable Integer keptDays;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME|ID",
+      description = "Prune only the backups of this cluster.")
+  private @Nullable String cluster;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -119,26 +126,27 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   /** Refuses arguments that would have no effect. */
-  private Path checkedDirectory(List<String> allowed) {
-    if (directory.isEmpty()) {
+  private String checkedPlace(List<String> allowed) {
+    if (place.isEmpty()) {
       throw UserError.usage("backup " + action + ": no directory given");
     } else if (id != null && !action.equals("verify")) {
       throw UserError.usage("backup " + action + ": only one directory can be given");
     }
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      if (!allowed.contains(option.longestName())) {
+      if (!allowed.contains(option.longestName())
+          && !StoreOptions.NAMES.contains(option.longestName())) {
         throw UserError.usage(
             "option " + option.longestName() + " does not apply to backup " + action);
       }
     }
-    return Path.of(directory);
+    return place;
   }
 
   private int create() throws IOException {
-    Path path =
-        checkedDirectory(Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait")).toList());
+    String checked =
+        checkedPlace(Stream.concat(NodeOptions.NAMES.stream(), Stream.of("--wait")).toList());
     node.requireAnswer();
-    try (Repository repository = Repository.open(path, Repository.Use.ADD)) {
+    try (Repository repository = store.open(checked, Store.Use.ADD, output)) {
       Manifest made =
           new BackupJob(repository, node.url(node.address()), output)
               .run(Duration.ofSeconds(waitSeconds));
@@ -155,20 +163,21 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private int list() throws IOException {
-    try (Repository repository =
-        Repository.open(checkedDirectory(List.of()), Repository.Use.READ)) {
+    try (Repository repository = store.open(checkedPlace(List.of()), Store.Use.READ, output)) {
       List<List<String>> rows = new ArrayList<>();
       for (String one : repository.ids()) {
         rows.add(describe(repository, one));
       }
       repository.unfinishedIds().forEach(one -> rows.add(withoutFacts(one, "unfinished")));
       output.print(
-          TextTable.of(List.of("id", "state", "cluster", "keys", "size", "new", "pause"), rows));
+          TextTable.of(
+              List.of("id", "state", "cluster", "keys", "size", "new", "pause", "cluster-id"),
+              rows));
     }
     return 0;
   }
 
-  private List<String> describe(Repository repository, String one) {
+  private List<String> describe(Repository repository, String one) throws IOException {
     try {
       Manifest manifest = repository.manifest(one);
       Manifest.Facts facts = manifest.facts();
@@ -179,7 +188,10 @@ final class BackupCommand implements Callable<Integer> {
           format("%,d", facts.allKeys()),
           size(manifest.bytes()),
           size(facts.addedBytes()),
-          facts.pauseMillis() + " ms");
+          facts.pauseMillis() + " ms",
+          manifest.clusterId().isEmpty() ? "-" : manifest.clusterId());
+    } catch (Store.UnavailableException e) {
+      throw e;
     } catch (IOException e) {
       output.note(FailureText.of(e));
       return withoutFacts(one, "unreadable");
@@ -187,12 +199,11 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private static List<String> withoutFacts(String one, String state) {
-    return List.of(one, state, "-", "-", "-", "-", "-");
+    return List.of(one, state, "-", "-", "-", "-", "-", "-");
   }
 
   private int verify() throws IOException {
-    try (Repository repository =
-        Repository.open(checkedDirectory(List.of()), Repository.Use.READ)) {
+    try (Repository repository = store.open(checkedPlace(List.of()), Store.Use.READ, output)) {
       if (id == null) {
         repository.unfinishedIds().forEach(one -> output.note(one + ": unfinished, so no backup"));
       }
@@ -209,11 +220,12 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private int prune() throws IOException {
-    Path path = checkedDirectory(List.of("--keep", "--keep-days"));
+    String checked = checkedPlace(List.of("--keep", "--keep-days", "--cluster"));
     int count = keptCount != null ? keptCount : keptDays != null ? 1 : Integer.MAX_VALUE;
     Instant since = keptDays == null ? Instant.MAX : Instant.now().minus(keptDays, ChronoUnit.DAYS);
-    try (Repository repository = Repository.open(path, Repository.Use.PRUNE)) {
-      Pruner.Outcome outcome = Pruner.prune(repository, count, since, output);
+    try (Repository repository = store.open(checked, Store.Use.PRUNE, output)) {
+      Pruner.Outcome outcome =
+          Pruner.prune(repository, new Pruner.Retention(count, since, cluster), output);
       outcome.deleted().forEach(one -> output.print("deleted: " + one));
       output.print("backups kept: " + outcome.kept());
       output.print("freed: " + size(outcome.freedBytes()));

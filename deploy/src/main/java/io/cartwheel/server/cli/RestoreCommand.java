@@ -3,15 +3,17 @@ package io.cartwheel.server.cli;
 import static io.cartwheel.server.cli.MigrationOutput.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.server.backup.Catalog;
 import io.cartwheel.server.backup.Counts;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreJob;
 import io.cartwheel.server.backup.RestoreOptions;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
+import io.cartwheel.server.backup.store.Store;
+import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,15 +31,15 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code cartwheel restore}: loads a backup into a running cluster. */
 @Command(
     name = "restore",
-    customSynopsis = "cartwheel restore DIR [ID] [OPTION...]",
+    customSynopsis = "cartwheel restore PLACE [ID] [OPTION...]",
     description = {"Load a backup into a running cluster of any size.", NodeOptions.PASSWORD_HELP})
 final class RestoreCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "DIR",
-      description = "The directory of the backups.")
-  private String directory = "";
+      paramLabel = "PLACE",
+      description = StoreOptions.PLACE_HELP)
+  private String place = "";
 
   @Parameters(
       index = "1",
@@ -47,6 +49,14 @@ final class RestoreCommand implements Callable<Integer> {
   private @Nullable String id;
 
   @Mixin private NodeOptions node = new NodeOptions();
+  @Mixin private StoreOptions store = new StoreOptions();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME|ID",
+      description =
+          "Whose latest backup to take, if the place has several clusters. Default: the target's.")
+  private @Nullable String cluster;
 
   @Option(
       names = "--prefix",
@@ -92,8 +102,10 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (directory.isEmpty()) {
+    if (place.isEmpty()) {
       throw UserError.usage("restore: no directory given");
+    } else if (id != null && cluster != null) {
+      throw UserError.usage("restore: a backup's ID and --cluster exclude each other");
     } else if (merges && replaces) {
       throw UserError.usage("restore: --merge and --replace exclude each other");
     }
@@ -106,11 +118,14 @@ final class RestoreCommand implements Callable<Integer> {
             Set.copyOf(skipped),
             resumes);
     BackupOutput output = new BackupOutput();
-    try (Repository repository = Repository.open(Path.of(directory), Repository.Use.READ)) {
+    try (Repository repository = store.open(place, Store.Use.READ, output)) {
       String found = repository.find(id);
       node.requireAnswer();
-      Counts counts =
-          new RestoreJob(repository, node.url(node.address()), options, output).run(found);
+      ServerUrl target = node.url(node.address());
+      if (id == null) {
+        found = Catalog.read(repository, output).latest(cluster, target, output);
+      }
+      Counts counts = new RestoreJob(repository, target, options, output).run(found);
       output.print("backup: " + found);
       output.print(format("keys restored: %,d", counts.written()));
       if (counts.kept() > 0) {

@@ -1,27 +1,65 @@
 package io.cartwheel.server.migration.sink;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.RdbVersion;
 import io.cartwheel.resp.rdb.RdbWriter;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Writes an RDB file under a temporary name, so that a failed export leaves no partial file. */
 public final class RdbFileSink implements KeySink {
   private final Path path;
   private final Path partial;
+
+  /** Where the file is made if its own directory cannot seek, as on a mount of object storage. */
+  private final @Nullable Path staged;
+
   private final RdbWriter writer;
   private final Report report;
 
   public RdbFileSink(Path path, Report report) throws IOException {
     this.path = path;
     this.partial = path.resolveSibling(path.getFileName() + "." + UUID.randomUUID() + ".partial");
-    this.writer = new RdbWriter(partial);
+    this.staged =
+        allowsRandomAccess(partial) ? null : Files.createTempFile("cartwheel-export", ".rdb");
+    this.writer = new RdbWriter(staged == null ? partial : staged);
     this.report = report;
+    if (staged != null) {
+      report.warn(
+          "the target takes only sequential writes, so the file is made in "
+              + staged.getParent()
+              + " first");
+    }
+  }
+
+  /** The writer goes back to the header, and reads what it has written. */
+  private static boolean allowsRandomAccess(Path probe) throws IOException {
+    try (FileChannel file = FileChannel.open(probe, CREATE_NEW, READ, WRITE)) {
+      file.write(ByteBuffer.allocate(1));
+      try {
+        return file.read(ByteBuffer.allocate(1), 0) == 1
+            && file.write(ByteBuffer.allocate(1), 0) == 1;
+      } catch (ClosedByInterruptException cancelled) {
+        throw cancelled;
+      } catch (IOException refused) {
+        return false;
+      }
+    } finally {
+      Files.deleteIfExists(probe);
+    }
   }
 
   @Override
@@ -40,6 +78,14 @@ public final class RdbFileSink implements KeySink {
   @Override
   public void finish() throws IOException {
     writer.finish();
+    // A mount may report a failed upload only when the file is closed.
+    writer.close();
+    if (staged != null) {
+      try (FileChannel out = FileChannel.open(partial, CREATE_NEW, WRITE)) {
+        Files.copy(staged, Channels.newOutputStream(out));
+        out.force(true);
+      }
+    }
     Files.move(partial, path, StandardCopyOption.ATOMIC_MOVE);
     if (writer.version() >= RdbVersion.REDIS_7_4) {
       report.warn("some hash fields expire, so the file needs Redis 7.4 or later");
@@ -49,6 +95,9 @@ public final class RdbFileSink implements KeySink {
   @Override
   public void close() throws IOException {
     writer.close();
+    if (staged != null) {
+      Files.deleteIfExists(staged);
+    }
     Files.deleteIfExists(partial);
   }
 }

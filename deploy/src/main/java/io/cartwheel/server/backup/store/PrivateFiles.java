@@ -1,7 +1,8 @@
-package io.cartwheel.server.backup;
+package io.cartwheel.server.backup.store;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
@@ -10,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Creates files that only their owner can read, because a backup has all data and password hashes.
@@ -29,12 +32,26 @@ final class PrivateFiles {
     return FileChannel.open(file, Set.of(CREATE, READ, WRITE), mode(file, "rw-------"));
   }
 
+  /** Opens a file to write it from its start, which is all that mounts of object storage allow. */
+  static FileChannel overwrite(Path file) throws IOException {
+    return FileChannel.open(
+        file, Set.of(CREATE, WRITE, TRUNCATE_EXISTING), mode(file, "rw-------"));
+  }
+
   private static FileAttribute<?>[] mode(Path path, String mode) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
         }
         : new FileAttribute<?>[0];
+  }
+
+  static void deleteTree(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 
   /** Makes the names in a directory durable. */
