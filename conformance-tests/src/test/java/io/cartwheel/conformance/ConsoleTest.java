@@ -83,6 +83,21 @@ class ConsoleTest {
     assertEquals(0L, browser.run(overflow));
   }
 
+  @Test
+  void userWithoutInfo_browsesKeys_andIsToldWhatTheOverviewNeeds() throws IOException {
+    client.call("ACL", "SETUSER", "shop", "on", ">pw", "~user:*", "+@all", "-@dangerous");
+    try (Browser own = new Browser()) {
+      own.open("http://shop:pw@" + cluster.node(0).httpAddress() + "/#/keys");
+      own.awaitText("#page", "user:1");
+      Await.until("all databases", 60_000, () -> own.count("[aria-label=Database] option") == 16);
+      assertEquals(List.of(), own.errors());
+
+      own.find("#navigation a[href='#/overview']").click();
+      own.awaitText("#page", "needs the right to INFO");
+      assertEquals(0, own.count("body.offline"));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"1360, 900, light", "1360, 900, dark", "375, 1300, light"})
   void everyPage_loads_andFitsTheScreen(int width, int height, String scheme) throws IOException {

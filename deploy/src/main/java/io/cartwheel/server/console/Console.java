@@ -44,6 +44,7 @@ public final class Console {
 
     router.get("/", Access.DATA, fileWorkers.running(request -> Assets.file("index.html")));
     router.get("/assets/*", Access.DATA, fileWorkers.running(Assets::serve));
+    router.get("/api/session", Access.DATA, json(fileWorkers, this::session));
     router.get("/api/cluster", Access.DATA, json(statusWorkers, needing(status::current, "INFO")));
     router.get(
         "/api/ring",
@@ -58,6 +59,13 @@ public final class Console {
     router.get("/api/key", Access.DATA, json(keyWorkers, contents::read));
     router.get("/api/replicas", Access.DATA, json(keyWorkers, replicas::compare));
     router.post("/api/merge", json(keyWorkers, merge::write));
+  }
+
+  /** What the frame around the pages needs to know, and any user may. */
+  record Session(int databases, boolean seesCluster) {}
+
+  private Session session(Request request) {
+    return new Session(node.config().databases(), request.visitor().may("INFO"));
   }
 
   /** For a page that runs no command: its user must have the right to one that shows the same. */

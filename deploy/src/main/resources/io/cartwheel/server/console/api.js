@@ -60,6 +60,7 @@
  * @property {Sample[]} samples
  */
 
+/** @typedef {{databases: number, seesCluster: boolean}} Session What any user may know. */
 /** @typedef {{nodes: string[], owners: number[][], moving: number[]}} Ring Owners by partition, as indexes. */
 /** @typedef {{database: number, key: Bytes, type: string | null}} ListedKey */
 /** @typedef {{keys: ListedKey[], cursor: string}} KeyPage */
@@ -138,6 +139,9 @@ export const keyQuery = (id) => `db=${id.database}&key=${percentEncoded(id.key)}
 
 /** @param {Uint8Array} bytes */
 const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+
+/** @returns {Promise<Session>} */
+export const getSession = () => call("session", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });
 
 /** @returns {Promise<Cluster>} */
 export const getCluster = () => call("cluster", { signal: AbortSignal.timeout(STATUS_TIMEOUT_MILLIS) });

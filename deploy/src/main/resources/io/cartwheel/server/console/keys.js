@@ -66,8 +66,8 @@ export function keysPage() {
       list.select(key);
       detail.show(key);
     },
-    onCluster(cluster) {
-      patch(database, databaseOptions(cluster.databases));
+    onSession(session) {
+      patch(database, databaseOptions(session.databases));
     },
   };
 }

@@ -1,6 +1,6 @@
 // The frame around the pages: navigation, theme, and the loop that polls the cluster's state.
 
-import { getCluster } from "./api.js";
+import { getCluster, getSession } from "./api.js";
 import { conflictsPage } from "./conflicts.js";
 import { byId, h, patch } from "./dom.js";
 import { shortCount, timeOfDay } from "./format.js";
@@ -11,9 +11,9 @@ import { ringPage } from "./ring.js";
 import { currentRoute } from "./route.js";
 import { slowLogPage } from "./slowlog.js";
 import { startTheme } from "./theme.js";
-import { badge, icon, muted, notice } from "./widgets.js";
+import { badge, emptyState, icon, muted, notice } from "./widgets.js";
 
-/** @import {Cluster} from "./api.js" */
+/** @import {Cluster, Session} from "./api.js" */
 /** @import {Page} from "./route.js" */
 
 const POLL_MILLIS = 2_000;
@@ -26,18 +26,33 @@ const PAGES = /** @type {const} */ ([
   { name: "slowlog", title: "Slow log", create: slowLogPage },
 ]);
 
-/** @type {{name: string, title: string, page: Page} | null} */
+/** @type {{name: string, title: string, create: () => Page, page: Page} | null} */
 let shown = null;
 
 /** @type {Cluster | null} */
 let cluster = null;
 
+/** @type {Session | null} */
+let session = null;
+
+/** The pages that show nothing but the cluster's state. */
+const STATUS_PAGES = ["overview", "ring"];
+
+/** @returns {Page} */
+function forbiddenPage() {
+  // The refusal makes the browser ask a visitor who has not signed in for a password.
+  getCluster().catch(() => {});
+  return { element: emptyState("This page needs the right to INFO", "Keys and Conflicts work without it.") };
+}
+
 function navigate() {
   const route = currentRoute();
-  const { name, title, create } = PAGES.find((page) => page.name === route.page) ?? PAGES[0];
-  if (shown?.name !== name) {
+  const wanted = PAGES.find((page) => page.name === route.page) ?? PAGES[0];
+  const { name, title } = wanted;
+  const create = session?.seesCluster === false && STATUS_PAGES.includes(name) ? forbiddenPage : wanted.create;
+  if (shown?.name !== name || shown.create !== create) {
     shown?.page.dispose?.();
-    shown = { name, title, page: create() };
+    shown = { name, title, create, page: create() };
     byId("page").replaceChildren(shown.page.element);
     scrollTo(0, 0);
   }
@@ -60,6 +75,9 @@ function render() {
     ),
   );
   document.title = [shown?.title, cluster?.name, "Cartwheel"].filter(Boolean).join(" · ");
+  if (session) {
+    shown?.page.onSession?.(session);
+  }
   if (cluster) {
     const { level, summary } = cluster.health;
     patch(
@@ -69,12 +87,19 @@ function render() {
       muted(`version ${cluster.version}`),
     );
     shown?.page.onCluster?.(cluster);
+  } else {
+    patch(byId("identity"));
   }
 }
 
 async function refresh() {
   try {
-    cluster = await getCluster();
+    const sawCluster = session?.seesCluster ?? true;
+    session = await getSession();
+    if (session.seesCluster !== sawCluster) {
+      navigate();
+    }
+    cluster = session.seesCluster ? await getCluster() : null;
   } catch (error) {
     const age = cluster ? ` The page shows the state at ${timeOfDay(cluster.timeMillis)}.` : "";
     const reason = error instanceof Error ? error.message : error;

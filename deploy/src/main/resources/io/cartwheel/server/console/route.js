@@ -2,7 +2,7 @@
 
 import { fromLatin1 } from "./bytes.js";
 
-/** @import {Cluster, KeyId} from "./api.js" */
+/** @import {Cluster, KeyId, Session} from "./api.js" */
 
 /** @typedef {{page: string, node: string | null, key: KeyId | null}} Route */
 
@@ -10,6 +10,7 @@ import { fromLatin1 } from "./bytes.js";
  * @typedef {object} Page
  * @property {HTMLElement} element
  * @property {(route: Route) => void} [onRoute] called at once, and when the parameters change
+ * @property {(session: Session) => void} [onSession] called with each poll, whatever the user's rights
  * @property {(cluster: Cluster) => void} [onCluster] called with each new state of the cluster
  * @property {() => void} [dispose]
  */
