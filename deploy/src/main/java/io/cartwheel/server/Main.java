@@ -42,20 +42,29 @@ public final class Main {
     return Server.start(new Settings(sources.texts()), "")::close;
   }
 
-  private static void startNode(String file, List<String> overrides) {
+  private static SettingSources readSources(String file, List<String> overrides) {
     SettingSources sources = new SettingSources();
     if (!file.isEmpty()) {
       sources.addFile(Path.of(file));
     }
     sources.addEnvironment(System.getenv());
     overrides.forEach(sources::addOverride);
+    return sources;
+  }
+
+  private static void startNode(String file, List<String> overrides) {
+    SettingSources sources = readSources(file, overrides);
     // Before the settings are checked, because a warning may explain what is wrong with them.
     if ("json".equals(sources.texts().get("log.format"))) {
       StandardLog.useJson();
     }
     sources.warnings().forEach(warning -> LoggerFactory.getLogger(Main.class).warn(warning));
 
-    Server server = Server.start(new Settings(sources.texts()), file);
+    Server server =
+        Server.start(
+            new Settings(sources.texts()),
+            file,
+            () -> readSources(file, overrides).texts().getOrDefault(SecuritySettings.SECRET, ""));
     Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
   }
 }

@@ -229,7 +229,7 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public boolean knows(String name) {
-    return SECRET.contains(name) || all().containsKey(name);
+    return SECRET.contains(name) || isSlowToSet(name) || all().containsKey(name);
   }
 
   @Override
@@ -261,7 +261,7 @@ final class NodeConfig implements ServerConfig {
 
   @Override
   public boolean isSlowToSet(String name) {
-    return SecuritySettings.NAMES.contains(name);
+    return SecuritySettings.NAMES.contains(name) || name.equals(SavedSecret.CONFIRMATION);
   }
 
   /** Takes no lock while it waits for files and peers, because the loops need it for CONFIG GET. */
@@ -272,6 +272,12 @@ final class NodeConfig implements ServerConfig {
     for (Map.Entry<String, String> entry : values.entrySet()) {
       String name = ownName(entry.getKey());
       String value = entry.getValue();
+      if (name.equals(SavedSecret.CONFIRMATION)) {
+        if (!value.equalsIgnoreCase("yes")) {
+          return new Refusal(name, "argument must be 'yes'");
+        }
+        continue;
+      }
       if (CHANGEABLE.contains(name) || isSlowToSet(name)) {
         Setting setting = setting(name);
         value = ConfigValues.ownSpelling(setting, value);
@@ -295,6 +301,9 @@ final class NodeConfig implements ServerConfig {
     String problem = ofSecurity.isEmpty() ? null : security.change(ofSecurity);
     if (problem != null) {
       return new Refusal(ofSecurity.keySet().iterator().next(), problem);
+    }
+    if (values.containsKey(SavedSecret.CONFIRMATION)) {
+      security.savedSecret().confirm();
     }
     apply(plain);
     return null;
@@ -480,10 +489,16 @@ final class NodeConfig implements ServerConfig {
     }
     try {
       ConfigFile.rewrite(file, kept);
+      security.savedSecret().refresh();
       return null;
     } catch (IOException e) {
       return "Rewriting config file: " + e.getMessage();
     }
+  }
+
+  @Override
+  public boolean hasUnsavedSecret() {
+    return security.savedSecret().isUnsaved();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.cluster.transport.tls.TlsContext;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,8 +51,9 @@ final class NodeSecurity implements AutoCloseable {
   }
 
   private final TlsHandshakes handshakes;
+  private final SavedSecret savedSecret;
 
-  /** Its thread starts with the first certificate. */
+  /** Its thread starts with the first certificate, or an unsaved secret. */
   private final ScheduledExecutorService poller =
       Executors.newSingleThreadScheduledExecutor(
           new DefaultThreadFactory("cartwheel-certificates", true));
@@ -60,10 +63,18 @@ final class NodeSecurity implements AutoCloseable {
   private Peers peers = security -> null;
   private boolean isPolling;
 
+  /** For settings that come from no file. */
+  NodeSecurity(Settings settings, MetricRegistry metrics) {
+    this(settings, metrics, () -> settings.text(SecuritySettings.SECRET));
+  }
+
   /**
+   * @param secretAtNextStart as for {@link SavedSecret}
    * @throws UserError if the settings or their files cannot be used
    */
-  NodeSecurity(Settings settings, MetricRegistry metrics) {
+  NodeSecurity(Settings settings, MetricRegistry metrics, Supplier<String> secretAtNextStart) {
+    savedSecret = new SavedSecret(settings.text(SecuritySettings.SECRET), secretAtNextStart);
+    metrics.gauge(TransportMetrics.UNSAVED_SECRET, () -> () -> savedSecret.isUnsaved() ? 1L : 0L);
     try {
       state = load(SecuritySettings.of(settings));
     } catch (TlsFileException e) {
@@ -98,6 +109,10 @@ final class NodeSecurity implements AutoCloseable {
   synchronized void start(Peers opened) {
     peers = opened;
     onLoaded();
+  }
+
+  SavedSecret savedSecret() {
+    return savedSecret;
   }
 
   SecuritySettings settings() {
@@ -156,6 +171,10 @@ final class NodeSecurity implements AutoCloseable {
     if (refusal == null) {
       boolean isReloaded = next.loaded != state.loaded;
       state = next;
+      savedSecret.onAdopted(next.settings.text(SecuritySettings.SECRET));
+      if (savedSecret.isUnsaved()) {
+        startPolling();
+      }
       if (isReloaded) {
         onLoaded();
       }
@@ -173,6 +192,10 @@ final class NodeSecurity implements AutoCloseable {
         "TLS: using {}, valid until {}",
         files.certificates(),
         Instant.ofEpochMilli(expiryMillis()));
+    startPolling();
+  }
+
+  private void startPolling() {
     if (!isPolling && !poller.isShutdown()) {
       isPolling = true;
       poller.scheduleWithFixedDelay(
@@ -182,6 +205,7 @@ final class NodeSecurity implements AutoCloseable {
 
   /** Compares contents, because a renewal may keep a file's time or swap a symbolic link. */
   synchronized void reloadIfChanged() {
+    savedSecret.refresh();
     String problem;
     try {
       problem =

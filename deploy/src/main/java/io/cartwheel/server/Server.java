@@ -19,6 +19,7 @@ import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.RespServer;
 import io.cartwheel.resp.server.flow.ServerLimits;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.console.NodeReporter;
 import io.cartwheel.server.migration.ImportHost;
 import io.cartwheel.server.migration.NodeMigrations;
 import io.cartwheel.server.support.UserError;
@@ -36,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,14 +73,20 @@ final class Server implements AutoCloseable {
     this.http = http;
   }
 
+  /** Starts a node whose settings cannot be read again. */
+  static Server start(Settings given, String file) {
+    return start(given, file, () -> given.text(SecuritySettings.SECRET));
+  }
+
   /**
    * Starts a node. It serves once its ring is formed; until then it answers that it does not.
    *
    * @param file the settings file or empty
+   * @param secretAtNextStart as for {@link SavedSecret}
    * @throws UserError if its caches do not fit the heap, or it cannot use the data directory, make
    *     its loops, or listen on an address
    */
-  static Server start(Settings given, String file) {
+  static Server start(Settings given, String file, Supplier<String> secretAtNextStart) {
     Settings settings = StoredNames.withDirectory(given);
     long heapBytes = Runtime.getRuntime().maxMemory();
     settings.checkFits(heapBytes);
@@ -88,7 +96,7 @@ final class Server implements AutoCloseable {
     FileBudget files = FileBudget.of(settings, FileBudget.processLimit());
     Preflight.check(settings, data);
     HdrMetricRegistry metrics = new HdrMetricRegistry();
-    NodeSecurity security = new NodeSecurity(settings, metrics);
+    NodeSecurity security = new NodeSecurity(settings, metrics, secretAtNextStart);
     OptionalLong checkpointMillis = CheckpointMark.find(data);
     OpeningEngine engine =
         OpeningEngine.start(
@@ -159,6 +167,7 @@ final class Server implements AutoCloseable {
               node::checkpoint,
               node.checkpoints(),
               migrations,
+              NodeReporter.secretProbe(node.inspector()),
               () -> System.exit(0));
       node.checkpoints().serve(process);
       RespServer resp =

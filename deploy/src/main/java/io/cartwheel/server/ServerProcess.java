@@ -34,6 +34,7 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
   private final Consumer<Path> copy;
   private final Checkpoints others;
   private final Migrations migrations;
+  private final SecretProbe secretProbe;
   private final Runnable exit;
 
   /** What LASTSAVE shows while a member has no checkpoint. A restart must not advance it. */
@@ -69,12 +70,14 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       Consumer<Path> copy,
       Checkpoints others,
       Migrations migrations,
+      SecretProbe secretProbe,
       Runnable exit) {
     this.data = data;
     this.directory = data.resolve(DIRECTORY);
     this.copy = copy;
     this.others = others;
     this.migrations = migrations;
+    this.secretProbe = secretProbe;
     this.exit = exit;
     this.createdMillis = Math.min(startMillis, createdMillis(data));
     long latestMillis = latestMillis();
@@ -109,6 +112,11 @@ final class ServerProcess implements NodeProcess, Checkpoints.Maker {
       log.warn("cannot read {}: {}", directory, e.toString());
       return List.of();
     }
+  }
+
+  @Override
+  public SecretProbe secretProbe() {
+    return secretProbe;
   }
 
   @Override

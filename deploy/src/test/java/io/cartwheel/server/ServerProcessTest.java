@@ -37,7 +37,7 @@ class ServerProcessTest {
 
   /** One that has no others. */
   private ServerProcess process(Consumer<Path> copy) {
-    return new ServerProcess(data, START_MILLIS, copy, null, null, () -> {});
+    return new ServerProcess(data, START_MILLIS, copy, null, null, null, () -> {});
   }
 
   private static String save(ServerProcess process) throws Exception {
@@ -118,6 +118,7 @@ class ServerProcessTest {
             data,
             START_MILLIS,
             ServerProcessTest::copy,
+            null,
             null,
             null,
             () -> exited.complete(Thread.currentThread()))

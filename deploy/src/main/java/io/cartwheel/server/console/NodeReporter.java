@@ -6,7 +6,9 @@ import com.codahale.metrics.Metric;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
+import io.cartwheel.resp.command.NodeProcess;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.SlowLog;
 import io.cartwheel.server.console.Reports.NodeStatus;
@@ -48,6 +50,18 @@ public final class NodeReporter implements Inspector.Reporter {
     this.inspector = inspector;
   }
 
+  /** Uses the status report, which nodes of every release give. */
+  public static NodeProcess.SecretProbe secretProbe(Inspector inspector) {
+    return (peer, isUnsaved) ->
+        inspector.reports(
+            Reports.STATUS,
+            all -> {
+              byte[] json = all.get(peer);
+              StatusReport report = json == null ? null : Json.read(json, StatusReport.class);
+              isUnsaved.accept(report != null && report.unsavedSecret());
+            });
+  }
+
   @Override
   public void report(String name, Consumer<byte[]> reply) {
     if (name.equals(Reports.STATUS)) {
@@ -69,7 +83,11 @@ public final class NodeReporter implements Inspector.Reporter {
     Map<String, Long> hints = new TreeMap<>();
     counts.forEach((target, count) -> hints.put(target.value(), count));
     return new StatusReport(
-        status(), Traffic.of(node.frontMetrics(), commands), hints, node.ring().hints().isPaused());
+        status(),
+        Traffic.of(node.frontMetrics(), commands),
+        hints,
+        node.ring().hints().isPaused(),
+        metric(TransportMetrics.UNSAVED_SECRET) > 0);
   }
 
   private NodeStatus status() {

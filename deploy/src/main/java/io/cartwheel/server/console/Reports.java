@@ -22,7 +22,11 @@ final class Reports {
    * @param hints how many it holds for each other node
    */
   record StatusReport(
-      NodeStatus status, Traffic traffic, Map<String, Long> hints, boolean hintsPaused) {}
+      NodeStatus status,
+      Traffic traffic,
+      Map<String, Long> hints,
+      boolean hintsPaused,
+      boolean unsavedSecret) {}
 
   /**
    * @param unavailable why it cannot serve, or null

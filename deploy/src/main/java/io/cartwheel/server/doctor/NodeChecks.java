@@ -183,6 +183,13 @@ final class NodeChecks {
               "the TLS files of " + node.name() + " have changed, and it cannot use them",
               "Its log says why. Mend them before the node restarts."));
     }
+    if (node.info().number("transport_unsaved_secret") > 0) {
+      findings.add(
+          warning(
+              node.name() + " would restart with its former cluster.secret",
+              "Send it CONFIG REWRITE. If the secret comes from the environment or an option, change"
+                  + " it there, and send CONFIG SET cluster.secret-saved yes."));
+    }
     if (node.info().number("transport_old_secret") > 0) {
       findings.add(
           warning(

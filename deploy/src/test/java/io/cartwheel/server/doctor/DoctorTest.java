@@ -68,6 +68,7 @@ class DoctorTest {
           info     | tls_certificate_expiry=86400000 | security WARNING the certificate of b, or one of its issuers, expires at 1970-01-02
           info     | tls_certificate_expiry=1000 server_time_usec=2000000 | security FAILURE the certificate of b, or one of its issuers, has expired
           info     | tls_reload_failing=1          | security WARNING the TLS files of b have changed
+          info     | transport_unsaved_secret=1    | security WARNING b would restart with its former cluster.secret
           info     | transport_old_secret=1        | security WARNING b still accepts the former cluster.secret
           ring     | rack=x                        | racks WARNING no rack is set on a, c
           """)

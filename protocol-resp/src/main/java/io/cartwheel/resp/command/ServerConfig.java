@@ -108,6 +108,9 @@ public interface ServerConfig {
    */
   @Nullable String rewrite();
 
+  /** Whether a restart would undo a change of {@code cluster.secret}. */
+  boolean hasUnsavedSecret();
+
   /** After this long without a command a connection is closed; 0 for never. */
   long idleTimeoutMillis();
 }

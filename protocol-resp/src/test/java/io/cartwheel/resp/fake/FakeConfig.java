@@ -36,6 +36,11 @@ public class FakeConfig implements ServerConfig {
   public volatile long queryBufferLimitBytes = 1 << 30;
 
   @Override
+  public boolean hasUnsavedSecret() {
+    return false;
+  }
+
+  @Override
   public Map<String, String> all() {
     return new TreeMap<>(Map.of("maxclients", Integer.toString(maxClients)));
   }

@@ -19,6 +19,11 @@ public final class FakeProcess implements NodeProcess {
   private final Queue<Consumer<String>> saving = new ArrayDeque<>();
 
   @Override
+  public SecretProbe secretProbe() {
+    return (node, isUnsaved) -> isUnsaved.accept(false);
+  }
+
+  @Override
   public Migrations migrations() {
     return migrations;
   }

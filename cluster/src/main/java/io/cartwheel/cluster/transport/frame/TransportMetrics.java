@@ -14,6 +14,7 @@ public final class TransportMetrics {
   public static final String PLAIN_PEERS = "transport.peers.plain";
   public static final String TLS_PEERS = "transport.peers.tls";
   public static final String OLD_SECRET = "transport.old-secret";
+  public static final String UNSAVED_SECRET = "transport.unsaved-secret";
 
   public static final List<Metric> ALL =
       List.of(
@@ -35,6 +36,7 @@ public final class TransportMetrics {
                   + " wrong secret or certificate"),
           gauge(PLAIN_PEERS, "peers that are connected without TLS"),
           gauge(TLS_PEERS, "peers that are connected with TLS"),
+          gauge(UNSAVED_SECRET, "1 while a restart would undo a change of cluster.secret, else 0"),
           gauge(OLD_SECRET, "1 while the node also accepts the former cluster.secret, else 0"));
 
   private final Counter bytesSent;

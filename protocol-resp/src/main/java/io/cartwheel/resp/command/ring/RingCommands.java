@@ -132,7 +132,7 @@ public final class RingCommands {
                         .complexity("O(N), N the number of partitions")
                         .build(
                             "Says whether the cluster can do without a node for a while.",
-                            local(DrainCommands::okToStop)),
+                            DrainCommands::okToStop),
                     ring("help", 2)
                         .build(
                             "Lists the subcommands.",
