@@ -43,7 +43,6 @@ final class DefinitionLoader {
     for (KeyspaceLine wanted : KeyspaceLine.parse(definitions.keyspaces())) {
       KeyspaceLine found = existing.get(wanted.name());
       if (found == null || !(keepsExisting || found.settings().equals(wanted.settings()))) {
-        listener.note("keyspace " + wanted.name() + ": " + String.join(" ", wanted.settings()));
         awaitKeyspaces();
         call("keyspace " + wanted.name(), "keyspaces", wanted.setCommand());
       }
@@ -112,8 +111,7 @@ final class DefinitionLoader {
   }
 
   private boolean staysAsItIs(String name, List<String> rules) throws IOException {
-    boolean opensCluster =
-        name.equals(User.DEFAULT_NAME) && rules.contains("on") && rules.contains("nopass");
+    boolean opensCluster = name.equals(User.DEFAULT_NAME) && DefinitionChanges.isOpen(rules);
     if (!keepsExisting && !opensCluster) {
       return false;
     }
@@ -125,7 +123,7 @@ final class DefinitionLoader {
     for (Reply flag : Replies.items(Replies.field(Replies.fields(user), "flags"))) {
       flags.add(Replies.text(flag));
     }
-    if (flags.contains("on") && flags.contains("nopass")) {
+    if (DefinitionChanges.isOpen(flags)) {
       return false;
     }
     listener.note("the default user stays as it is, because that of the backup needs no password");

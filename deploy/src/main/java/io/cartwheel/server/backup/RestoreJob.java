@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
@@ -12,6 +13,8 @@ import io.cartwheel.server.client.ServerUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /** Writes a backup to a cluster, through one of its nodes. It knows no address of the original. */
@@ -32,13 +35,9 @@ public final class RestoreJob {
 
   /** Changes nothing in the target unless the backup is whole and fits it. */
   public Counts run(String id) throws IOException {
-    if (!new Verifier(repository, listener).verify(id, listener::note)) {
-      throw new IOException("backup " + id + " is damaged; nothing was restored");
-    }
-    Manifest manifest = repository.manifest(id);
+    Manifest manifest = verified(id);
     try (RedisConnection target = RedisConnection.open(url)) {
-      requireFit(manifest, target);
-      begin(jobOf(manifest), target);
+      plan(manifest, target).takeOver(target);
     }
     try {
       return persist(manifest);
@@ -48,6 +47,62 @@ public final class RestoreJob {
       throw new IOException(
           "the restore is unfinished: " + e.getMessage() + "; --resume continues it", e);
     }
+  }
+
+  /** Makes the checks of {@link #run} and lists its changes of definitions, but writes nothing. */
+  public void dryRun(String id) throws IOException {
+    Manifest manifest = verified(id);
+    try (RedisConnection target = RedisConnection.open(url)) {
+      plan(manifest, target);
+    }
+  }
+
+  private Manifest verified(String id) throws IOException {
+    if (!new Verifier(repository, listener).verify(id, listener::note)) {
+      throw new IOException("backup " + id + " is damaged; nothing was restored");
+    }
+    Manifest manifest = repository.manifest(id);
+    if (!options.selectsAll() && !hasSelectedKey(manifest)) {
+      listener.note("warning: the selection by --prefix and --db matches no key of the backup");
+    }
+    return manifest;
+  }
+
+  /** Tells the listener what is going to change, and returns where to start. */
+  private RestorePosition plan(Manifest manifest, RedisConnection target) throws IOException {
+    requireFit(manifest, target);
+    RestorePosition start = startOf(jobOf(manifest), target);
+    DefinitionChanges changes = new DefinitionChanges(definitionsOf(manifest), start.mode());
+    for (Kind kind : Kind.values()) {
+      boolean isAhead = kind == Kind.USERS || start.chunk() == RestorePosition.PREPARING;
+      List<String> lines = isAhead && restores(kind, start) ? changes.of(kind, target) : List.of();
+      if (!lines.isEmpty()) {
+        String name = kind.name().toLowerCase(Locale.ROOT);
+        listener.note("changes of " + name + " (--skip " + name + " leaves them alone):");
+        lines.forEach(line -> listener.note("  " + line));
+      }
+    }
+    return start;
+  }
+
+  /** Reads the backup up to the first selected key. */
+  private boolean hasSelectedKey(Manifest manifest) throws IOException {
+    try (Manifest.Segments segments = manifest.openSegments()) {
+      while (segments.hasNext()) {
+        ByteReader records = new ByteReader(repository.chunks().get(segments.next().chunks()));
+        while (records.remaining() > 0) {
+          StoredPart stored = StoredPart.read(records);
+          if (options.selects(stored.database(), stored.key())) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+  }
+
+  private Definitions definitionsOf(Manifest manifest) throws IOException {
+    return Definitions.decode(repository.chunks().get(manifest.definitions()));
   }
 
   private void requireFit(Manifest manifest, RedisConnection target) throws IOException {
@@ -72,8 +127,7 @@ public final class RestoreJob {
     return manifest.id() + "/" + Chunk.sha256(what.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Decides where to start, and leaves that position in the target. */
-  private void begin(String job, RedisConnection target) throws IOException {
+  private RestorePosition startOf(String job, RedisConnection target) throws IOException {
     RestorePosition stored = RestorePosition.load(target);
     boolean isSameJob = stored != null && stored.job().equals(job);
     boolean hasKeys = new TargetKeys(target, options).exist();
@@ -83,8 +137,7 @@ public final class RestoreJob {
         RestorePosition from =
             hasKeys ? stored : stored.at(RestorePosition.PREPARING, 0, false, Counts.NONE);
         listener.note("resuming after " + from.counts().written() + " keys");
-        from.resumedBy(run, options.skipped()).takeOver(target);
-        return;
+        return from.resumedBy(run, options.skipped());
       } else if (hasKeys) {
         throw new IOException(
             "the target's unfinished restore is of another backup, or has other options: it is of "
@@ -97,16 +150,15 @@ public final class RestoreJob {
               + (isSameJob ? "--resume continues its unfinished restore, " : "")
               + "--merge keeps its keys and adds the others, --replace deletes them first");
     }
-    new RestorePosition(
-            job,
-            run,
-            options.mode(),
-            options.skipped(),
-            RestorePosition.PREPARING,
-            0,
-            false,
-            Counts.NONE)
-        .takeOver(target);
+    return new RestorePosition(
+        job,
+        run,
+        options.mode(),
+        options.skipped(),
+        RestorePosition.PREPARING,
+        0,
+        false,
+        Counts.NONE);
   }
 
   /** Goes on from the stored position after each failure that may pass, while that advances. */
@@ -133,10 +185,7 @@ public final class RestoreJob {
       throws IOException {
     DefinitionLoader definitions =
         new DefinitionLoader(
-            target,
-            Definitions.decode(repository.chunks().get(manifest.definitions())),
-            stored.mode() == Mode.MERGE,
-            listener);
+            target, definitionsOf(manifest), stored.mode() == Mode.MERGE, listener);
     RestorePosition position = stored;
     if (position.chunk() == RestorePosition.PREPARING) {
       prepare(position, definitions, target);

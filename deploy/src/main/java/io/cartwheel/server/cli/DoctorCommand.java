@@ -2,9 +2,11 @@ package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.doctor.Doctor;
 import io.cartwheel.server.doctor.Finding;
 import io.cartwheel.server.doctor.Finding.Severity;
+import io.cartwheel.server.doctor.PrefixCheck;
 import io.cartwheel.server.doctor.Survey;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -49,8 +51,22 @@ final class DoctorCommand implements Callable<Integer> {
       throw node.failure(e);
     }
     Map<String, List<Finding>> checks = Doctor.examine(survey, clusterWideSettings.get());
+    checks.put("keyspaces", checkPrefixes());
     System.out.println(isJson ? json(checks) : survey.summary() + "\n\n" + text(checks));
     return count(checks, Severity.FAILURE) == 0 ? 0 : UserError.OTHER;
+  }
+
+  /** A scan can time out in a cluster with faults, whose other findings matter more. */
+  private List<Finding> checkPrefixes() {
+    try (NodeClient client = node.connect()) {
+      return PrefixCheck.run(client);
+    } catch (IOException e) {
+      return List.of(
+          new Finding(
+              Severity.WARNING,
+              "the prefixes were not checked: " + e.getMessage(),
+              "Run the doctor again."));
+    }
   }
 
   private static String text(Map<String, List<Finding>> checks) {

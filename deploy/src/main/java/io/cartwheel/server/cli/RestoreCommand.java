@@ -89,6 +89,12 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Leave the target's keyspaces, functions, scripts or users as they are.")
   private List<Kind> skipped = new ArrayList<>();
 
+  @Option(
+      names = "--dry-run",
+      description =
+          "Write nothing; check the backup, and list the changes of users, functions and keyspaces.")
+  private boolean isDryRun;
+
   static final class KindName implements ITypeConverter<Kind> {
     @Override
     public Kind convert(String text) {
@@ -118,6 +124,9 @@ final class RestoreCommand implements Callable<Integer> {
             Set.copyOf(skipped),
             resumes);
     BackupOutput output = new BackupOutput();
+    if (prefix.endsWith("*")) {
+      output.note("warning: --prefix is no pattern, so its * matches only a *");
+    }
     try (Repository repository = store.open(place, Store.Use.READ, output)) {
       String found = repository.find(id);
       node.requireAnswer();
@@ -125,7 +134,14 @@ final class RestoreCommand implements Callable<Integer> {
       if (id == null) {
         found = Catalog.read(repository, output).latest(cluster, target, output);
       }
-      Counts counts = new RestoreJob(repository, target, options, output).run(found);
+      RestoreJob job = new RestoreJob(repository, target, options, output);
+      if (isDryRun) {
+        job.dryRun(found);
+        output.print("backup: " + found);
+        output.print("dry run: nothing was changed");
+        return 0;
+      }
+      Counts counts = job.run(found);
       output.print("backup: " + found);
       output.print(format("keys restored: %,d", counts.written()));
       if (counts.kept() > 0) {

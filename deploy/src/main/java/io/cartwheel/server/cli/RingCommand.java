@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.doctor.PrefixCheck;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -99,6 +100,7 @@ final class RingCommand implements Callable<Integer> {
         return 0;
       }
       System.out.println(answer(client));
+      warnOfPrefix();
       if (waits) {
         if (words.get(0).equalsIgnoreCase("keyspace")) {
           awaitKeyspaces(client);
@@ -109,6 +111,26 @@ final class RingCommand implements Callable<Integer> {
       throw node.failure(e);
     }
     return 0;
+  }
+
+  /** Follows an accepted KEYSPACE SET prefix [option value ...]. */
+  private void warnOfPrefix() {
+    if (words.size() < 3
+        || !String.join(" ", words.subList(0, 2)).equalsIgnoreCase("keyspace set")
+        || List.of("", "default").contains(words.get(2))) {
+      return;
+    }
+    String database = null;
+    for (int i = 3; i + 1 < words.size(); i += 2) {
+      database = words.get(i).equalsIgnoreCase("db") ? words.get(i + 1) : database;
+    }
+    try (NodeClient client = node.connect()) {
+      PrefixCheck.check(client, words.get(2), database)
+          .ifPresent(
+              found -> System.err.println("warning: " + found.problem() + ". " + found.advice()));
+    } catch (IOException e) {
+      System.err.println("warning: the prefix was not checked: " + e.getMessage());
+    }
   }
 
   private String answer(NodeClient client) throws IOException {
