@@ -5,6 +5,8 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
+  # Daily backups to S3, once you have created the Secret "cartwheel-backup".
+  # - backup.yaml
 images:
   - name: cartwheel
     # Where you have pushed the image.

@@ -107,6 +107,24 @@ groups:
           summary: "{{ $labels.instance }} still accepts the former cluster.secret"
           description: End the rotation with CONFIG SET cluster.old-secret "" on each node.
 
+  - name: cartwheel-backup
+    rules:
+      - alert: CartwheelBackupTooOld
+        # For daily backups that take less than six hours.
+        expr: min by (job) (cartwheel_backup_age_seconds >= 0) > 30 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The latest complete backup is {{ $value | humanizeDuration }} old"
+          description: Read the log of cartwheel-backup.service, or of the CronJob.
+      - alert: CartwheelNoBackup
+        expr: max by (job) (cartwheel_backup_age_seconds) < 0
+        for: 2d
+        labels: {severity: info}
+        annotations:
+          summary: The cluster has recorded no backup
+          description: Schedule cartwheel backup create. Backups are recorded from cluster version 2 on.
+
   - name: cartwheel-replication
     rules:
       - alert: CartwheelRepairBehind

@@ -292,7 +292,7 @@ class BackupTest extends BackupFixture {
   @Tag("backup")
   void backup_needsTheRightsThatTheManualNames() throws IOException {
     RedisConnection node = node();
-    run(node, "SET a 1", "ACL SETUSER b on >pw +snapshot +ring|nodes +ring|keyspace +info +ping");
+    run(node, "SET a 1", "ACL SETUSER b on >pw +snapshot +ring|nodes +info +ping");
 
     try (RedisConnection user = RedisConnection.open(node.url().withUser("b").withPassword("pw"))) {
       assertFails("NOPERM", () -> create(user));

@@ -95,7 +95,9 @@ class DebianPackageTest {
             root,
             "--man=no",
             "--recursive-errors=no",
-            "cartwheel.service"));
+            "cartwheel.service",
+            "cartwheel-backup.service",
+            "cartwheel-backup.timer"));
     // Exposure from 0 to 100; a unit without any hardening has 96.
     Job.run(
         "systemd-analyze",

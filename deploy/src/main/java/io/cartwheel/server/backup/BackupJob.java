@@ -4,6 +4,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.MalformedException;
+import io.cartwheel.resp.command.backup.LatestBackup;
 import io.cartwheel.server.backup.store.Store;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ServerUrl;
@@ -144,7 +145,23 @@ public final class BackupJob {
           stored);
     }
     repository.commit(id, format);
-    return repository.manifest(id);
+    Manifest made = repository.manifest(id);
+    if (ring.clusterVersion() >= LatestBackup.CLUSTER_VERSION) {
+      recordCompletion(nodes, time);
+    }
+    return made;
+  }
+
+  /** Any node can record it for all. The backup is whole also if none does. */
+  private void recordCompletion(Participants nodes, Instant time) {
+    for (NodeLink node : nodes.links()) {
+      try {
+        node.call("SNAPSHOT", "COMPLETED", time.toEpochMilli());
+        return;
+      } catch (IOException e) {
+        listener.note("warning: the metrics may not show this backup: " + e.getMessage());
+      }
+    }
   }
 
   /** Those of the cluster's latest backup that deltas can build on; null if there is none. */

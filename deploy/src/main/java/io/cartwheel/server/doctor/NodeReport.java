@@ -26,7 +26,20 @@ record NodeReport(Fields info, Fields settings, List<Fields> hints) {
     for (int i = 0; i + 1 < items.size(); i += 2) {
       settings.put(items.get(i), items.get(i + 1));
     }
-    return new NodeReport(new Fields(info), new Fields(settings), lines(node, "HINTS"));
+    return new NodeReport(new Fields(info), new Fields(settings), readHints(node));
+  }
+
+  /** Release 1.0.0 has only RING HINTS, whose right also allows changes. */
+  private static List<Fields> readHints(NodeClient node) throws IOException {
+    String section = node.text("INFO", "hints");
+    return section.isEmpty()
+        ? lines(node, "HINTS")
+        : section
+            .lines()
+            .skip(1)
+            .map(line -> line.substring(line.indexOf(':') + 1).replace(',', ' '))
+            .map(pairs -> new Fields(Replies.pairs(pairs).get(0)))
+            .toList();
   }
 
   static List<Fields> lines(NodeClient node, String subcommand) throws IOException {

@@ -1,6 +1,7 @@
 package io.cartwheel.server.monitoring;
 
 import static io.cartwheel.cluster.metric.Metric.Unit.BYTES;
+import static io.cartwheel.cluster.metric.Metric.Unit.MILLISECONDS;
 import static io.cartwheel.cluster.metric.Metric.gauge;
 
 import com.codahale.metrics.Gauge;
@@ -10,7 +11,9 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.resp.command.Services;
+import io.cartwheel.resp.command.backup.LatestBackup;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /** Gauges of what INFO and RING NODES compute on demand, and the registry therefore lacks. */
@@ -55,6 +58,12 @@ public final class StateGauges {
               gauge("storage.used", "about how much this node's rows take on the disk").in(BYTES),
               node -> ownLoad(node.ring()).bytes()),
           new Computed(
+              gauge(
+                      "backup.age",
+                      "age of the data in the cluster's latest complete backup; negative if none is recorded")
+                  .in(MILLISECONDS),
+              StateGauges::backupAgeMillis),
+          new Computed(
               gauge("clients.connected", "open connections of clients"),
               node -> node.clients().count()),
           new Computed(
@@ -75,6 +84,11 @@ public final class StateGauges {
       registry.register(gauge.metric.name(), (Gauge<Long>) () -> gauge.value.applyAsLong(node));
     }
     return registry;
+  }
+
+  private static long backupAgeMillis(Services node) {
+    OptionalLong time = LatestBackup.timeMillis(node.system().contents());
+    return time.isEmpty() ? -1_000 : Math.max(0, node.coordinator().nowMillis() - time.getAsLong());
   }
 
   private static long ownedPartitions(RingView ring) {

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.acl.AccessControl;
@@ -52,6 +53,9 @@ public interface Services {
 
   /** The libraries whose functions FCALL finds. */
   FunctionStore functions();
+
+  /** What the nodes themselves share. */
+  SystemDatabase system();
 
   /** The users and their rights. */
   AccessControl acl();

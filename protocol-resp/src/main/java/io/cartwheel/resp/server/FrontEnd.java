@@ -77,6 +77,7 @@ public final class FrontEnd {
         new NodeServices(
             backend.coordinator(),
             backend.ring(),
+            backend.system(),
             registry,
             backend.config(),
             backend.metrics(),

@@ -261,6 +261,11 @@ public final class Console implements Services {
   private final FunctionStore functions = new FunctionStore(system);
 
   @Override
+  public LocalSystemDatabase system() {
+    return system;
+  }
+
+  @Override
   public FunctionStore functions() {
     return functions;
   }

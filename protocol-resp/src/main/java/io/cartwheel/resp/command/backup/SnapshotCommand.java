@@ -20,6 +20,7 @@ import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.ring.KeyspaceCommand;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +45,8 @@ public final class SnapshotCommand {
     return CommandSpec.command("snapshot", -2)
         .group("ring")
         .arguments(
-            "STATUS | UNCOVERED [node [node ...]] | DEFINITIONS | HOLD id milliseconds | SETTLE id"
-                + " | TAKE id | RELEASE id | READ id | KEEP id | CLOSE id | HELP")
+            "STATUS | UNCOVERED [node [node ...]] | DEFINITIONS | KEYSPACES | HOLD id milliseconds | SETTLE id"
+                + " | TAKE id | RELEASE id | READ id | KEEP id | CLOSE id | COMPLETED unix-time-milliseconds | HELP")
         .subcommands(
             List.of(
                 subcommand("status", 2)
@@ -60,6 +61,10 @@ public final class SnapshotCommand {
                     .complexity("O(N), N their size")
                     .build(
                         "Returns the users, libraries and scripts.", SnapshotCommand::definitions),
+                subcommand("keyspaces", 2)
+                    .complexity("O(N), N the number of keyspaces")
+                    .build(
+                        "Lists the keyspaces, as RING KEYSPACE LIST does.", KeyspaceCommand::list),
                 subcommand("hold", 4)
                     .arguments("id milliseconds")
                     .build("Pauses this node's writes of several rows.", SnapshotCommand::hold),
@@ -71,6 +76,11 @@ public final class SnapshotCommand {
                     .build("Returns the snapshot's next rows.", SnapshotCommand::read),
                 step("keep", "Keeps the snapshot for another minute.", SnapshotAdmin::keep),
                 step("close", "Ends the pause, and drops the snapshot.", SnapshotAdmin::close),
+                subcommand("completed", 3)
+                    .arguments("unix-time-milliseconds")
+                    .build(
+                        "Records the time of a complete backup, for monitoring.",
+                        LatestBackup::record),
                 CommandSpec.subcommand("snapshot", "help", 2)
                     .flags("loading", "stale")
                     .acl("admin", "dangerous")
@@ -99,6 +109,8 @@ public final class SnapshotCommand {
         "List the partitions with writes that may be on none of these nodes.",
         "DEFINITIONS",
         "Return the users, the libraries of functions and the scripts.",
+        "KEYSPACES",
+        "List the keyspaces.",
         "HOLD <id> <milliseconds>",
         "Pause writes of several rows for at most so long, and wait for those under way.",
         "SETTLE <id>",
@@ -112,7 +124,9 @@ public final class SnapshotCommand {
         "KEEP <id>",
         "Keep the snapshot for another minute.",
         "CLOSE <id>",
-        "End the pause, and drop the snapshot.");
+        "End the pause, and drop the snapshot.",
+        "COMPLETED <unix-time-milliseconds>",
+        "Record the time of a complete backup, for monitoring.");
   }
 
   /** Refuses while the node has no ring. */

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** RING KEYSPACE: shows and changes the keyspaces of the whole cluster while it serves. */
-final class KeyspaceCommand {
+public final class KeyspaceCommand {
   private static final Reply SYNTAX =
       Reply.err("syntax error; RING HELP shows the forms of RING KEYSPACE");
 
@@ -43,7 +43,7 @@ final class KeyspaceCommand {
     String action = Args.text(call.arg(2)).toUpperCase(Locale.ROOT);
     if (call.argc() == 3) {
       return switch (action) {
-        case "LIST" -> new Plan.Task(done -> done.accept(list(admin.status().keyspaces())));
+        case "LIST" -> list(call);
         case "STATUS" -> new Plan.Task(done -> done.accept(status(admin.status())));
         case "FORCE" -> new Plan.Task(done -> admin.force(replying(done)));
         default -> throw new ReplyException(SYNTAX);
@@ -60,6 +60,12 @@ final class KeyspaceCommand {
 
   private static Consumer<@Nullable String> replying(Consumer<Reply> done) {
     return refusal -> done.accept(refusal == null ? Reply.OK : Reply.err(refusal));
+  }
+
+  /** A line for each keyspace. */
+  public static Plan list(Call call) {
+    KeyspaceAdmin admin = call.services().ring().admin().keyspaces();
+    return new Plan.Task(done -> done.accept(list(admin.status().keyspaces())));
   }
 
   private static Reply list(Keyspaces keyspaces) {

@@ -2,17 +2,21 @@ package io.cartwheel.resp.command.server;
 
 import static io.cartwheel.resp.command.CommandSpec.command;
 
+import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.KeyCount;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -66,6 +70,9 @@ final class InfoCommand {
   }
 
   private static Plan info(Call call) {
+    if (call.argc() == 2 && Args.is(call.arg(1), "hints")) {
+      return hints(call.services().ring().hints());
+    }
     Set<String> wanted = wanted(call);
     if (!wanted.contains("keyspace") || call.services().ring().ownership() == null) {
       return new Plan.Local(() -> render(call, wanted, Optional.empty()));
@@ -81,6 +88,31 @@ final class InfoCommand {
                   done.accept(
                       render(call, wanted, isKnown ? Optional.of(keys.value()) : Optional.empty()));
                 }));
+  }
+
+  /**
+   * What RING HINTS shows, for users who may not control hints. It reads all hints, so it is given
+   * only by itself.
+   */
+  private static Plan hints(HintsView hints) {
+    return new Plan.Task(
+        done -> hints.held(all -> done.accept(hintsSection(all, hints.isPaused()))));
+  }
+
+  private static Reply hintsSection(Map<NodeName, HintsView.Held> all, boolean isPaused) {
+    List<String> lines = new ArrayList<>();
+    all.forEach(
+        (target, held) ->
+            lines.add(
+                "hints%s:target=%s,count=%s,bytes=%s,oldest-ms=%s,paused=%s\r\n"
+                    .formatted(
+                        lines.size(),
+                        target,
+                        held.count(),
+                        held.bytes(),
+                        held.ageMillis(),
+                        isPaused ? "yes" : "no")));
+    return new Reply.Verbatim("# Hints\r\n" + String.join("", lines));
   }
 
   private static Set<String> wanted(Call call) {

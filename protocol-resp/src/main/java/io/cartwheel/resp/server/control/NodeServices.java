@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.command.CommandTable;
@@ -28,6 +29,7 @@ import io.cartwheel.resp.push.PushRouter;
 public record NodeServices(
     Coordinator coordinator,
     RingView ring,
+    SystemDatabase system,
     Clients clients,
     ServerConfig config,
     MetricRegistry metrics,
@@ -65,6 +67,7 @@ public record NodeServices(
     return new NodeServices(
         coordinator,
         ring,
+        system,
         clients,
         config,
         metrics,
