@@ -156,7 +156,7 @@ final class Edits {
     return ElementIndex.typeOf(counts);
   }
 
-  /** As {@link #get}; null if it is not at hand. */
+  /** As {@link #get}; null if it is not in memory. */
   @Nullable Known find(byte[] element, Use use) {
     ElementId id = ElementId.of(stored.key(), element);
     Known known = read.get(id);
@@ -202,7 +202,7 @@ final class Edits {
     return known;
   }
 
-  /** The same for several; those that are not at hand are fetched together. */
+  /** The same for several; those that are not in memory are fetched together. */
   List<Known> getAll(List<byte[]> elements, Use use) {
     List<Known> all = new ArrayList<>(elements.size());
     for (byte[] element : elements) {
@@ -350,12 +350,12 @@ final class Edits {
   }
 
   /**
-   * Makes sure that the pages which the changes concern are at hand; others are fetched together.
+   * Makes sure that the pages which the changes concern are in memory; others are fetched together.
    */
   void requirePages() {
     boolean areResident = true;
     for (int from = 0;
-        from < unindexed.size() && !index.tree().isOnePage() && stored.missesPages();
+        from < unindexed.size() && !index.isOnePage() && stored.missesPages();
         from += RowChange.TOGETHER) {
       areResident &= index.canFollow(unindexedFrom(from));
     }

@@ -119,6 +119,11 @@ public record Element(byte[] name, byte[] value, long expiryMillis) {
     return Stamp.element(dot, time, LASTING, value);
   }
 
+  /** Whether {@link #lasting} gives this very sibling from its dot, time and value. */
+  static boolean isLasting(Sibling sibling) {
+    return sibling.type() == LASTING && Stamp.isElement(sibling);
+  }
+
   Sibling toSibling(Stamp stamp) {
     return expiryMillis == Sibling.NO_EXPIRY
         ? stamp.element(LASTING, value)

@@ -10,9 +10,11 @@ import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one replica knows of the elements that it stores for one key: the live ones in their orders
@@ -21,10 +23,21 @@ import java.util.List;
  * <p>A row is in it just as it is stored, or else all its siblings are below the floor. When the
  * floor rises above all that is in it, as with DEL, it is empty at once. When it rises above a
  * part, the items that are old enough to be concerned are <em>doubtful</em> until somebody has
- * sifted their rows. For one thread.
+ * sifted their rows.
+ *
+ * <p>The index of a pack builds its tree on first use. Counts, the digest and the order by name
+ * need none. For one thread.
  */
 public final class ElementIndex {
+  /** Empty while {@link #pack} is set; {@link #tree()} fills it. */
   private final CountedTree tree;
+
+  /** The rows, none below the floor, until the tree has been built from them; then null. */
+  private @Nullable Pack pack;
+
+  /** The live entries of {@link #pack}. */
+  private List<Pack.Entry> packedByName = List.of();
+
   private long[] counts = new long[ElementKind.ALL.size()];
   private Frontier floor = Frontier.EMPTY;
 
@@ -53,23 +66,83 @@ public final class ElementIndex {
   public static ElementIndex of(Pack pack, int maxElements, Pages pages) {
     ElementIndex index = new ElementIndex(new CountedTree(pages));
     index.keepInOnePage(Math.max(maxElements, pack.entries().size()));
-    List<RowChange> rows = new ArrayList<>(pack.entries().size());
-    for (Pack.Entry entry : pack.entries()) {
-      rows.add(new RowChange(entry.name(), Row.EMPTY, entry.row().row()));
+    index.summarize(pack);
+    ElementContext known = pack.head().row().elements();
+    if (pack.isSifted()) {
+      // No item is doubtful, and there is nothing to sweep.
+      index.floor = known.floor();
     }
-    index.tryFollow(rows);
-    index.onHead(pack.head().row().elements());
+    index.onHead(known);
     return index;
+  }
+
+  private void summarize(Pack all) {
+    List<Pack.Entry> entries = all.entries();
+    for (int i = 0; i < entries.size(); i++) {
+      Pack.Entry entry = entries.get(i);
+      rows += entry.row().row().isEmpty() ? 0 : 1;
+      if (entry.isLive()) {
+        add(entry.name(), 1);
+        addWrites(entry.row().row());
+      }
+    }
+    pack = all;
+    packedByName =
+        live() == entries.size() ? entries : entries.stream().filter(Pack.Entry::isLive).toList();
+  }
+
+  private void buildTree() {
+    if (pack != null) {
+      for (Pack.Entry entry : packedByName) {
+        Items.of(entry.name(), entry.row().row()).forEach(tree::put);
+      }
+      pack = null;
+      packedByName = List.of();
+    }
+  }
+
+  /** False for the index of a pack until something changes it or needs its tree. */
+  public boolean hasTree() {
+    return pack == null;
+  }
+
+  /** The live entries in the order by name, at their ranks; only unless it {@link #hasTree}. */
+  List<Pack.Entry> packedByName() {
+    return packedByName;
+  }
+
+  /** Whether {@link #contains} can answer at once; if not, a page is being fetched. */
+  boolean isResident(byte[] stored) {
+    return pack != null || tree.isResident(stored);
+  }
+
+  /** Whether an element lives. */
+  boolean contains(byte[] stored) {
+    return pack != null ? Element.isIn(pack.find(stored).row()) : tree.contains(stored);
+  }
+
+  /** As {@link CountedTree#digest()}. */
+  public long digest() {
+    return pack != null ? pack.digest() : tree.digest();
+  }
+
+  boolean isOnePage() {
+    return tree.isOnePage();
+  }
+
+  /** What the root of the tree takes on the heap. */
+  public int rootBytes() {
+    return tree.rootBytes();
   }
 
   /** Does not split a root that has up to so many elements; each has one or two items. */
   public void keepInOnePage(int elements) {
-    tree.keepInRoot(2 * elements);
+    tree().keepInRoot(2 * elements);
   }
 
   /** A copy to be read, or changed on trial, in other pages that hold the same for now. */
   public ElementIndex in(Pages pages) {
-    ElementIndex copy = new ElementIndex(tree.in(pages));
+    ElementIndex copy = new ElementIndex(tree().in(pages));
     copy.counts = counts.clone();
     copy.floor = floor;
     copy.indexed = indexed;
@@ -78,6 +151,7 @@ public final class ElementIndex {
 
   /** Not to be changed. */
   public CountedTree tree() {
+    buildTree();
     return tree;
   }
 
@@ -137,6 +211,9 @@ public final class ElementIndex {
    * @throws CacheMiss as the tree does
    */
   public long nextExpiryMillis() {
+    if (pack != null) {
+      return pack.nextExpiryMillis();
+    }
     long first = rankOf(Integer.MAX_VALUE);
     return first == tree.size()
         ? Long.MAX_VALUE
@@ -145,6 +222,10 @@ public final class ElementIndex {
 
   /** How many elements have expired. */
   public long expired(long nowMillis) {
+    if (pack != null && pack.nextExpiryMillis() > nowMillis) {
+      return 0;
+    }
+    buildTree();
     long first = rankOf(Integer.MAX_VALUE);
     return first == tree.size()
         ? 0
@@ -153,6 +234,7 @@ public final class ElementIndex {
 
   /** The first items by expiry whose expiry is held, which are the last of that order. */
   List<Item> held(int most) {
+    buildTree();
     if (rankOf(Integer.MAX_VALUE) == tree.size()) {
       return List.of();
     }
@@ -163,7 +245,7 @@ public final class ElementIndex {
   /** So many of the first items by expiry. */
   List<Item> firstToExpire(long count) {
     long first = rankOf(Integer.MAX_VALUE);
-    return tree.items(first, first + count);
+    return tree().items(first, first + count);
   }
 
   /** Whether it can follow some changes at once; if not, pages are being fetched. */
@@ -185,6 +267,7 @@ public final class ElementIndex {
    * @return false if pages are being fetched; nothing has changed here then
    */
   public boolean tryFollow(List<RowChange> changes) {
+    buildTree();
     if (!canFollow(changes)) {
       return false;
     }
@@ -193,12 +276,12 @@ public final class ElementIndex {
       for (Item item : change.fresh) {
         add(item.key(), tree.put(item) ? 1 : 0);
       }
-      for (int i = 0; i < after.count() && !change.fresh.isEmpty(); i++) {
-        indexed = indexed.join(Frontier.of(after.sibling(i).actor(), after.sibling(i).time()));
+      if (!change.fresh.isEmpty()) {
+        addWrites(after);
       }
       rows += (after.isEmpty() ? 0 : 1) - (change.before.isEmpty() ? 0 : 1);
     }
-    // Once a page has gone, its keys belong to a neighbour that may not be at hand. So removals
+    // Once a page has gone, its keys belong to a neighbour that may not be in memory. So removals
     // come last: one that is led there has nothing to remove.
     for (RowChange change : changes) {
       for (Item item : change.gone) {
@@ -206,6 +289,15 @@ public final class ElementIndex {
       }
     }
     return true;
+  }
+
+  private void addWrites(Row row) {
+    for (int i = 0; i < row.count(); i++) {
+      Sibling write = row.sibling(i);
+      if (!indexed.covers(write)) {
+        indexed = indexed.join(Frontier.of(write.actor(), write.time()));
+      }
+    }
   }
 
   private void add(byte[] key, int more) {
@@ -221,6 +313,7 @@ public final class ElementIndex {
     if (latestTime == 0) {
       return;
     }
+    buildTree();
     floor = floor.join(known.floor());
     isSwept = false;
     if (floor.covers(indexed)) {
@@ -266,7 +359,7 @@ public final class ElementIndex {
 
   /** Writes all that is not in its pages. */
   public void write(ByteWriter out) {
-    tree.write(out);
+    tree().write(out);
     context().write(out);
     out.writeVarint(rows)
         .writeVarint(doubtfulTime())

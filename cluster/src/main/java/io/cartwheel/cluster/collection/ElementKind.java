@@ -3,7 +3,9 @@ package io.cartwheel.cluster.collection;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.version.Notation;
 import io.cartwheel.cluster.version.Sibling;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ public enum ElementKind {
 
   /** In the order of their codes. */
   static final List<ElementKind> ALL = List.of(values());
+
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   private final int code;
   private final byte type;
@@ -100,13 +105,23 @@ public enum ElementKind {
 
   /** Under what an element is stored. */
   public byte[] stored(byte[] name) {
-    ByteBuffer stored = ByteBuffer.allocate(nameAt() + name.length).put((byte) code);
-    return (isScattered() ? stored.putInt((int) cursorOf(name)) : stored).put(name).array();
+    return stored(name, 0, name.length);
+  }
+
+  /** The same for a name within an array. */
+  byte[] stored(byte[] bytes, int from, int length) {
+    byte[] stored = new byte[nameAt() + length];
+    stored[0] = (byte) code;
+    System.arraycopy(bytes, from, stored, nameAt(), length);
+    if (isScattered()) {
+      INTS.set(stored, 1, (int) cursorOf(stored, nameAt()));
+    }
+    return stored;
   }
 
   /** Whether {@link #stored} gives these bytes of this kind for the name in them. */
   boolean isWellFormed(byte[] stored) {
-    return !isScattered() || ByteBuffer.wrap(stored).getInt(1) == (int) cursorOf(stored, nameAt());
+    return !isScattered() || (int) INTS.get(stored, 1) == (int) cursorOf(stored, nameAt());
   }
 
   /** The reverse of {@link #stored}. */

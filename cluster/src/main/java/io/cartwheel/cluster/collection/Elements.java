@@ -2,9 +2,9 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +39,12 @@ public final class Elements {
       return present;
     }
     edits.execution().onRead(names.size(), 0);
-    CountedTree tree = edits.index(kind).tree();
+    ElementIndex index = edits.index(kind);
     boolean areResident = true;
     for (int i = 0; i < names.size(); i++) {
       byte[] stored = kind.stored(names.get(i));
-      areResident &= tree.isResident(stored);
-      present.set(i, areResident && tree.contains(stored));
+      areResident &= index.isResident(stored);
+      present.set(i, areResident && index.contains(stored));
     }
     if (!areResident) {
       throw new CacheMiss();
@@ -80,7 +80,9 @@ public final class Elements {
 
   private void expect(List<byte[]> names, Use use) {
     if (names.size() > 1) {
-      edits.getAll(names.stream().map(kind::stored).toList(), use);
+      List<byte[]> stored = new ArrayList<>(names.size());
+      names.forEach(name -> stored.add(kind.stored(name)));
+      edits.getAll(stored, use);
     }
   }
 

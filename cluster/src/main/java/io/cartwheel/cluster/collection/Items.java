@@ -47,7 +47,7 @@ public final class Items {
     if (kind == null || !Element.isIn(row)) {
       return List.of();
     }
-    if (!kind.isRanked() && Element.isPlain(row)) {
+    if (isOnlyByName(kind, row)) {
       return List.of(byName(stored, row));
     }
     Element element = Objects.requireNonNull(Element.of(kind, stored, row));
@@ -69,23 +69,55 @@ public final class Items {
     return items;
   }
 
+  /** Whether {@link #of} finds any. */
+  static boolean hasAny(byte[] stored, Row row) {
+    return ElementKind.of(stored) != null && Element.isIn(row);
+  }
+
+  /** What the items of a row add to the digest of their index. */
+  static long digestOf(byte[] stored, Row row) {
+    ElementKind kind = ElementKind.of(stored);
+    if (kind != null && Element.isIn(row) && isOnlyByName(kind, row)) {
+      return Item.hash(stored, 0, stored.length, oldestTimeOf(row), tagOf(row));
+    }
+    List<Item> items = of(stored, row);
+    long digest = 0;
+    for (int i = 0; i < items.size(); i++) {
+      digest ^= items.get(i).hash();
+    }
+    return digest;
+  }
+
+  private static boolean isOnlyByName(ElementKind kind, Row row) {
+    return !kind.isRanked() && Element.isPlain(row);
+  }
+
+  static Item byName(byte[] stored, Row row) {
+    return new Item(stored, oldestTimeOf(row), tagOf(row));
+  }
+
+  private static long oldestTimeOf(Row row) {
+    long oldest = Long.MAX_VALUE;
+    for (int i = 0; i < row.count(); i++) {
+      oldest = Math.min(oldest, row.sibling(i).time());
+    }
+    return oldest;
+  }
+
   /**
    * Actor and time name a dot. So most items of a page have the same tag, which engines compress.
    */
-  private static Item byName(byte[] stored, Row row) {
-    long oldest = Long.MAX_VALUE;
+  static long tagOf(Row row) {
     long dots = 0;
     long bytes = 0;
     for (int i = 0; i < row.count(); i++) {
       Sibling sibling = row.sibling(i);
-      oldest = Math.min(oldest, sibling.time());
       dots =
           Long.rotateLeft((dots ^ sibling.actor()) * ODD, Integer.SIZE)
               + (row.count() == 1 ? 0 : sibling.counter());
       bytes += sibling.contentBytes();
     }
-    return new Item(
-        stored, oldest, dots << SIZE_BITS | (Long.SIZE - Long.numberOfLeadingZeros(bytes)));
+    return dots << SIZE_BITS | (Long.SIZE - Long.numberOfLeadingZeros(bytes));
   }
 
   /** About how many bytes the element of an item has; at most twice too many. */
@@ -116,6 +148,15 @@ public final class Items {
 
   static long expiryMillisOf(Item byExpiry) {
     return ByteBuffer.wrap(byExpiry.key()).getLong(1);
+  }
+
+  /** When the element in a row expires; {@link Long#MAX_VALUE} if it has no item by expiry. */
+  static long expiryMillisOf(byte[] stored, Row row) {
+    ElementKind kind = ElementKind.of(stored);
+    Element element = kind == null || Element.isPlain(row) ? null : Element.of(kind, stored, row);
+    return element == null || element.expiryMillis() == Sibling.NO_EXPIRY
+        ? Long.MAX_VALUE
+        : element.expiryMillis();
   }
 
   static long expiringBytes(Item byExpiry) {

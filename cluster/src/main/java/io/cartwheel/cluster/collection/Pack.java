@@ -26,7 +26,17 @@ public record Pack(StoredRow head, List<Entry> entries) {
    *
    * @param name as {@link EntryId#element}
    */
-  public record Entry(byte[] name, StoredRow row) {}
+  public record Entry(byte[] name, StoredRow row) {
+    /** Whether nothing of the row lies below the floor. */
+    public boolean isSiftedBy(ElementContext context) {
+      return context.floor().isEmpty() || row.row().siftedBy(context).equals(row.row());
+    }
+
+    /** Whether it is in the index. */
+    boolean isLive() {
+      return Items.hasAny(name, row.row());
+    }
+  }
 
   /**
    * How large a pack may be. Each node applies its own limits.
@@ -36,7 +46,7 @@ public record Pack(StoredRow head, List<Entry> entries) {
    */
   public record Limits(int elements, int bytes) {
 
-    /** A pack's index is one page, which has room for 255 items: two for each element. */
+    /** A pack's index is one page, which holds up to 255 items: two for each element. */
     public static final int MAX_ELEMENTS = 100;
 
     public static final Limits NONE = new Limits(0, 0);
@@ -122,10 +132,41 @@ public record Pack(StoredRow head, List<Entry> entries) {
     return !known.isEmpty() && known.floor().covers(indexFloor);
   }
 
+  /** Whether no row has anything below the head's floor, so that all values count. */
+  public boolean isSifted() {
+    for (int i = 0; i < entries.size(); i++) {
+      if (!entries.get(i).isSiftedBy(head.row().elements())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * What {@link ElementIndex#digest} is for these rows, if they are {@linkplain #isSifted sifted}.
+   */
+  public long digest() {
+    long digest = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      digest ^= Items.digestOf(entries.get(i).name, entries.get(i).row.row());
+    }
+    return digest;
+  }
+
+  /** The same for {@link ElementIndex#nextExpiryMillis}. */
+  public long nextExpiryMillis() {
+    long first = Long.MAX_VALUE;
+    for (int i = 0; i < entries.size(); i++) {
+      first = Math.min(first, Items.expiryMillisOf(entries.get(i).name, entries.get(i).row.row()));
+    }
+    return first;
+  }
+
   /** The bytes of all names and values. */
   public long contentBytes() {
     long bytes = contentBytes(head.row());
-    for (Entry entry : entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
       bytes += entry.name.length + contentBytes(entry.row.row());
     }
     return bytes;

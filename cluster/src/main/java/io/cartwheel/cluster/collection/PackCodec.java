@@ -73,12 +73,11 @@ public final class PackCodec {
       return FULL;
     }
     Sibling only = row.sibling(0);
-    if (only.form() != Sibling.Form.VALUE
+    if (!Element.isLasting(only)
         || !head.context().covers(only)
         || only.time() > head.context().timeOf(only.actor())
         || !row.elements().isEmpty()
-        || !row.context().equals(VersionVector.of(only.dot(), only.time()))
-        || !only.equals(Element.lasting(only.dot(), only.time(), only.value()))) {
+        || !hasOnly(row.context(), only)) {
       return FULL;
     }
     boolean isWithHead =
@@ -86,6 +85,13 @@ public final class PackCodec {
             && head.sibling(0).compareDots(only) == 0
             && head.sibling(0).time() == only.time();
     return isWithHead ? WITH_HEAD : OLDER;
+  }
+
+  private static boolean hasOnly(VersionVector context, Sibling write) {
+    return context.size() == 1
+        && context.actorAt(0) == write.actor()
+        && context.counterAt(0) == write.counter()
+        && context.timeAt(0) == write.time();
   }
 
   /** Leaves out the hash that precedes a scattered name: it can be computed. */
@@ -130,7 +136,13 @@ public final class PackCodec {
     if (naming > ElementKind.ALL.size()) {
       throw new MalformedException("a packed element of kind " + (naming - 1));
     }
-    return naming == 0 ? in.readBytes() : ElementKind.ALL.get(naming - 1).stored(in.readBytes());
+    if (naming == 0) {
+      return in.readBytes();
+    }
+    int length = in.readCount(1);
+    byte[] stored = ElementKind.ALL.get(naming - 1).stored(in.array(), in.position(), length);
+    in.skip(length);
+    return stored;
   }
 
   private static StoredRow readBody(ByteReader in, int form, Row head) {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.LeafRun;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -105,6 +106,9 @@ public final class Ranking {
     if (!hasRows()) {
       return range(from, to);
     }
+    if (isPacked(from, to)) {
+      return viewPacked(from, to);
+    }
     List<LeafRun> runs = runs(from, to);
     List<Item> lacking = new ArrayList<>();
     for (LeafRun run : runs) {
@@ -120,6 +124,27 @@ public final class Ranking {
       addAll(run, read, elements);
     }
     return elements;
+  }
+
+  private List<Element> viewPacked(long from, long to) {
+    List<Element> elements = new ArrayList<>(countOf(from, to));
+    for (long rank = Math.max(0, from); rank < Math.min(size(), to); rank++) {
+      Pack.Entry entry = packedAt(rank);
+      Row row = entry.row().row();
+      edits.execution().onRead(1, entry.name().length + row.sizeBytes());
+      elements.add(Objects.requireNonNull(Element.of(kind, kind.nameIn(entry.name()), row)));
+    }
+    return elements;
+  }
+
+  /** Whether a range has elements, and is read from a pack, which is in the order by name. */
+  private boolean isPacked(long from, long to) {
+    return !isByValue && countOf(from, to) > 0 && !edits.index(kind).hasTree();
+  }
+
+  private Pack.Entry packedAt(long rank) {
+    ElementIndex index = edits.index(kind);
+    return index.packedByName().get((int) (index.rankOf(first) + rank));
   }
 
   /** Takes from {@code read} each element whose value is not kept, and offers it to be. */
@@ -167,14 +192,7 @@ public final class Ranking {
         end -= (end - begin) / 2;
       }
     }
-    List<LeafRun> runs = runs(begin, end);
-    long[] sizes = new long[countOf(begin, end)];
-    int at = 0;
-    for (LeafRun run : runs) {
-      for (int i = 0; i < run.size(); i++) {
-        sizes[at++] = run.keyBytes(i) + (isByValue ? 0 : Items.valueBytes(run.tag(i)));
-      }
-    }
+    long[] sizes = sizes(begin, end);
     long bytes = 0;
     int count = 0;
     for (; count < sizes.length && bytes <= maxBytes; count++) {
@@ -183,13 +201,42 @@ public final class Ranking {
     return count;
   }
 
+  private long[] sizes(long from, long to) {
+    if (isPacked(from, to)) {
+      long[] sizes = new long[countOf(from, to)];
+      for (int i = 0; i < sizes.length; i++) {
+        Pack.Entry entry = packedAt(from + i);
+        sizes[i] = entry.name().length + Items.valueBytes(Items.tagOf(entry.row().row()));
+      }
+      return sizes;
+    }
+    List<LeafRun> runs = runs(from, to);
+    long[] sizes = new long[countOf(from, to)];
+    int at = 0;
+    for (LeafRun run : runs) {
+      for (int i = 0; i < run.size(); i++) {
+        sizes[at++] = run.keyBytes(i) + (isByValue ? 0 : Items.valueBytes(run.tag(i)));
+      }
+    }
+    return sizes;
+  }
+
   /** About how many bytes the element at a rank has, which must exist; no row is read. */
   public long bytesAt(long rank) {
     return Items.sizeBytes(items(rank, rank + 1).get(0));
   }
 
   private List<Item> items(long from, long to) {
-    return LeafRun.itemsOf(runs(from, to));
+    if (!isPacked(from, to)) {
+      return LeafRun.itemsOf(runs(from, to));
+    }
+    List<Item> items = new ArrayList<>(countOf(from, to));
+    for (long rank = Math.max(0, from); rank < Math.min(size(), to); rank++) {
+      Pack.Entry entry = packedAt(rank);
+      edits.execution().onRead(1, entry.name().length);
+      items.add(Items.byName(entry.name(), entry.row().row()));
+    }
+    return items;
   }
 
   private int countOf(long from, long to) {
@@ -213,6 +260,13 @@ public final class Ranking {
 
   /** How many bytes a range has in the index: its names, and a few more for each; O(log n). */
   public long keyBytes(long from, long to) {
+    if (isPacked(from, to)) {
+      long bytes = 0;
+      for (long rank = Math.max(0, from); rank < Math.min(size(), to); rank++) {
+        bytes += packedAt(rank).name().length;
+      }
+      return bytes;
+    }
     ElementIndex index = edits.index(kind);
     long base = index.rankOf(first);
     return index.tree().keyBytes(base + Math.max(0, from), base + Math.min(size(), to));

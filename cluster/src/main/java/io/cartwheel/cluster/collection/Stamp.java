@@ -19,6 +19,16 @@ record Stamp(StoredRow.Mint mint, long time, RequestId request) {
         dot, time, Sibling.NO_EXPIRY, type, Sibling.Form.VALUE, value, NO_REQUEST, true);
   }
 
+  /** Whether a sibling has nothing but what {@link #element(Dot, long, byte, byte[])} gives it. */
+  static boolean isElement(Sibling sibling) {
+    return sibling.form() == Sibling.Form.VALUE
+        && sibling.expiryMillis() == Sibling.NO_EXPIRY
+        && sibling.isOf(NO_REQUEST)
+        && sibling.readModifyWrite()
+        && sibling.tally() == null
+        && sibling.importMark() == Sibling.NOT_IMPORTED;
+  }
+
   Sibling head(byte type, byte[] value, long expiryMillis) {
     return new Sibling(dot(), time, expiryMillis, type, Sibling.Form.VALUE, value, request, true);
   }

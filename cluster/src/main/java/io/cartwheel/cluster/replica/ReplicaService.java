@@ -20,6 +20,7 @@ import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
+import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Syncer;
@@ -53,6 +54,7 @@ public final class ReplicaService {
       ReplicaShard replica,
       RowSurvey survey,
       StoredIds ids,
+      StoredIndexes indexes,
       ShortRows shortRows,
       LiveCounts counts,
       RowWalk walk,
@@ -124,12 +126,16 @@ public final class ReplicaService {
       HashTrees trees = new HashTrees(shard, settings.partitions(), roots, survey);
       rows.listen(trees);
       RowLimits limits = settings.limitsPerShard();
+      StoredIndexes indexes =
+          new StoredIndexes(
+              shard.share(), settings.partitions(), disk, loop, limits.indexFilterBytes());
       ElementShard elements =
           new ElementShard(
               new ElementPorts(
                   shard,
                   rows,
                   disk,
+                  indexes,
                   hints::whenTaken,
                   elementBudget,
                   settings.oldestMergeMillis(),
@@ -154,6 +160,7 @@ public final class ReplicaService {
                   shard, disk, rows, hints, counts, inSync, settings.oldestMergeMillis()),
               survey,
               ids,
+              indexes,
               shortRows,
               counts,
               new RowWalk(rows, disk, loop),
@@ -183,6 +190,7 @@ public final class ReplicaService {
               shard.trees,
               shard.expiries,
               shard.conflicts);
+      shard.loop.execute(shard.indexes::scan);
       shard.loop.execute(() -> shard.survey.start(surveyors));
     }
   }

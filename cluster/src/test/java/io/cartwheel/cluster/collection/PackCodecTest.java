@@ -2,9 +2,12 @@ package io.cartwheel.cluster.collection;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.collection.tree.CountedTree;
+import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -19,8 +22,10 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 class PackCodecTest {
@@ -80,6 +85,47 @@ class PackCodecTest {
         HexFormat.of().formatHex(encode(pack)));
   }
 
+  /** The constants come from release 1.0.0, whose nodes compare digests with later ones. */
+  @Test
+  void recordsAndDigests_areThoseOfTheFirstRelease() {
+    CRC32 records = new CRC32();
+    long digests = 0;
+    for (int seed = 0; seed < 500; seed++) {
+      Pack pack = randomPack(new SplittableRandom(seed));
+      records.update(encode(pack));
+      digests += pack.digest();
+    }
+    assertEquals(List.of(2025343291L, 22179656504673406L), List.of(records.getValue(), digests));
+  }
+
+  @Test
+  void indexWithoutItsTree_agreesWithOneThatHasFollowedTheRows() {
+    for (int seed = 0; seed < 500; seed++) {
+      Pack pack = randomPack(new SplittableRandom(seed));
+      ElementIndex followed = new ElementIndex(new CountedTree(Pages.over(number -> null)));
+      followed.tryFollow(
+          pack.entries().stream()
+              .map(entry -> new RowChange(entry.name(), Row.EMPTY, entry.row().row()))
+              .toList());
+
+      ElementIndex index = ElementIndex.of(pack, 0, Pages.over(number -> null));
+
+      assertEquals(summary(followed), summary(index), "seed " + seed);
+      assertFalse(index.hasTree());
+      assertEquals(followed.digest(), index.tree().digest(), "seed " + seed);
+    }
+  }
+
+  private static List<Object> summary(ElementIndex index) {
+    return List.of(
+        index.digest(),
+        index.dead(),
+        index.context(),
+        index.nextExpiryMillis(),
+        index.expired(0),
+        ElementKind.ALL.stream().map(index::count).toList());
+  }
+
   @Test
   void limits_refuseAPackWhoseIndexWouldNotFitOnePage() {
     assertThrows(
@@ -113,10 +159,13 @@ class PackCodecTest {
   private static StoredRow randomElement(SplittableRandom random) {
     Stamp stamp = randomStamp(random);
     byte[] value = new byte[random.nextInt(3)];
-    return switch (random.nextInt(6)) {
+    Sibling lasting = new Element(value, value).toSibling(stamp);
+    return switch (random.nextInt(8)) {
       case 0 -> new StoredRow(Row.of(stamp.tombstone()), null);
       case 1 -> new StoredRow(Row.of(new Element(value, value, 1L << 62).toSibling(stamp)), null);
       case 2 -> new StoredRow(plain(stamp, value).row(), stamp.mint());
+      case 3 -> new StoredRow(Row.of(lasting.marked(1)), null);
+      case 4 -> new StoredRow(Row.of(stamp.head(lasting.type(), value, Sibling.NO_EXPIRY)), null);
       default -> plain(stamp, value);
     };
   }

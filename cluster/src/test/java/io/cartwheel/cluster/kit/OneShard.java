@@ -110,13 +110,18 @@ public final class OneShard {
 
   /** All that a node with this shard has on the same disk; it does not see {@link #rows}. */
   public ReplicaService service(Shard shard, InSyncState inSync) {
+    return service(shard, inSync, 0);
+  }
+
+  /** The same with caches. */
+  public ReplicaService service(Shard shard, InSyncState inSync, long cacheBytes) {
     return new ReplicaService(
         new ReplicaService.Settings(
             shard.ring().table().partitions(),
             KEYSPACES,
             new VectorLimit(10, 0),
             30_000,
-            new RowLimits(100, 0)),
+            new RowLimits(100, cacheBytes)),
         disk,
         List.of(shard),
         inSync,

@@ -17,8 +17,10 @@ import io.cartwheel.cluster.message.Message.ForgetDead;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.elements.ElementPorts;
 import io.cartwheel.cluster.replica.elements.ElementShard;
+import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -74,6 +76,7 @@ class ReaperTest {
                         part,
                         shard.rows,
                         shard.disk,
+                        new StoredIndexes(new Share(0, 1), 1, shard.disk, shard.loop, 0),
                         (ids, task) -> task.run(),
                         ByteBudget.unlimited(),
                         0,

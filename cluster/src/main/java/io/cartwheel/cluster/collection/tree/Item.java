@@ -14,7 +14,8 @@ public record Item(byte[] key, long time, long tag) {
     return hash(key, 0, key.length, time, tag);
   }
 
-  static long hash(byte[] bytes, int keyAt, int keyBytes, long time, long tag) {
+  /** The same without an item, for a key within an array. */
+  public static long hash(byte[] bytes, int keyAt, int keyBytes, long time, long tag) {
     return Hashing.xxh3_64()
         .hashLongLongLongToLong(
             Hashing.xxh3_64().hashBytesToLong(bytes, keyAt, keyBytes), time, tag);

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ElementPart;
+import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CheckElements;
 import io.cartwheel.cluster.message.Message.CompareElements;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Answers peers that compare their elements of a key with ours. On the shard's loop only. */
 final class ElementAnswers implements ShardService {
@@ -33,12 +35,22 @@ final class ElementAnswers implements ShardService {
   private final ElementPorts ports;
   private final InSyncState inSync;
   private final Function<Key, PinnedKey> keys;
+  private final Function<Key, @Nullable ClosedKey> closedKeys;
   private int waiting;
 
-  ElementAnswers(ElementPorts ports, InSyncState inSync, Function<Key, PinnedKey> keys) {
+  /**
+   * @param keys opens a key
+   * @param closedKeys gives null for a key that has to be open
+   */
+  ElementAnswers(
+      ElementPorts ports,
+      InSyncState inSync,
+      Function<Key, PinnedKey> keys,
+      Function<Key, @Nullable ClosedKey> closedKeys) {
     this.ports = ports;
     this.inSync = inSync;
     this.keys = keys;
+    this.closedKeys = closedKeys;
   }
 
   @Override
@@ -76,8 +88,36 @@ final class ElementAnswers implements ShardService {
     return refusal == null;
   }
 
-  /** Head and digest are of one moment: the index is opened first, and then found ready or not. */
   private void check(NodeName from, CheckElements asked) {
+    ClosedKey closed = closedKeys.apply(asked.key());
+    if (closed != null) {
+      StoredRow head = headOf(closed.layout);
+      ElementState state = closed.state();
+      if (head != null && state != null) {
+        answerCheck(from, asked, head, state);
+        return;
+      }
+    }
+    checkOpen(from, asked);
+  }
+
+  /** Null if the head is not in memory, or if earlier merges are queued for it. */
+  private @Nullable StoredRow headOf(KeyLayout layout) {
+    Key key = layout.key();
+    StoredRow packed = ports.rows().isAwaited(key) ? null : layout.find(key);
+    return packed != null ? packed : ports.rows().latestVersions(key);
+  }
+
+  private void answerCheck(NodeName to, CheckElements asked, StoredRow head, ElementState state) {
+    boolean isCurrent = inSync.isCurrent(asked.partition());
+    answer(
+        to,
+        asked.key(),
+        new Message.ElementsChecked(asked.id(), isCurrent, head.row().versionsOnly(), state));
+  }
+
+  /** Head and digest are of one moment: the index is opened first, and then found ready or not. */
+  private void checkOpen(NodeName from, CheckElements asked) {
     PinnedKey held = keys.apply(asked.key());
     held.open.hold();
     // First, so that the head of a pack is not read by itself.
@@ -85,19 +125,12 @@ final class ElementAnswers implements ShardService {
     Consumer<StoredRow> reader =
         head -> {
           if (held.open.catchUp()) {
-            answer(
-                from,
-                asked.key(),
-                new Message.ElementsChecked(
-                    asked.id(),
-                    inSync.isCurrent(asked.partition()),
-                    head.row().versionsOnly(),
-                    held.peers.state(held.open.index())));
+            answerCheck(from, asked, head, held.peers.state(held.open.index()));
             held.release();
           } else {
             held.open.whenResident(
                 () -> {
-                  check(from, asked);
+                  checkOpen(from, asked);
                   held.release();
                 });
           }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * The collections of one shard. Hears of every staged row, and has the index of its key follow
  * before the commit: so elements, orders and sizes are always in one batch. If a page for that must
  * be read from the disk, the commit waits. Keys that were used last stay open, within a bound on
- * their bytes. On the shard's loop only.
+ * their bytes. Merges and digest reads of small collections open no key ({@link ClosedKeys}). On
+ * the shard's loop only.
  */
 public final class ElementShard implements LocalElements, RowStore.ElementIndexes, SecondaryIndex {
   /** Fewer dead rows of a collection that lives on are left to the pass over all rows. */
@@ -57,10 +58,9 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   private final ArrayDeque<PinnedKey> young = new ArrayDeque<>();
 
-  /**
-   * What is stored as number 0 of some indexes, empty if nothing is; for a small collection that is
-   * all. An open key is many objects, and here it is none.
-   */
+  private final ClosedKeys closed;
+
+  /** The stored roots of some indexes. An open key is many objects, and here it is none. */
   private final RecordCache roots;
 
   private final PageJournal.Budget journals;
@@ -82,13 +82,14 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     this.cacheBytes = cacheBytes;
     this.roots = new RecordCache(cacheBytes / 2);
     this.journals = new PageJournal.Budget(cacheBytes / 2);
+    this.closed = new ClosedKeys(ports, cacheBytes / 8, bytes -> openBytes += bytes);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
 
   /** The part that answers peers. */
   public ShardService answers(InSyncState inSync) {
-    return new ElementAnswers(ports, inSync, this::open);
+    return new ElementAnswers(ports, inSync, this::open, this::closedOrOpen);
   }
 
   /** Tells the listener of keys that may have to be settled, and from when; 0 for now. */
@@ -105,14 +106,48 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
   /** For a look-up that is only a part of some use. */
   private PinnedKey openUncounted(Key key) {
     PinnedKey held = open.get(key);
-    if (held == null) {
-      held = new PinnedKey(ports, key, roots, journals, common);
-      held.open.start();
-      young.add(held);
-      open.put(key, held);
-      count(held);
+    if (held != null) {
+      return held;
     }
+    ClosedKey known = closed.remove(key);
+    return openFrom(known != null ? known : unread(key));
+  }
+
+  private ClosedKey unread(Key key) {
+    return new ClosedKey(new KeyLayout(ports, key), new ChangeRun(common::nextName));
+  }
+
+  private PinnedKey openFrom(ClosedKey key) {
+    PinnedKey held = new PinnedKey(ports, key, roots, journals, common);
+    held.open.start();
+    young.add(held);
+    open.put(held.key(), held);
+    count(held);
     return held;
+  }
+
+  /**
+   * The key if it can stay closed; null if it is open, or is unpacked or cold and has been opened.
+   */
+  private @Nullable ClosedKey closedOrOpen(Key key) {
+    if (isOpen(key)) {
+      return null;
+    }
+    ClosedKey known = closed.find(key);
+    if (known != null) {
+      return known;
+    }
+    ClosedKey read = unread(key);
+    // A cached root shows that the key is unpacked, without a read of its record.
+    if (roots.get(key, (bytes, from, length) -> true) == null) {
+      read.layout.lookUp();
+    }
+    if (!read.layout.isPacked()) {
+      openFrom(read);
+      return null;
+    }
+    closed.add(read);
+    return read;
   }
 
   @Override
@@ -123,6 +158,10 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
       held.peers.lookForSpent(held.open.index());
     }
     return held;
+  }
+
+  boolean isOpen(Key key) {
+    return open.containsKey(key);
   }
 
   /** As {@link Held#pull}. */
@@ -184,30 +223,43 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
             && (dead >= worthASweep(held, index)
                 || (isEager && ports.shard().nanos() >= held.restsUntilNanos))
             && sweeps.offer(held, dead);
-    held.open.read(
-        ElementIndex::nextExpiryMillis,
-        millis -> {
-          if (millis != Long.MAX_VALUE) {
-            onDue.accept(held.key(), millis);
-          }
-        });
+    held.open.read(ElementIndex::nextExpiryMillis, millis -> onNextExpiry(held.key(), millis));
     return isQueued ? dead : 0;
+  }
+
+  private void onPackStored(KeyLayout layout) {
+    onNextExpiry(layout.key(), layout.committed().nextExpiryMillis());
+  }
+
+  private void onNextExpiry(Key key, long millis) {
+    if (millis != Long.MAX_VALUE) {
+      onDue.accept(key, millis);
+    }
   }
 
   @Override
   public boolean onStaging(EntryId id, StoredRow before, StoredRow after) {
     boolean isString =
         id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
-    PinnedKey held = !isString ? open(Key.of(id)) : open.isEmpty() ? null : open.get((Key) id);
+    Key key = Key.of(id);
+    if (!isString && id instanceof Key && after.row().count() > 1) {
+      onDue.accept(key, 0);
+    }
+
+    ClosedKey packed = isString ? closed.findChanged(key) : closedOrOpen(key);
+    if (packed != null && packed.accepts(before, after)) {
+      closed.stage(packed, id, after);
+      return true;
+    }
+
+    PinnedKey held =
+        !isString || packed != null ? open(key) : open.isEmpty() ? null : open.get(key);
     if (held == null) {
       return false;
     }
     boolean isTaken = held.open.take(id, after, isString);
     if (held.onStaged(id, before, after) && !isString) {
       departureTimes[id.partition(partitions)] = ports.shard().hybrid().now();
-    }
-    if (!isString && id instanceof Key key && after.row().count() > 1) {
-      onDue.accept(key, 0);
     }
     if (!isString && id instanceof Key && deletes(before.row(), after.row())) {
       held.isDeleted = true;
@@ -226,9 +278,14 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   @Override
   public @Nullable StoredRow findPacked(EntryId id) {
-    OpenKey key = openUncounted(Key.of(id)).open;
-    key.load();
-    return key.layout.find(id);
+    Key key = Key.of(id);
+    ClosedKey packed = closedOrOpen(key);
+    if (packed != null) {
+      return packed.layout.find(id);
+    }
+    OpenKey opened = openUncounted(key).open;
+    opened.load();
+    return opened.layout.find(id);
   }
 
   @Override
@@ -269,20 +326,22 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   @Override
   public boolean catchUp() {
+    closed.prepareCommit(this::open);
     boolean hasCaughtUp = true;
     for (PinnedKey held : changed) {
-      hasCaughtUp &= held.open.catchUp();
+      hasCaughtUp &= held.open.prepareCommit();
     }
     return hasCaughtUp;
   }
 
   @Override
   public boolean hasChanged() {
-    return !changed.isEmpty();
+    return !changed.isEmpty() || closed.hasChanged();
   }
 
   @Override
   public void addChangesTo(WriteBatch batch) {
+    closed.write();
     for (PinnedKey held : changed) {
       held.open.addChangesTo(batch);
     }
@@ -290,6 +349,9 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   @Override
   public void onCommitted() {
+    for (ClosedKey key : closed.onCommitted()) {
+      onPackStored(key.layout);
+    }
     if (changed.isEmpty()) {
       return;
     }
@@ -297,10 +359,14 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     changed = new LinkedHashSet<>();
     for (PinnedKey held : committed) {
       held.onCommitted();
-      ElementIndex index = held.open.index();
-      look(held, index, held.isDeleted);
+      if (held.open.hasIndex()) {
+        ElementIndex index = held.open.index();
+        look(held, index, held.isDeleted);
+        held.repacker.onCommitted(index);
+      } else {
+        onPackStored(held.open.layout);
+      }
       held.isDeleted = false;
-      held.repacker.onCommitted(index);
       count(held);
     }
   }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.replica.rows.disk.Orphans;
 import io.cartwheel.cluster.ring.Key;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * the shard's loop only.
  */
 final class IndexRoot {
-
-  /** What is cached for a key that has no root. */
-  static final byte[] NONE = {};
 
   /** The bits of a root's first byte. */
   private static final int HAS_HEAD = 1;
@@ -33,6 +31,7 @@ final class IndexRoot {
   private final Key key;
   private final PageFile pages;
   private final RecordCache cache;
+  private final StoredIndexes stored;
 
   /** Whether the key's own row is stored: for so long the floor is kept, even without elements. */
   private boolean hasHead;
@@ -43,10 +42,11 @@ final class IndexRoot {
   /** Whether it is stored as one of the {@link Orphans}. */
   private boolean isMarked;
 
-  IndexRoot(Key key, PageFile pages, RecordCache cache) {
+  IndexRoot(Key key, PageFile pages, RecordCache cache, StoredIndexes stored) {
     this.key = key;
     this.pages = pages;
     this.cache = cache;
+    this.stored = stored;
   }
 
   /** Null if it is not cached; valid until the cache changes. */
@@ -58,7 +58,7 @@ final class IndexRoot {
     cache.put(key, 0, root, 0, root.length);
   }
 
-  /** Parses a root that is not {@link #NONE}. */
+  /** Parses a stored root. */
   Contents read(ByteReader in) {
     int flags = in.readVarint(HAS_HEAD | HAS_JOURNAL);
     boolean hadHead = (flags & HAS_HEAD) != 0;
@@ -86,7 +86,6 @@ final class IndexRoot {
     if (isMarked != isOrphan(hasHead, index)) {
       Orphans.mark(batch, key, !isMarked);
     }
-    byte[] root = NONE;
     if (hasHead || !index.isVacant() || index.abandonedPages() > 0 || journal != null) {
       ByteWriter out =
           new ByteWriter(index.tree().rootBytes() + Byte.MAX_VALUE)
@@ -95,21 +94,19 @@ final class IndexRoot {
       if (journal != null) {
         journal.write(out);
       }
-      root = out.toByteArray();
+      byte[] root = out.toByteArray();
+      pages.write(batch, 0, root);
+      stored.onWritten(key);
+      cache(root);
+    } else {
+      delete(batch);
     }
-    pages.write(batch, 0, root.length == 0 ? null : root);
-    cache(root);
   }
 
-  /**
-   * The commit stores the key as a pack, which has no root.
-   *
-   * @param isStored whether there is one to delete
-   */
-  void drop(WriteBatch batch, boolean isStored) {
-    if (isStored) {
-      pages.write(batch, 0, null);
-    }
+  /** Adds the deletion of the root to the commit. */
+  void delete(WriteBatch batch) {
+    pages.write(batch, 0, null);
+    stored.onDeleted();
     cache.remove(key);
   }
 

@@ -3,11 +3,14 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.replica.rows.PackedRecords;
+import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageException;
@@ -16,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,9 @@ final class KeyLayout {
   private enum State {
     /** Nothing has been read. */
     UNKNOWN,
+
+    /** The key's record is not in memory, and no read has begun. */
+    COLD,
     /** An I/O thread reads the key's record. */
     FETCHING,
     /** The key's record is no pack. The root of the index will tell whether there are elements. */
@@ -58,7 +63,10 @@ final class KeyLayout {
   private long packBytes;
 
   /** The staged rows that the next commit must get from here. */
-  private Map<EntryId, StoredRow> unwritten = new LinkedHashMap<>();
+  private Map<EntryId, StoredRow> unwritten = Map.of();
+
+  /** {@link #pack} with the unwritten rows; null until it is needed. */
+  private @Nullable Pack current;
 
   /** While the key is being packed again: the elements whose records the next commit deletes. */
   private List<ElementId> superseded = List.of();
@@ -71,6 +79,7 @@ final class KeyLayout {
 
   private List<Runnable> awaitingForm = List.of();
   private boolean cachesRead = true;
+  private boolean isSifting;
 
   KeyLayout(ElementPorts ports, Key key) {
     this.key = key;
@@ -78,33 +87,41 @@ final class KeyLayout {
     this.records = ports.rows().records();
   }
 
-  /**
-   * Reads the key's record, unless that has been begun.
-   *
-   * @param reader gets the pack, if there is one; at once if the record is warm
-   * @param onFetched run when the record has come, if it was not
-   */
-  void lookUp(Consumer<Pack> reader, Runnable onFetched) {
+  Key key() {
+    return key;
+  }
+
+  /** Finds out the key's form as far as that is possible without waiting for the disk. */
+  void lookUp() {
     if (state != State.UNKNOWN) {
       return;
     }
     Pack cached = records.findCached(key);
     if (cached != null || !records.mayBePacked(key)) {
-      onFound(cached, reader);
+      onFound(cached);
       return;
     }
+    state = State.COLD;
+    byte[] warm = ports.disk().recordIfWarm(key);
+    if (warm != StorageEngine.COLD) {
+      onRead(ifPack(warm));
+    }
+  }
+
+  /** Whether {@link #lookUp} has left the record to be {@linkplain #fetch fetched}. */
+  boolean isCold() {
+    return state == State.COLD;
+  }
+
+  /** Reads the key's record on an I/O thread. */
+  void fetch(Runnable onFetched) {
     state = State.FETCHING;
     Disk disk = ports.disk();
-    byte[] warm = disk.recordIfWarm(key);
-    if (warm != StorageEngine.COLD) {
-      onRead(ifPack(warm), reader);
-      return;
-    }
     disk.onIo(
         () -> ifPack(disk.record(key)),
         ports.loop(),
         found -> {
-          onRead(found, reader);
+          onRead(found);
           onFetched.run();
         });
   }
@@ -113,7 +130,7 @@ final class KeyLayout {
     return Optional.ofNullable(record).filter(bytes -> PackCodec.isPack(bytes, 0, bytes.length));
   }
 
-  private void onRead(Optional<byte[]> record, Consumer<Pack> reader) {
+  private void onRead(Optional<byte[]> record) {
     Pack found;
     try {
       found = record.map(Disk::decodePack).orElse(null);
@@ -124,16 +141,17 @@ final class KeyLayout {
     if (cachesRead) {
       record.ifPresent(bytes -> records.cache(key, bytes));
     }
-    onFound(found, reader);
+    onFound(found);
   }
 
-  private void onFound(@Nullable Pack found, Consumer<Pack> reader) {
-    if (found == null) {
-      state = State.NO_PACK;
-    } else {
+  private void onFound(@Nullable Pack found) {
+    if (found != null) {
       hold(found);
       enter(State.PACKED);
-      reader.accept(found);
+    } else if (ports.indexes().mayHave(key)) {
+      state = State.NO_PACK;
+    } else {
+      onRoot(false);
     }
   }
 
@@ -144,8 +162,10 @@ final class KeyLayout {
 
   private void enter(State known) {
     state = known;
-    awaitingForm.forEach(ports.loop()::execute);
-    awaitingForm = List.of();
+    if (!awaitingForm.isEmpty()) {
+      awaitingForm.forEach(ports.loop()::execute);
+      awaitingForm = List.of();
+    }
   }
 
   /** Runs a task, later, when the key is known to be packed or unpacked. */
@@ -211,7 +231,62 @@ final class KeyLayout {
 
   /** The current rows of a key that {@link #mayStayPacked}. */
   Pack current() {
-    return unwritten.isEmpty() ? pack : pack.with(unwritten);
+    if (current == null) {
+      current = unwritten.isEmpty() ? pack : pack.with(unwritten);
+    }
+    return current;
+  }
+
+  /** The rows of a packed key as of the last commit. */
+  Pack committed() {
+    return pack;
+  }
+
+  boolean hasStagedRows() {
+    return !unwritten.isEmpty();
+  }
+
+  /** Repeats this turn's changes of a packed key to a listener that has missed them. */
+  void replayStaged(RowStore.Listener listener) {
+    unwritten.forEach(
+        (id, row) ->
+            listener.onStaged(id, id instanceof Key ? pack.head() : pack.find(id.element()), row));
+  }
+
+  /**
+   * Sifts all rows of a key that {@link #mayStayPacked}. They are in memory, so those below the
+   * floor go in the commit that raises it.
+   *
+   * @return false if one had to stay, because an operation is queued for it
+   */
+  boolean siftPack(ElementContext context) {
+    boolean hasSiftedAll = true;
+    for (Pack.Entry entry : current().entries()) {
+      ElementId id = ElementId.of(key, entry.name());
+      if (ports.rows().isAwaited(id)) {
+        hasSiftedAll &= entry.isSiftedBy(context);
+      } else {
+        sift(id, entry.row(), context);
+      }
+    }
+    return hasSiftedAll;
+  }
+
+  /** Removes from an element's current row what is below a floor. */
+  // Identity is meant: siftedBy returns the row itself if all stays.
+  @SuppressWarnings("ReferenceEquality")
+  void sift(EntryId id, StoredRow stored, ElementContext by) {
+    Row rest = stored.row().siftedBy(by);
+    if (rest != stored.row()) {
+      isSifting = true;
+      ports.rows().stage(id, stored, rest.isEmpty() ? StoredRow.ABSENT : new StoredRow(rest, null));
+      isSifting = false;
+    }
+  }
+
+  /** Whether what is being staged is only the work of {@link #sift}. */
+  boolean isSifting() {
+    return isSifting;
   }
 
   /**
@@ -224,7 +299,9 @@ final class KeyLayout {
     // Records from here come last in the batch, and would overwrite a later change of the turn.
     boolean takes = !unwritten.isEmpty() || !(isString || isUnpacked());
     if (takes) {
+      unwritten = unwritten.isEmpty() ? new LinkedHashMap<>() : unwritten;
       unwritten.put(id, row);
+      current = null;
     }
     return takes;
   }
@@ -244,14 +321,27 @@ final class KeyLayout {
    */
   boolean write(boolean mayPack, Frontier indexFloor) {
     superseded.forEach(id -> records.write(id, StoredRow.ABSENT));
-    Pack next = mayPack && mayStayPacked() ? current() : null;
-    if (next != null && next.implies(indexFloor) && ports.packing().admit(next)) {
-      records.write(key, next);
-      written = next;
+    if (mayPack && fitsPack(indexFloor)) {
+      writePack();
       return true;
     }
     writeUnpacked();
     return false;
+  }
+
+  private boolean fitsPack(Frontier floor) {
+    return mayStayPacked() && current().implies(floor) && ports.packing().admit(current());
+  }
+
+  /** Whether the current rows can be stored as a pack as they are. */
+  boolean canWriteWithoutIndex() {
+    return fitsPack(pack.head().row().elements().floor()) && current().isSifted();
+  }
+
+  /** Like {@link #write}, for rows that are known to fit a pack. */
+  void writePack() {
+    written = current();
+    records.write(key, written);
   }
 
   private void writeUnpacked() {
@@ -275,9 +365,7 @@ final class KeyLayout {
     written = null;
     isUnpacking = false;
     superseded = List.of();
-    if (!unwritten.isEmpty()) {
-      unwritten = new LinkedHashMap<>();
-    }
+    unwritten = Map.of();
   }
 
   /** About what it keeps on the heap between turns. */
@@ -287,6 +375,7 @@ final class KeyLayout {
 
   private void hold(Pack committed) {
     pack = committed;
+    current = null;
     packBytes = pack.contentBytes() + (long) ELEMENT_OVERHEAD_BYTES * pack.entries().size();
   }
 }

@@ -6,7 +6,6 @@ import io.cartwheel.cluster.collection.RowChange;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
-import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
@@ -26,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key whose index is in memory, as far as it is needed. Changes of its rows are noted as they are
  * staged, and the index {@linkplain #catchUp catches up} before anybody reads it, and before the
- * commit. On the shard's loop only.
+ * commit. A pack whose tree nobody has needed is committed without its index. On the shard's loop
+ * only.
  */
 final class OpenKey {
   /** About what the objects for an open key cost. */
@@ -52,13 +52,13 @@ final class OpenKey {
   private final Owner owner;
   private final IndexRoot root;
 
-  /** Null until it has been read. */
+  /** Null until it is needed and has been read. */
   private @Nullable ElementIndex index;
 
   /** Set while the index is not to be used yet. */
   private @Nullable JournalReplay replay;
 
-  private Map<EntryId, Change> changes = new LinkedHashMap<>();
+  private Map<EntryId, Change> changes = Map.of();
 
   /** What heads have said that the index has not followed yet. */
   private ElementContext news = ElementContext.NONE;
@@ -66,7 +66,10 @@ final class OpenKey {
   private @Nullable Consumer<EntryId> listener;
 
   private boolean isChanged;
-  private boolean isSifting;
+
+  /** Whether the pending commit writes a pack that the index has not followed. */
+  private boolean skipsIndex;
+
   private boolean isCatchingUp;
   private List<Runnable> waiting = new ArrayList<>();
   private int holds;
@@ -76,19 +79,31 @@ final class OpenKey {
   private boolean isRetried;
 
   OpenKey(
-      ElementPorts ports, Key key, RecordCache roots, PageJournal.Budget journals, Owner owner) {
+      ElementPorts ports,
+      KeyLayout layout,
+      RecordCache roots,
+      PageJournal.Budget journals,
+      Owner owner) {
 
     this.ports = ports;
-    this.key = key;
+    this.key = layout.key();
     this.owner = owner;
     this.pages = new PageFile(ports, key, journals, this::onFetched, this::onChanged);
-    this.layout = new KeyLayout(ports, key);
+    this.layout = layout;
     this.fetched = new FetchedRows(ports, layout, this::onFetched);
-    this.root = new IndexRoot(key, pages, roots);
+    this.root = new IndexRoot(key, pages, roots, ports.indexes());
   }
 
-  /** Takes the root of the index from the cache, if it is there. Once, before any other use. */
+  /**
+   * Takes over the rows that were staged while the key was closed, or else a cached root. Once,
+   * before any other use.
+   */
   void start() {
+    if (layout.hasStagedRows()) {
+      layout.replayStaged((id, before, after) -> onStaged(id, before.row(), after));
+      onChanged();
+      return;
+    }
     ByteReader cached = root.findCached();
     if (cached != null) {
       onRead(cached);
@@ -119,16 +134,19 @@ final class OpenKey {
       return;
     }
     if (!(id instanceof Key)) {
-      changes.merge(
-          id,
-          new Change(id, before, after),
-          (first, last) -> new Change(id, first.indexed, last.now));
+      note(new Change(id, before, after));
       onChanged();
     } else if (!before.elements().equals(after.row().elements())) {
       news = news.join(after.row().elements());
       root.onStagedHead(!after.isAbsent());
       onChanged();
     }
+  }
+
+  private void note(Change change) {
+    changes = changes.isEmpty() ? new LinkedHashMap<>() : changes;
+    changes.merge(
+        change.id, change, (first, last) -> new Change(first.id, first.indexed, last.now));
   }
 
   /** The next commit must write it. */
@@ -148,8 +166,10 @@ final class OpenKey {
     if (index != null) {
       return;
     }
-    layout.lookUp(this::onPack, this::onRecordFetched);
-    if (layout.hasNoPack()) {
+    layout.lookUp();
+    if (layout.isCold()) {
+      layout.fetch(this::onRecordFetched);
+    } else if (layout.hasNoPack()) {
       pages.fetch(0, this::onRootFetched);
     }
   }
@@ -159,24 +179,22 @@ final class OpenKey {
     onFetched();
   }
 
-  private void onPack(Pack pack) {
-    root.onStoredHead(true);
-    index = ElementIndex.of(pack, ports.packing().elements(), pages);
-  }
-
   private void onRootFetched(byte @Nullable [] stored) {
-    byte[] bytes = stored == null ? IndexRoot.NONE : stored;
-    onRead(new ByteReader(bytes));
-    // Scripts open strings again and again. A new key is about to be packed, and needs no entry.
-    StoredRow own = stored == null ? ports.rows().latestVersions(key) : null;
-    if (stored != null || (own != null && !own.isAbsent() && own.row().elements().isEmpty())) {
-      root.cache(bytes);
+    if (stored == null) {
+      layout.onRoot(false);
+    } else {
+      onRead(new ByteReader(stored));
+      root.cache(stored);
     }
   }
 
   /** Has the index follow the rows; returns false if it waits for the disk. */
   boolean catchUp() {
     load();
+    if (index == null && layout.isPacked()) {
+      root.onStoredHead(!layout.committed().head().isAbsent());
+      index = ElementIndex.of(layout.committed(), ports.packing().elements(), pages);
+    }
     ElementIndex known = index;
     if (known == null || replay != null) {
       return false;
@@ -187,35 +205,35 @@ final class OpenKey {
     }
     followChanges(known);
     if (!known.isSwept() && changes.isEmpty() && layout.mayStayPacked()) {
-      sweepPack(known);
+      ElementContext context = known.context();
+      if (layout.siftPack(context)) {
+        known.onSifted();
+        known.onSwept(context.floor(), 0);
+      }
       followChanges(known);
     }
     return changes.isEmpty();
   }
 
-  /** All rows of a pack are in memory, so those below the floor go in the commit that raises it. */
-  private void sweepPack(ElementIndex known) {
-    ElementContext context = known.context();
-    boolean hasSiftedAll = true;
-    for (Pack.Entry entry : layout.current().entries()) {
-      ElementId id = ElementId.of(key, entry.name());
-      if (ports.rows().isAwaited(id)) {
-        hasSiftedAll &= entry.row().row().siftedBy(context).equals(entry.row().row());
-      } else {
-        sift(id, entry.row(), context);
-      }
-    }
-    if (hasSiftedAll) {
-      known.onSifted();
-      known.onSwept(context.floor(), 0);
-    }
+  /** Returns false if the commit has to wait for the disk. */
+  boolean prepareCommit() {
+    load();
+    skipsIndex =
+        (index == null || !index.hasTree())
+            && layout.canWriteWithoutIndex()
+            && layout.current().implies(news.floor());
+    return skipsIndex || catchUp();
+  }
+
+  boolean hasIndex() {
+    return index != null;
   }
 
   private void followChanges(ElementIndex known) {
     if (!changes.isEmpty()) {
       isCatchingUp = true;
       List<Change> all = List.copyOf(changes.values());
-      changes = new LinkedHashMap<>();
+      changes = Map.of();
       for (int from = 0; from < all.size(); from += RowChange.TOGETHER) {
         follow(known, all.subList(from, Math.min(all.size(), from + RowChange.TOGETHER)));
       }
@@ -233,28 +251,11 @@ final class OpenKey {
     boolean hasFollowed = known.tryFollow(rows);
     for (Change change : some) {
       if (hasFollowed) {
-        sift(change.id, change.now, context);
+        layout.sift(change.id, change.now, context);
       } else {
-        changes.put(change.id, change);
+        note(change);
       }
     }
-  }
-
-  /** Removes from an element's present row what is below a floor. */
-  // Identity is meant: siftedBy returns the row itself if all stays.
-  @SuppressWarnings("ReferenceEquality")
-  void sift(EntryId id, StoredRow stored, ElementContext by) {
-    Row rest = stored.row().siftedBy(by);
-    if (rest != stored.row()) {
-      isSifting = true;
-      ports.rows().stage(id, stored, rest.isEmpty() ? StoredRow.ABSENT : new StoredRow(rest, null));
-      isSifting = false;
-    }
-  }
-
-  /** Whether what is being staged is only the work of {@link #sift}. */
-  boolean isSifting() {
-    return isSifting;
   }
 
   /**
@@ -328,7 +329,7 @@ final class OpenKey {
     }
   }
 
-  /** The key stays open, and the rows that are fetched stay at hand, until {@link #release}. */
+  /** The key stays open, and the rows that are fetched stay in memory, until {@link #release}. */
   void hold() {
     holds++;
   }
@@ -370,15 +371,11 @@ final class OpenKey {
         + 2L * key.bytes().length
         + layout.sizeBytes()
         + pages.sizeBytes()
-        + (index == null ? 0 : index.tree().rootBytes());
+        + (index == null ? 0 : index.rootBytes());
   }
 
   private void onRead(ByteReader in) {
-    layout.onRoot(in.remaining() > 0);
-    if (in.remaining() == 0) {
-      index = ElementIndex.of(Pack.EMPTY, ports.packing().elements(), pages);
-      return;
-    }
+    layout.onRoot(true);
     IndexRoot.Contents stored = root.read(in);
     index = stored.index();
     PageJournal.Range journal = stored.journal();
@@ -406,22 +403,32 @@ final class OpenKey {
     onChanged();
   }
 
-  /** Only after it has caught up. */
+  /** Only after {@link #prepareCommit}. */
   void addChangesTo(WriteBatch batch) {
+    if (skipsIndex) {
+      layout.writePack();
+      return;
+    }
     ElementIndex known = index();
     PageJournal.Range journal = pages.addChangesTo(batch);
-    if (layout.write(isRootAlone(known), known.context().floor())) {
-      root.drop(batch, layout.isRepacking());
-    } else {
+    if (!layout.write(isRootAlone(known), known.context().floor())) {
       known.keepInOnePage(0);
       root.write(batch, known, journal);
+    } else if (layout.isRepacking()) {
+      root.delete(batch);
     }
   }
 
   void onCommitted() {
-    pages.onCommitted();
     layout.onCommitted();
-    root.onCommitted(Objects.requireNonNull(index));
+    if (skipsIndex) {
+      index = null;
+      changes = Map.of();
+      news = ElementContext.NONE;
+    } else {
+      pages.onCommitted();
+      root.onCommitted(Objects.requireNonNull(index));
+    }
     isChanged = false;
     onMaybeIdle();
   }

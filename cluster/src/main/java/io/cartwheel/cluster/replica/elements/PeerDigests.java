@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +43,9 @@ final class PeerDigests {
 
   private final OpenKey open;
   private final Shard shard;
-  private final LongSupplier names;
+  private final ChangeRun run;
   private final Map<NodeName, Peer> peers = new HashMap<>(4);
   private long arrivals;
-  private long run;
-  private long runActor;
-  private long changes;
 
   /** The latest write that this node has stamped, unless it has let go of anything since. */
   private @Nullable Sibling ownWrite;
@@ -63,24 +59,15 @@ final class PeerDigests {
    */
   private long removalTime;
 
-  /**
-   * @param names none twice, at any node
-   */
-  PeerDigests(OpenKey open, LongSupplier names) {
+  PeerDigests(OpenKey open, ChangeRun run) {
     this.open = open;
     this.shard = open.ports.shard();
-    this.names = names;
-    this.run = names.getAsLong();
+    this.run = run;
   }
 
   /** An element has changed, by a write that this node stamps or otherwise. */
   void onStaged(Row after, boolean isOwn) {
-    long actor = after.count() == 1 ? after.sibling(0).actor() : 0;
-    if (actor == 0 || actor != runActor) {
-      run = names.getAsLong();
-      runActor = actor;
-    }
-    changes++;
+    run.onStaged(after);
     if (isOwn) {
       onOwnWrite(after.sibling(0), !Element.isIn(after));
     } else {
@@ -102,13 +89,13 @@ final class PeerDigests {
   }
 
   ElementState state(ElementIndex index) {
-    return new ElementState(index.tree().digest(), run, runActor, changes);
+    return run.state(index.digest());
   }
 
   /** As {@link LocalElements.Held#knows}, without the head. */
   boolean knows(NodeName name, ElementState told, ElementIndex index) {
     Peer peer = peerOf(name);
-    if (told.digest() == index.tree().digest()) {
+    if (told.digest() == index.digest()) {
       peer.known = told;
       peer.arrivals = arrivals;
       return true;
@@ -190,7 +177,7 @@ final class PeerDigests {
         || shard.ring().keyspaceChange().isUnderWay()) {
       return;
     }
-    long digest = index.tree().digest();
+    long digest = index.digest();
     List<NodeName> missing = new ArrayList<>(owners.committed());
     Consumer<NodeName> onSame =
         owner -> {

@@ -68,12 +68,16 @@ final class PinnedKey implements LocalElements.Held {
   long restsUntilNanos = Long.MIN_VALUE;
 
   PinnedKey(
-      ElementPorts ports, Key key, RecordCache roots, PageJournal.Budget journals, Common common) {
+      ElementPorts ports,
+      ClosedKey closed,
+      RecordCache roots,
+      PageJournal.Budget journals,
+      Common common) {
     this.common = common;
     this.open =
         new OpenKey(
             ports,
-            key,
+            closed.layout,
             roots,
             journals,
             new OpenKey.Owner() {
@@ -87,7 +91,7 @@ final class PinnedKey implements LocalElements.Held {
                 common.onIdle(PinnedKey.this);
               }
             });
-    this.peers = new PeerDigests(open, common::nextName);
+    this.peers = new PeerDigests(open, closed.run);
     this.sifter = new IndexRevalidator(open);
     this.snapshots = new Snapshots(open);
     this.repacker = new Repacker(open);
@@ -97,7 +101,7 @@ final class PinnedKey implements LocalElements.Held {
   boolean onStaged(EntryId id, StoredRow before, StoredRow after) {
     open.onStaged(id, before.row(), after);
     snapshots.onStaged(id, before);
-    if (open.isSifting()) {
+    if (open.layout.isSifting()) {
       return false;
     }
     if (!(id instanceof Key)) {

@@ -162,7 +162,7 @@ final class RangeSync {
   private void onChecked(ElementsChecked checked) {
     state = checked.state();
     open.read(
-        index -> index.tree().digest() == checked.state().digest(),
+        index -> index.digest() == checked.state().digest(),
         isSame -> {
           if (!isSame) {
             stages.add(() -> compare(Items.FIRST, Items.END, false));

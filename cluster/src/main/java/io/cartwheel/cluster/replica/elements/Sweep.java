@@ -132,7 +132,7 @@ final class Sweep {
       if (staged.contains(found.id()) || open.ports.rows().isAwaited(found.id())) {
         changed.add(found.id());
       } else {
-        open.sift(found.id(), found.row(), context);
+        open.layout.sift(found.id(), found.row(), context);
       }
     }
     IndexRevalidator.sift(open, changed, context, () -> afterPause(() -> rowsFrom(slice.until())));

@@ -2,7 +2,8 @@
  * The collections that a node stores: their indexes, which follow every staged element and are
  * committed with it; the comparison with a peer's, range by range; the choice between the packed
  * and the unpacked form ({@code KeyLayout}); and the clearing away of what lies below a floor.
- * Begin with {@link io.cartwheel.cluster.replica.elements.ElementShard}.
+ * Small collections are merged and digested without an index ({@code ClosedKeys}). Begin with
+ * {@link io.cartwheel.cluster.replica.elements.ElementShard}.
  *
  * <p>May import {@code replica.rows}, {@code shard}, {@code collection}, and all below them.
  */

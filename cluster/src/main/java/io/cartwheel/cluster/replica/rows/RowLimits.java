@@ -48,6 +48,11 @@ public record RowLimits(
     return cacheBytes / 2;
   }
 
+  /** How many of the bytes are for {@link StoredIndexes}. */
+  public long indexFilterBytes() {
+    return cacheBytes / 64;
+  }
+
   /** How many bytes the index of keys with siblings may keep besides. */
   public long conflictBytes() {
     return Math.max(MIN_CONFLICT_BYTES, cacheBytes / 8);
@@ -59,6 +64,6 @@ public record RowLimits(
   }
 
   RowCache newCache() {
-    return new RowCache(cacheBytes - idBytes(), versionCacheBytes);
+    return new RowCache(cacheBytes - idBytes() - indexFilterBytes(), versionCacheBytes);
   }
 }

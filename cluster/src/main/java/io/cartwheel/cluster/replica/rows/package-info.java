@@ -25,6 +25,8 @@
  *     <td>{@code row-cache-size}</td><td>the oldest go</td></tr>
  * <tr><td>which rows there are: {@code StoredIds}</td>
  *     <td>an eighth of it</td><td>more searches in vain</td></tr>
+ * <tr><td>which keys have an index: {@code StoredIndexes}</td>
+ *     <td>a 64th of it, twice while it is rebuilt</td><td>more searches in vain</td></tr>
  * </table>
  *
  * <p>If the engine takes no writes, {@code WriteStall} gives it a few milliseconds; after that,
