@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One partition of an exchange. It finds the leaves that differ and sends the rows below them both
- * ways, range by range and page by page; large rows go last, through {@link LargeTransfers}. It is
- * complete when all these rows have been sent and stored, whatever has changed meanwhile.
+ * ways, range by range and page by page; large rows go last, through {@link LargeRowExchange}. It
+ * is complete when all these rows have been sent and stored, whatever has changed meanwhile.
  */
 final class PartitionExchange {
   /** How many rows are on their way to the peer at the same time. */
@@ -44,7 +44,7 @@ final class PartitionExchange {
   private final RepairPorts ports;
   private final SharedRows shared;
   private final Consumer<Boolean> onEnded;
-  private final LargeTransfers large;
+  private final LargeRowExchange large;
   private final ArrayDeque<LeafRanges.Range> ranges = new ArrayDeque<>();
 
   /** Where the next page begins; set with the first range. */
@@ -70,7 +70,7 @@ final class PartitionExchange {
     this.ports = conversation.ports();
     this.shared = shared;
     this.onEnded = onEnded;
-    this.large = new LargeTransfers(conversation, shared);
+    this.large = new LargeRowExchange(conversation, shared);
   }
 
   void start() {
@@ -251,7 +251,7 @@ final class PartitionExchange {
     if (conversation.isEnded()) {
       return;
     }
-    if (row.isEmpty() || LargeTransfers.isLarge(entry, row)) {
+    if (row.isEmpty() || LargeRowExchange.isLarge(entry, row)) {
       if (!row.isEmpty()) {
         large.give(entry);
       }

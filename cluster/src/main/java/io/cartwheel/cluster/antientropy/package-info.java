@@ -14,9 +14,9 @@
  *
  * <p>An exchange works on up to four partitions at once. Each takes on the heap at most a 512 KB
  * page of the peer's rows, 32 rows of up to 256 KB on their way to the peer, and one large row in
- * either direction ({@code LargeTransfers}). Large rows come last. One that finds no room is left
- * to the next exchange: the partition does not count as exchanged then, but all of its other rows
- * have been.
+ * either direction ({@code LargeRowExchange}). Large rows come last. One that finds no memory is
+ * left to the next exchange: the partition does not count as exchanged then, but all of its other
+ * rows have been.
  *
  * <p>Each shard has its own exchanges ({@code RepairShard}) and knows which of its replicas are
  * current. {@link io.cartwheel.cluster.antientropy.ReplicaSyncState} and {@link

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.LargeTransfers;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers the rows that a shard keeps for one node, in passes over the index of hints. A window of
  * rows is under way at a time; those not acknowledged wait for the next pass. After a failure
  * delivery pauses, longer after each one in a row. Large rows are found here like any others, and
- * then left to {@link LargeRows}, so that nothing waits behind them. On the shard's loop only.
+ * then left to {@link LargeTransfers}, so that nothing waits behind them. On the shard's loop only.
  */
 final class HintDispatcher {
   /** Hints are also made for owners that are merely slow; this gives them time to answer. */
@@ -46,7 +47,7 @@ final class HintDispatcher {
   private final HandoffPorts ports;
   private final NodeName target;
   private final RowSender sender;
-  private final LargeRows large;
+  private final LargeTransfers large;
   private final Set<RowSender.Sent> underWay = new LinkedHashSet<>();
   private long bytesUnderWay;
 
@@ -71,7 +72,9 @@ final class HintDispatcher {
     this.ports = ports;
     this.target = target;
     this.sender = new RowSender(ports, target, isPaused);
-    this.large = new LargeRows(sender, ports, target);
+    this.large =
+        new LargeTransfers(
+            ports.loop(), new Backoff(FIRST_REST_MILLIS, LONGEST_REST_MILLIS), Long.MAX_VALUE);
   }
 
   /** There may be something to deliver: looks after this delay, if not before. */
@@ -161,7 +164,7 @@ final class HintDispatcher {
         return;
       }
       last = entry;
-      if (!large.isKnown(entry)) {
+      if (!large.contains(entry)) {
         reading++;
         long addition = sender.addition(entry);
         ports.rows().read(entry, row -> onRead(entry, row, addition));
@@ -193,7 +196,8 @@ final class HintDispatcher {
     }
     if (sender.mustGo(entry, stored)) {
       if (KeyedRow.sizeOf(entry, stored.row()) > LARGE_BYTES) {
-        large.add(entry);
+        large.add(entry, this::readLarge);
+        large.run(() -> {});
       } else {
         RowSender.Sent sent = sender.send(entry, stored.row(), addition, this::onReply);
         if (sent == null) {
@@ -206,6 +210,41 @@ final class HintDispatcher {
       }
     }
     comeToFill();
+  }
+
+  /** Reads the row again for each attempt, so that no queued row stays on the heap. */
+  private void readLarge(LargeTransfers.Attempt attempt) {
+    long addition = sender.addition(attempt.entry());
+    ports.rows().read(attempt.entry(), stored -> sendLarge(attempt, stored, addition));
+  }
+
+  private void sendLarge(LargeTransfers.Attempt attempt, StoredRow stored, long addition) {
+    EntryId entry = attempt.entry();
+    if (!attempt.isCurrent()
+        || !sender.mayGo()
+        || !ports.hintTable().contains(target, entry)
+        || !sender.mustGo(entry, stored)) {
+      attempt.drop();
+      return;
+    }
+    RowSender.Sent sent =
+        sender.send(
+            entry,
+            stored.row(),
+            addition,
+            (answered, reply) -> {
+              if (sender.isTaken(answered, reply)) {
+                attempt.succeed();
+              } else {
+                attempt.fail();
+              }
+            });
+    if (sent == null) {
+      attempt.fail();
+    } else {
+      attempt.failAfter(
+          ANSWER_MILLIS + LargeTransfers.travelMillis(sent.bytes), () -> sender.close(sent));
+    }
   }
 
   private void awaitAnswers() {

@@ -8,9 +8,9 @@
  * that it holds the row as an owner, on its disk, and the row has not changed since it was sent.
  *
  * <p>For each target and shard, the heap holds the rows under way: up to 256 rows of 4 MB in total
- * ({@code HintDispatcher}), and one large row ({@code LargeRows}). The large row travels
- * separately, so that nothing waits behind it, however long it takes or however often it finds no
- * room.
+ * ({@code HintDispatcher}), and one large row ({@code LargeTransfers}). The large row travels
+ * separately, so that nothing waits behind it, however long it takes or however often it is
+ * refused.
  *
  * <p>Each shard delivers what it keeps ({@code HandoffShard}). {@link
  * io.cartwheel.cluster.handoff.Handoff} is all of them together: the heartbeats tell of which
