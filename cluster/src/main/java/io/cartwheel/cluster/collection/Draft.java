@@ -458,7 +458,7 @@ public final class Draft {
       ExecutionContext.Coordinator at = execution.coordinator();
       stamp =
           new Stamp(
-              at.minter().next(goesOn ? held : null, before.row().context()),
+              at.dots().next(goesOn ? held : null, before.row().context()),
               at.clock().tickAfter(latestTime),
               execution.request());
     }

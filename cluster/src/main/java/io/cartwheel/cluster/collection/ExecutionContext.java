@@ -33,7 +33,7 @@ public final class ExecutionContext {
    * @param place in the preference list; 0 for the first owner
    * @param maxBytes that a step may read, and write
    */
-  public record Coordinator(DotAllocator minter, HybridClock clock, int place, long maxBytes) {}
+  public record Coordinator(DotAllocator dots, HybridClock clock, int place, long maxBytes) {}
 
   private final Coordinator coordinator;
   private final RequestId request;

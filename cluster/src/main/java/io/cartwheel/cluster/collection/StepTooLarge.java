@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.collection;
 
-/** A command reads or changes more elements than a loop has time or room for in one step. */
+/** A command reads or changes more elements than a loop has time or memory for in one step. */
 public final class StepTooLarge extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -22,7 +22,9 @@ public interface StoredKey {
     OVERWRITE
   }
 
-  /** The row of the head or of an element; null if it is not at hand. It is then being fetched. */
+  /**
+   * The row of the head or of an element; null if it is not in memory. It is then being fetched.
+   */
   @Nullable StoredRow find(EntryId id, Use use);
 
   /** The same for a page of the index. */
@@ -66,7 +68,7 @@ public interface StoredKey {
 
   /**
    * Keeps the key as it is now, for a reader that needs several steps; for a while, and as long as
-   * there is room for what changes.
+   * there is memory for what changes.
    *
    * @param head as {@link #find} has returned it
    * @return names the snapshot at this node; never 0

@@ -35,7 +35,7 @@ final class FetchedRows {
   /** The generation before {@link #kept}, and its memory. A row that is used again moves up. */
   private Map<EntryId, StoredRow> older = Map.of();
 
-  private @Nullable Reservation olderRoom;
+  private @Nullable Reservation olderReservation;
 
   private int fetching;
 
@@ -139,15 +139,15 @@ final class FetchedRows {
   void age() {
     forgetOlder();
     older = kept;
-    olderRoom = reservation;
+    olderReservation = reservation;
     kept = new HashMap<>();
     reservation = new Reservation(ports.budget());
   }
 
   private void forgetOlder() {
-    if (olderRoom != null) {
-      olderRoom.giveBack();
-      olderRoom = null;
+    if (olderReservation != null) {
+      olderReservation.giveBack();
+      olderReservation = null;
       older = Map.of();
     }
   }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of one key's index: those at hand, and those that the next commit writes. They are
+ * The pages of one key's index: those in memory, and those that the next commit writes. They are
  * stored under the key's place and their number; number 0 has the rest of the index. A commit
  * writes all that have changed, unless the key is busy and has a {@link PageJournal}. On the
  * shard's loop only.

@@ -4,7 +4,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Room that is taken from a budget bit by bit, and given back at once. For one thread. */
+/** Memory that is taken from a budget bit by bit, and given back at once. For one thread. */
 final class Reservation {
   private final ByteBudget budget;
   private final List<Long> taken = new ArrayList<>();

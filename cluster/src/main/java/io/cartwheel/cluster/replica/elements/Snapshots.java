@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of one key. Each keeps the rows and pages that have changed since it was taken as
- * they were, and reads all others from the key itself. One that finds no room for these goes, and
+ * they were, and reads all others from the key itself. One that finds no memory for these goes, and
  * so does one that nobody asks for. On the shard's loop only.
  */
 final class Snapshots {
