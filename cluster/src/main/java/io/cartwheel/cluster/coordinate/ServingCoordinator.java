@@ -5,6 +5,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -108,7 +109,7 @@ public final class ServingCoordinator implements Coordinator {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {
       hold.defer(() -> write(request, done));
-    } else if (Transactions.areNeededFor(request.entries(), request.update())) {
+    } else if (!SingleStep.canRun(request.entries(), request.update())) {
       transactions.write(request, counted(done));
     } else {
       behind.write(request, counted(done));
@@ -127,7 +128,7 @@ public final class ServingCoordinator implements Coordinator {
     if (!admits(done)) {
       return;
     }
-    if (Transactions.areNeededFor(request.keys(), request.update())) {
+    if (!SingleStep.canRun(request.keys(), request.update())) {
       transactions.query(request, done);
     } else {
       behind.query(request, done);

@@ -18,10 +18,7 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
-import io.cartwheel.cluster.request.Update;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
@@ -137,16 +134,6 @@ public final class Transactions {
   /** How many records this node has delivered in place of their executors. */
   public long recoveredRecords() {
     return shards.get(0).executor().shard().metrics().transactions.recovered.getCount();
-  }
-
-  /** Whether an update on these keys cannot be one step at one coordinator. */
-  public static boolean areNeededFor(List<? extends EntryId> keys, Update<?> update) {
-    for (int k = 1; k < keys.size(); k++) {
-      if (Position.slot(keys.get(k).position()) != Position.slot(keys.get(0).position())) {
-        return true;
-      }
-    }
-    return update.usesUndeclaredKeys();
   }
 
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {

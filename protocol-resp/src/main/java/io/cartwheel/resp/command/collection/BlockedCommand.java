@@ -2,9 +2,9 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Blocking;
@@ -82,7 +82,7 @@ final class BlockedCommand {
     this.parser = parser;
     this.to = to;
     this.demand = Objects.requireNonNull(command.action().demand());
-    this.isAcrossSlots = !OneSlot.holds(keys);
+    this.isAcrossSlots = !SingleStep.shareCoordinator(keys);
     Blocking blocking = call.client().blocking();
     this.member =
         call.services()
@@ -101,7 +101,7 @@ final class BlockedCommand {
    */
   static Plan plan(Call call, List<Key> keys, CollectionUpdate command, Action.Parser parser) {
     Plan.Task waiting =
-        keys.size() > MAX_KEYS_APART && !OneSlot.holds(keys)
+        keys.size() > MAX_KEYS_APART && !SingleStep.shareCoordinator(keys)
             ? new Plan.Task(to -> to.accept(TOO_MANY_KEYS))
             : new Plan.Task(to -> new BlockedCommand(call, keys, command, parser, to).start());
     return new Plan.Waiting(waiting, new Plan.Write(keys, command, null, 0));

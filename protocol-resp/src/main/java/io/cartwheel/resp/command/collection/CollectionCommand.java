@@ -1,11 +1,11 @@
 package io.cartwheel.resp.command.collection;
 
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;
@@ -70,7 +70,8 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
     if (action.demand() != null) {
       return BlockedCommand.plan(call, keys, update, parser);
     }
-    List<byte[][]> slices = Slices.of(call.name(), call.argv(), OneSlot.maxValueBytes(call));
+    List<byte[][]> slices =
+        Slices.of(call.name(), call.argv(), SingleStep.maxValueBytes(call.maxValueSizeBytes()));
     return new Progress(keys, update, parser, slices).plan();
   }
 

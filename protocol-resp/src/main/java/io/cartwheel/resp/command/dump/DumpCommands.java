@@ -3,13 +3,13 @@ package io.cartwheel.resp.command.dump;
 import static io.cartwheel.resp.command.CommandSpec.command;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.collection.CollectionCommand;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -94,7 +94,7 @@ public final class DumpCommands {
             call.key(),
             new RestoreElementsUpdate.Terms(
                 replaces, expiryMillis, maxBytes, call.encodingLimits()))
-        .plan(call.arg(3), OneSlot.maxValueBytes(call));
+        .plan(call.arg(3), SingleStep.maxValueBytes(call.maxValueSizeBytes()));
   }
 
   private static long expiryMillis(Call call, Expiry.Unit unit) throws ReplyException {

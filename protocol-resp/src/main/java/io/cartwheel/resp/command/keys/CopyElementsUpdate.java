@@ -7,13 +7,13 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.collection.StepSize;
 import io.cartwheel.resp.command.plan.Failures;
@@ -85,7 +85,7 @@ record CopyElementsUpdate(
    * The whole command, for a key of any type. It is tried as for a string first: that is cheaper.
    */
   static Plan plan(List<Key> keys, boolean renames, boolean replaces) {
-    if (!OneSlot.holds(keys)) {
+    if (!SingleStep.shareCoordinator(keys)) {
       return new CopyElementsUpdate(renames, replaces, true, null).write(keys);
     }
     CopyElementsUpdate first = new CopyElementsUpdate(renames, replaces, false, null);

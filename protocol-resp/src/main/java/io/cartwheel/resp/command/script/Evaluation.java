@@ -1,8 +1,8 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's call of a script, from its plan to its reply. On the connection's loop. */
 final class Evaluation {
-  /** A message between nodes has room for so much beside values. */
-  private static final int BESIDE_VALUES_BYTES = 512 << 10;
 
   final Call call;
   final ScriptUpdate update;
@@ -43,9 +41,8 @@ final class Evaluation {
 
   /** Whether its declared keys have one coordinator, and it fits into a message to that node. */
   boolean fitsShortPath() {
-    return OneSlot.holds(write.keys())
-        && sizeBytes() + update.call().source().body().length
-            <= OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+    long bytes = sizeBytes() + update.call().source().body().length;
+    return SingleStep.canRun(write.keys(), update, bytes, call.maxValueSizeBytes());
   }
 
   /** It goes on as a transaction, which it may share whatever became of its step. */

@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.transaction.TransactionUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -38,7 +38,7 @@ final class ShortBatch {
     Evaluation first = scripts.get(0);
     if (!isBatchable(first)
         || !isBatchable(next)
-        || next.write.keys().get(0).slot() != first.write.keys().get(0).slot()
+        || !SingleStep.shareCoordinator(next.write.keys().get(0), first.write.keys().get(0))
         || scripts.size() == MAX_SCRIPTS
         || bytes + sizeOf(next) > MAX_BYTES) {
       return false;
@@ -73,7 +73,7 @@ final class ShortBatch {
     }
     Evaluation first = scripts.get(0);
     first.send(
-        new TransactionUpdate(steps, OneSlot.maxValueBytes(first.call)),
+        new TransactionUpdate(steps, SingleStep.maxValueBytes(first.call.maxValueSizeBytes())),
         List.copyOf(indices.keySet()),
         then);
   }

@@ -2,13 +2,13 @@ package io.cartwheel.resp.command.strings;
 
 import static io.cartwheel.resp.command.CommandSpec.command;
 
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.VersionVector;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.argument.Tokens;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.Plan.Join;
@@ -118,9 +118,9 @@ final class SetCommands {
     boolean isOneStep =
         writes.size() > 1
             && writes.size() <= MAX_KEYS_IN_ONE_STEP
-            && OneSlot.holds(call.keys())
+            && SingleStep.shareCoordinator(call.keys())
             && writes.stream().mapToLong(write -> write.update().valueBytes()).sum()
-                <= OneSlot.maxValueBytes(call);
+                <= SingleStep.maxValueBytes(call.maxValueSizeBytes());
     return isOneStep ? together(writes, false) : new Plan.Each(writes, Join.OK, "set");
   }
 

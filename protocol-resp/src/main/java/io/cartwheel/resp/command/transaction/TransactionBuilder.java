@@ -2,11 +2,11 @@ package io.cartwheel.resp.command.transaction;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
-import io.cartwheel.resp.command.argument.OneSlot;
 import io.cartwheel.resp.command.plan.AtomicExecutor;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
@@ -36,9 +36,6 @@ public final class TransactionBuilder extends AtomicExecutor {
   private static final Reply ALONE_ONLY =
       Reply.err(
           "not possible in a transaction: CONTEXT with a token, R, and what needs more steps");
-
-  /** For short replies and versions; a message between nodes has room for twice as much. */
-  private static final int BESIDE_VALUES_BYTES = 512 << 10;
 
   private final Call call;
   private final long requestBytes;
@@ -159,9 +156,8 @@ public final class TransactionBuilder extends AtomicExecutor {
     CommandUpdate update =
         NoLoopUpdate.of(new TransactionUpdate(steps, maxBytes), call.client().tracker());
     // EVALSHA is short, but brings its script along.
-    boolean fitsMessage =
-        requestBytes <= maxBytes && (scriptRunner == null || update.valueBytes() <= maxBytes);
-    if (!OneSlot.holds(keys) || update.usesUndeclaredKeys() || !fitsMessage) {
+    long bytes = scriptRunner == null ? requestBytes : Math.max(requestBytes, update.valueBytes());
+    if (!SingleStep.canRun(keys, update, bytes, call.maxValueSizeBytes())) {
       transact(keys, update, done);
       return;
     }
@@ -207,7 +203,7 @@ public final class TransactionBuilder extends AtomicExecutor {
   }
 
   private long maxStepBytes() {
-    return OneSlot.maxValueBytes(call) + BESIDE_VALUES_BYTES;
+    return SingleStep.maxBytes(call.maxValueSizeBytes());
   }
 
   private Consumer<Result<UpdateResult>> onLoop(Consumer<UpdateResult> done) {

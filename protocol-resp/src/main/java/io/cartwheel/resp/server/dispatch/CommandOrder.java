@@ -1,5 +1,6 @@
 package io.cartwheel.resp.server.dispatch;
 
+import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import java.util.ArrayDeque;
@@ -136,7 +137,7 @@ public final class CommandOrder {
   private static boolean haveOneSlot(Ticket earlier, Ticket later) {
     return !earlier.keys.isEmpty()
         && !later.keys.isEmpty()
-        && earlier.keys.get(0).slot() == later.keys.get(0).slot();
+        && SingleStep.shareCoordinator(earlier.keys.get(0), later.keys.get(0));
   }
 
   private void takePlace(Ticket ticket) {
