@@ -44,6 +44,33 @@ class LongScriptsTest {
     }
   }
 
+  /** On a single node, which then holds all the locks too. */
+  @Test
+  void twentyThousandSmallHashesAndHundredThousandAbsentKeys_canBeDeleted() throws IOException {
+    try (TestCluster alone = TestCluster.prepare(1);
+        RawClient client =
+            alone
+                .node(0)
+                .withJvmOption("-Xmx512m")
+                .start()
+                .awaitServing()
+                .connect(TIMEOUT_MILLIS)) {
+      int jobs = 20_000;
+      for (int i = 1; i <= jobs; i++) {
+        client.send(("HSET job:" + i + " name mail data 1 opts {} at 1 delay 0 rank 0").split(" "));
+      }
+      for (int i = 1; i <= jobs; i++) {
+        assertEquals(":6\r\n", client.read());
+      }
+      String drain =
+          "local n = 0 for i = 1, 20000 do local job = 'job:' .. i redis.call('HGET', job, 'name')"
+              + " n = n + redis.call('DEL', job, job .. ':a', job .. ':b', job .. ':c', job .. ':d', job .. ':e') end return n";
+
+      assertEquals(":" + jobs, client.ask("EVAL", drain, "0"));
+      assertEquals(":0", client.ask("EXISTS", "job:1", "job:20000"));
+    }
+  }
+
   @Test
   void hundredThousandElements_canBeAddedAndRenamed() throws IOException {
     try (RawClient client = connect(0);

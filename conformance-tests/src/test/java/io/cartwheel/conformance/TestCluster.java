@@ -95,6 +95,14 @@ final class TestCluster implements AutoCloseable {
   public void close() {
     nodes.forEach(TestNode::reportOwnEnd);
     try {
+      MemoryBudgets.awaitFreeIfIdle(nodes);
+    } finally {
+      endAndDelete();
+    }
+  }
+
+  private void endAndDelete() {
+    try {
       nodes.forEach(TestNode::end);
     } finally {
       // A test that has timed out is interrupted, and cannot wait for the first node's end.

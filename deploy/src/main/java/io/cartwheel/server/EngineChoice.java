@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.server.support.UserError;
+import io.cartwheel.storage.EngineSettings;
 import io.cartwheel.storage.Secrets;
 import io.cartwheel.storage.StorageEngine;
 import io.cartwheel.storage.StorageEngineProvider;
@@ -17,6 +18,7 @@ import io.cartwheel.storage.StorageEngines;
 import io.cartwheel.storage.Table;
 import io.cartwheel.storage.divided.DividedEngine;
 import io.cartwheel.storage.divided.Division;
+import io.cartwheel.storage.log.LogSettings;
 import io.cartwheel.storage.log.LoggedTables;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,6 +80,22 @@ final class EngineChoice {
           }
           own.put(path.substring(dot + 1), value);
         });
+  }
+
+  boolean isOnlyRocksDb() {
+    return names.equals(List.of(ROCKSDB));
+  }
+
+  /** What the engines' write buffers may take of the heap. */
+  long writeBufferBytes(long heapBytes) {
+    long bytes = 0;
+    for (String name : names) {
+      Map<String, String> own = settings.getOrDefault(name, Map.of());
+      bytes +=
+          LogSettings.bufferBytes(
+              new EngineSettings(name, own, List.copyOf(own.keySet())), heapBytes);
+    }
+    return bytes;
   }
 
   /**

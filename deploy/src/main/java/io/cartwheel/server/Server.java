@@ -5,6 +5,7 @@ import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.transport.loop.Io;
@@ -103,9 +104,11 @@ final class Server implements AutoCloseable {
             settings, data, FileBudget.perEngine(files.limit()), checkpointMillis.isPresent());
     OptimizingCompiler.yieldToRequests();
     Commands.Catalogue commands = Commands.forNode(new PooledThreads());
+    NodeMemory memory;
     NettyNode node;
     try {
       settings = StoredNames.withOwner(settings, engine.owner());
+      memory = HeapLayout.memoryOf(settings, heapBytes);
       node =
           NettyNode.open(
               settings
@@ -122,8 +125,8 @@ final class Server implements AutoCloseable {
                   metrics,
                   Server::halt,
                   new Build(
-                      DataFormat.SUPPORTED,
-                      version -> ClusterVersionFile.tryWrite(data, version))));
+                      DataFormat.SUPPORTED, version -> ClusterVersionFile.tryWrite(data, version)),
+                  memory));
     } catch (StorageException | StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {
@@ -181,7 +184,8 @@ final class Server implements AutoCloseable {
                   facts,
                   process,
                   metrics,
-                  new SystemClock()),
+                  new SystemClock(),
+                  memory),
               commands.table(),
               node.loops(),
               ServerLimits.of(settings.number("request-timeout")));

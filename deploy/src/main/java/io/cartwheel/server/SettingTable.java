@@ -300,7 +300,8 @@ final class SettingTable {
               Long.MAX_VALUE,
               List.of(),
               false,
-              "heap for the cache of recently used rows"),
+              "heap for the cache of recently used rows; at the default or above, rows also use"
+                  + " spare heap"),
           new Setting(
               "version-cache-size",
               MEMORY,

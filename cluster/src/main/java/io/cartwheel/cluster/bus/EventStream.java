@@ -29,7 +29,8 @@ final class EventStream implements Calls.Answer {
   private static final int BYTES_PER_MILLI = 2_500;
 
   /**
-   * A node that can be reached, but takes none of so many attempts, holds up publishers no longer.
+   * A node that can be reached, but leaves so many attempts unanswered, holds up publishers no
+   * longer.
    */
   private static final int MAX_ATTEMPTS = 48;
 
@@ -125,6 +126,10 @@ final class EventStream implements Calls.Answer {
     if (reply instanceof Message.Notified notified) {
       endBatch(notified.receivers());
       resume();
+    } else if (reply instanceof Message.Locked) {
+      // The node waits for its subscribers, and disconnects those that do not read.
+      calls.remove(Long.valueOf(reply.id()));
+      shard.calls().close(reply.id());
     }
   }
 

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,26 @@ final class Inbox {
    */
   private static final int MAX_STREAMS = 1 << Message.SHARD_BITS;
 
-  private record Taken(long number, List<Integer> receivers) {}
+  /** How often a listener that has no memory is asked again. */
+  private static final int RETRY_MILLIS = 1;
+
+  /** A batch, with the outcomes of those of its notices that have been taken so far. */
+  private static final class Taken {
+    private final NodeName from;
+    private final long number;
+    private final List<Integer> receivers = new ArrayList<>();
+    private final ArrayDeque<ClusterEvent> left;
+
+    /** The latest call that has brought it. */
+    private long callId;
+
+    Taken(NodeName from, Message.Notify batch) {
+      this.from = from;
+      this.number = batch.number();
+      this.left = new ArrayDeque<>(batch.notices());
+      this.callId = batch.id();
+    }
+  }
 
   private final Shard shard;
   private final Interests interests;
@@ -32,6 +52,10 @@ final class Inbox {
   /** The latest batch of each stream. */
   private final Map<NodeName, Map<Long, Taken>> taken = new TreeMap<>();
 
+  /** Batches that wait for the listener, at most one of each stream. */
+  private final ArrayDeque<Taken> paused = new ArrayDeque<>();
+
+  private boolean retryComes;
   private ClusterEvent.Interest own = new ClusterEvent.Interest(0, List.of());
   private boolean hasWanted;
   private volatile ClusterBus.Listener listener = new ClusterBus.Listener() {};
@@ -75,17 +99,54 @@ final class Inbox {
     Map<Long, Taken> ofNode = taken.computeIfAbsent(from, node -> new LinkedHashMap<>());
     Taken last = ofNode.get(batch.stream());
     if (last == null || batch.number() > last.number) {
-      List<Integer> receivers = new ArrayList<>(batch.notices().size());
-      batch.notices().forEach(notice -> receivers.add(take(from, notice)));
-      last = new Taken(batch.number(), receivers);
-      ofNode.put(batch.stream(), last);
+      // The sender has given up an earlier batch that still waits, and reports the gap.
+      paused.remove(last);
+      Taken next = new Taken(from, batch);
+      ofNode.put(batch.stream(), next);
       if (ofNode.size() > MAX_STREAMS) {
-        ofNode.remove(ofNode.keySet().iterator().next());
+        paused.remove(ofNode.remove(ofNode.keySet().iterator().next()));
+      }
+      paused.add(next);
+      resume();
+    } else if (batch.number() == last.number && last.left.isEmpty()) {
+      shard.send(from, new Message.Notified(batch.id(), last.receivers));
+    } else if (batch.number() == last.number && batch.id() != last.callId) {
+      // A call takes one reply: as at a lock, the earlier one tells the sender to keep asking.
+      shard.send(from, new Message.Locked(last.callId));
+      last.callId = batch.id();
+    }
+  }
+
+  /** Takes what the listener admits, of the oldest batch first, and answers complete batches. */
+  private void resume() {
+    for (int count = paused.size(); count > 0; count--) {
+      Taken batch = paused.remove();
+      while (!batch.left.isEmpty() && admits(batch.left.element())) {
+        batch.receivers.add(take(batch.from, batch.left.remove()));
+      }
+      if (batch.left.isEmpty()) {
+        shard.send(batch.from, new Message.Notified(batch.callId, batch.receivers));
+      } else {
+        paused.add(batch);
       }
     }
-    if (batch.number() == last.number) {
-      shard.send(from, new Message.Notified(batch.id(), last.receivers));
+    if (!paused.isEmpty() && !retryComes) {
+      retryComes = true;
+      shard
+          .loop()
+          .schedule(
+              RETRY_MILLIS,
+              () -> {
+                retryComes = false;
+                resume();
+              });
     }
+  }
+
+  private boolean admits(ClusterEvent notice) {
+    boolean isMessage =
+        notice instanceof ClusterEvent.Published || notice instanceof ClusterEvent.Happened;
+    return !isMessage || listener.admitsMessage();
   }
 
   /**

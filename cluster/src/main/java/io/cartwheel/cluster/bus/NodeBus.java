@@ -2,6 +2,8 @@ package io.cartwheel.cluster.bus;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.ReplicaService;
@@ -39,9 +41,13 @@ public final class NodeBus implements ClusterBus {
   public record Settings(int partitions, int replicaTimeoutMillis, long budgetBytes) {}
 
   public NodeBus(
-      Settings settings, List<Shard> shards, ReplicaService replica, MetricRegistry metrics) {
+      Settings settings,
+      List<Shard> shards,
+      ReplicaService replica,
+      NodeMemory memory,
+      MetricRegistry metrics) {
     this.settings = settings;
-    ByteBudget waiting = new ByteBudget(Math.max(1, settings.budgetBytes / 4));
+    ByteBudget waiting = memory.newBudget(MemoryUse.EVENTS, settings.budgetBytes / 4);
     for (Shard shard : shards) {
       EventStreams streams = new EventStreams(shard, waiting, metrics.counter(BusMetrics.DROPPED));
       RowStore rows = replica.rows(shard.index());

@@ -40,8 +40,8 @@ public final class RemoteKey implements StoredKey {
   /** About what the objects around a row cost here. */
   public static final int ROW_OVERHEAD_BYTES = 320;
 
-  /** The same for a key, with what its lock and snapshot cost at its coordinator. */
-  private static final int KEY_OVERHEAD_BYTES = 3_072;
+  /** The same for a key. Its lock and snapshot are counted at its coordinator. */
+  private static final int KEY_OVERHEAD_BYTES = 1_536;
 
   /**
    * A round trip costs about as much as sending this many elements. Once the round trips for a key
@@ -269,6 +269,21 @@ public final class RemoteKey implements StoredKey {
             new RowChange(one.id().element(), one.before().row(), after.siftedBy(index.context())));
       }
     }
+    if (changed.isEmpty() && unindexed.isEmpty() && index.tree().size() == 0) {
+      forgetRows();
+    }
+  }
+
+  /** The collection is deleted, so its elements count as absent, like those never fetched. */
+  private void forgetRows() {
+    rows.forEach(
+        (id, row) -> sizeBytes -= ROW_OVERHEAD_BYTES + id.element().length + row.sizeBytes());
+    rows.clear();
+  }
+
+  /** Whether it has no elements and no changes, so that a new copy would be the same. */
+  public boolean isUnchangedHead() {
+    return grantedItems == 0 && !isChanged && rows.isEmpty() && missing() == 0;
   }
 
   /** Whether a changed row needs space on a disk. */

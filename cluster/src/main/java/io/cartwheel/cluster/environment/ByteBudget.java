@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.environment;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Room for bytes that a node keeps for others: whoever wants to keep some takes room first, and
@@ -14,6 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * room gets through in the end, one at a time, and holds nobody else up. At most the room and one
  * outsized piece are kept.
  *
+ * <p>While the node's total is exhausted, a budget takes one piece that is not small, and small
+ * ones up to a quarter of its room. So it makes progress whatever the other budgets hold.
+ *
  * <p>Safe for use by all threads.
  */
 public final class ByteBudget {
@@ -23,6 +27,13 @@ public final class ByteBudget {
   /** One part in this many is left to small pieces. */
   private static final int SMALL_SHARE = 8;
 
+  /** Small pieces may take one part in this many even if the total is exhausted. */
+  private static final int GUARANTEED_SHARE = 4;
+
+  /** Small pieces ask the total only when their sum crosses a multiple of this. */
+  private static final int CHECK_EVERY_BYTES = 256 << 10;
+
+  private final BooleanSupplier isWithinTotal;
   private final long maxBytes;
   private final long maxBytesBesideSmall;
   private final AtomicLong shared = new AtomicLong();
@@ -30,14 +41,24 @@ public final class ByteBudget {
   /** The bytes of the outsized piece, 0 for none. */
   private final AtomicLong outsized = new AtomicLong();
 
+  /** The bytes of all pieces that are not small. */
+  private final AtomicLong large = new AtomicLong();
+
+  /** A budget that stands under no total. */
+  public ByteBudget(long maxBytes) {
+    this(maxBytes, () -> true);
+  }
+
   /**
    * @param maxBytes the room
+   * @param isWithinTotal asked with the new piece already counted in {@link #bytes}
    */
-  public ByteBudget(long maxBytes) {
+  public ByteBudget(long maxBytes, BooleanSupplier isWithinTotal) {
     if (maxBytes < 1) {
       throw new IllegalArgumentException("room for " + maxBytes + " bytes");
     }
     this.maxBytes = maxBytes;
+    this.isWithinTotal = isWithinTotal;
     this.maxBytesBesideSmall = maxBytes - maxBytes / SMALL_SHARE;
   }
 
@@ -54,16 +75,36 @@ public final class ByteBudget {
    */
   public boolean take(long bytes) {
     if (isOutsized(bytes)) {
-      return outsized.compareAndSet(0, bytes);
+      return outsized.compareAndSet(0, bytes) && confirmLarge(bytes);
     }
     long limit = bytes <= SMALL_BYTES ? maxBytes : maxBytesBesideSmall;
     long before = shared.get();
     while (before + bytes <= limit) {
       if (shared.compareAndSet(before, before + bytes)) {
-        return true;
+        return bytes <= SMALL_BYTES ? confirmSmall(before, bytes) : confirmLarge(bytes);
       }
       before = shared.get();
     }
+    return false;
+  }
+
+  private boolean confirmSmall(long before, long bytes) {
+    long after = before + bytes;
+    if (before / CHECK_EVERY_BYTES == after / CHECK_EVERY_BYTES
+        || isWithinTotal.getAsBoolean()
+        || bytes() - large.get() <= maxBytes / GUARANTEED_SHARE) {
+      return true;
+    }
+    giveBackSmall(bytes);
+    return false;
+  }
+
+  private boolean confirmLarge(long bytes) {
+    boolean isAlone = large.getAndAdd(bytes) == 0;
+    if (isWithinTotal.getAsBoolean() || isAlone) {
+      return true;
+    }
+    giveBack(bytes);
     return false;
   }
 
@@ -73,6 +114,9 @@ public final class ByteBudget {
       giveBackSmall(bytes);
     } else if (!outsized.compareAndSet(bytes, 0)) {
       throw notTaken(bytes);
+    }
+    if (bytes > SMALL_BYTES) {
+      large.addAndGet(-bytes);
     }
   }
 

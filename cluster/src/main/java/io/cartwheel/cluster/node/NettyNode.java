@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
@@ -62,7 +63,8 @@ public final class NettyNode implements AutoCloseable {
       SplittableRandom random,
       MetricRegistry metrics,
       Consumer<Throwable> onBroken,
-      Build build) {}
+      Build build,
+      NodeMemory memory) {}
 
   private final NodeSettings settings;
   private final NettyLoops loops;
@@ -101,7 +103,8 @@ public final class NettyNode implements AutoCloseable {
                   settings.limits().maxValueSizeBytes(),
                   NodeBudgets.ofTransport(settings.limits())),
               host.random().split(),
-              host.metrics());
+              host.metrics(),
+              host.memory());
       List<EventLoop> shards = new ArrayList<>(loops.all());
       this.node =
           new Node(
@@ -116,7 +119,8 @@ public final class NettyNode implements AutoCloseable {
                   io,
                   readers,
                   host.random().split(),
-                  host.build()),
+                  host.build(),
+                  host.memory()),
               decoder,
               host.metrics(),
               host.onBroken());

@@ -24,6 +24,7 @@ import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.membership.VersionStore;
+import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
@@ -132,7 +133,8 @@ public final class Node {
       Consumer<Throwable> onBroken) {
     this.settings = settings;
     this.ports = ports;
-    this.budgets = NodeBudgets.of(settings.limits());
+    this.budgets = NodeBudgets.of(settings.limits(), ports.memory());
+    MemoryMetrics.register(ports.memory(), metrics);
     this.clock = new HybridClock(ports.clock());
     this.space =
         new FreeSpace(
@@ -182,14 +184,15 @@ public final class Node {
     this.load =
         new OwnLoad(ports.control(), disk, replica, clock.expiry(), membership.heartbeats());
     ShardAssembly assembly = new ShardAssembly(settings, all, replica, freshness, metrics);
-    this.notices = assembly.notices();
+    this.notices = assembly.notices(ports.memory());
     this.coordinators = assembly.coordinators(decoder, budgets, notices, ports.random().split());
     for (int i = 0; i < all.size(); i++) {
       replica.elements(i).listen(coordinators.get(i)::settleAt);
     }
     List<ShardService> elementAnswers =
         all.stream().map(shard -> replica.elements(shard.index()).answers(freshness)).toList();
-    this.transactions = assembly.transactions(coordinators, elementAnswers, ports.io());
+    this.transactions =
+        assembly.transactions(coordinators, elementAnswers, ports.io(), ports.memory());
 
     List<HandoffShard> handoffs = assembly.handoffs(budget);
     List<OwnershipShard> successions = assembly.successions(budget);
@@ -356,10 +359,12 @@ public final class Node {
                 ReplicaService.Settings.DEFAULT_MAX_WAITING,
                 limits.rowCacheBytes() / ports.loops().size(),
                 limits.versionCacheBytes() / ports.loops().size(),
+                ports.memory().caches().rowGrowthBytes() / ports.loops().size(),
                 budgets.merges(),
                 budgets.loaded(),
-                NodeBudgets.ofElements(limits),
-                limits.packing())),
+                NodeBudgets.ofElements(limits, ports.memory()),
+                limits.packing(),
+                ports.memory().caches())),
         disk,
         all,
         freshness,

@@ -1,10 +1,13 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
 
 /**
- * How a node divides the room on its heap for what waits there. All shards and connections share
- * each part, and only one outsized piece may exceed it ({@link ByteBudget}).
+ * The ceilings of the budgets for data in transit, which {@link NodeMemory} limits together. All
+ * shards and connections share each part, and only one outsized piece may exceed it ({@link
+ * ByteBudget}).
  *
  * <ul>
  *   <li>13/32: the transport's, half of it for each direction
@@ -35,15 +38,15 @@ record NodeBudgets(
     ByteBudget loaded) {
   private static final int PARTS = 32;
 
-  static NodeBudgets of(NodeSettings.Limits limits) {
+  static NodeBudgets of(NodeSettings.Limits limits, NodeMemory memory) {
     return new NodeBudgets(
-        parts(limits, 5),
-        parts(limits, 2),
-        parts(limits, 1),
-        parts(limits, 1),
-        parts(limits, 1),
-        parts(limits, 6),
-        parts(limits, 3));
+        memory.newBudget(MemoryUse.WRITES, parts(limits, 5)),
+        memory.newBudget(MemoryUse.LINGERING, parts(limits, 2)),
+        memory.newBudget(MemoryUse.ANSWERS, parts(limits, 1)),
+        memory.newBudget(MemoryUse.REPLIES, parts(limits, 1)),
+        memory.newBudget(MemoryUse.READS, parts(limits, 1)),
+        memory.newBudget(MemoryUse.MERGES, parts(limits, 6)),
+        memory.newBudget(MemoryUse.LOADED, parts(limits, 3)));
   }
 
   /** What notices for clients may take on top of all that, where clients ask for any. */
@@ -52,8 +55,8 @@ record NodeBudgets(
   }
 
   /** What commands on collections may take on top of all that, for elements from the disk. */
-  static ByteBudget ofElements(NodeSettings.Limits limits) {
-    return parts(limits, PARTS / 2);
+  static ByteBudget ofElements(NodeSettings.Limits limits, NodeMemory memory) {
+    return memory.newBudget(MemoryUse.ELEMENTS, parts(limits, PARTS / 2));
   }
 
   /** The transport's share. */
@@ -61,7 +64,7 @@ record NodeBudgets(
     return limits.waitingBytes() / PARTS * 13;
   }
 
-  private static ByteBudget parts(NodeSettings.Limits limits, int count) {
-    return new ByteBudget(Math.max(1, limits.waitingBytes() / PARTS * count));
+  private static long parts(NodeSettings.Limits limits, int count) {
+    return limits.waitingBytes() / PARTS * count;
   }
 }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.bus.BusMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
+import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
@@ -52,6 +53,7 @@ public final class NodeMetrics {
               CoordinatorMetrics.ALL,
               TransactionMetrics.ALL,
               StorageMetrics.ALL,
+              MemoryMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,
               BusMetrics.ALL,

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.storage.StorageEngine;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executor;
  *     says
  * @param random fresh at every start of a process
  * @param build which cluster versions the node supports
+ * @param memory the total for its budgets and caches
  */
 public record NodePorts(
     Clock clock,
@@ -37,7 +39,34 @@ public record NodePorts(
     Executor io,
     Executor readers,
     SplittableRandom random,
-    Build build) {
+    Build build,
+    NodeMemory memory) {
+  /** Without a total for memory. */
+  public NodePorts(
+      Clock clock,
+      List<EventLoop> loops,
+      EventLoop control,
+      Network network,
+      StorageEngine engine,
+      DiskSpace space,
+      Executor io,
+      Executor readers,
+      SplittableRandom random,
+      Build build) {
+    this(
+        clock,
+        loops,
+        control,
+        network,
+        engine,
+        space,
+        io,
+        readers,
+        random,
+        build,
+        NodeMemory.unlimited());
+  }
+
   /** For {@link Build#UNMARKED}. */
   public NodePorts(
       Clock clock,

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.reap.ExpiryPorts;
 import io.cartwheel.cluster.reap.ExpiryShard;
@@ -76,7 +77,10 @@ record ShardAssembly(
    * @param workers run what may take long
    */
   Transactions transactions(
-      List<CoordinatorShard> coordinators, List<ShardService> elementAnswers, Executor workers) {
+      List<CoordinatorShard> coordinators,
+      List<ShardService> elementAnswers,
+      Executor workers,
+      NodeMemory memory) {
     List<Transactions.Ports> ports =
         each(
             shard -> {
@@ -87,7 +91,7 @@ record ShardAssembly(
                           || elementAnswers.get(i).onMessage(from, message);
               return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
             });
-    return new Transactions(ports, settings.limits().transactionBytes(), workers);
+    return new Transactions(ports, settings.limits().transactionBytes(), workers, memory);
   }
 
   SnapshotAdmin snapshots(Executor io, WriteHold hold, Transactions transactions, Disk disk) {
@@ -120,7 +124,7 @@ record ShardAssembly(
                 budgets.reads())));
   }
 
-  NodeBus notices() {
+  NodeBus notices(NodeMemory memory) {
     return new NodeBus(
         new NodeBus.Settings(
             settings.partitions(),
@@ -128,6 +132,7 @@ record ShardAssembly(
             NodeBudgets.ofNotices(settings.limits())),
         shards,
         replica,
+        memory,
         metrics);
   }
 

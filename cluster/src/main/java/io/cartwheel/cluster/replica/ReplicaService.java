@@ -3,6 +3,7 @@ package io.cartwheel.cluster.replica;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.replica.conflicts.ConflictIndex;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.count.LiveKeys;
@@ -22,6 +23,7 @@ import io.cartwheel.cluster.replica.rows.ShortRows;
 import io.cartwheel.cluster.replica.rows.StoredIds;
 import io.cartwheel.cluster.replica.rows.StoredIndexes;
 import io.cartwheel.cluster.replica.rows.VersionReader;
+import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.Syncer;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -141,7 +143,9 @@ public final class ReplicaService {
                   settings.oldestMergeMillis(),
                   limits.packing()),
               settings.partitions(),
-              limits.indexBytes());
+              limits.indexBytes(),
+              limits.caches());
+      shareMemory(limits.caches(), loop, rows.cache(), elements);
 
       rows.maintain(elements);
       rows.consult(elements);
@@ -176,6 +180,16 @@ public final class ReplicaService {
     List<LiveCounts> counts = shards.stream().map(ShardRows::counts).toList();
     LiveKeys keys = new LiveKeys(settings.partitions(), counts, disk);
     of.forEach(shard -> liveKeys.add(keys.part(shard, random.split())));
+  }
+
+  /** Rows get what the indexes leave of the shard's part. */
+  private static void shareMemory(
+      CacheMemory caches, EventLoop loop, RowCache rows, ElementShard elements) {
+    caches.register(CacheMemory.Kind.ROWS, rows.records());
+    caches.register(CacheMemory.Kind.VERSIONS, rows.versionStats());
+    caches.register(CacheMemory.Kind.INDEXES, elements.cacheStats());
+    rows.records().limitTo(() -> caches.shardLimitBytes() - elements.cacheStats().sizeBytes());
+    caches.addShard(loop, () -> elements.shrink() || rows.records().shrink());
   }
 
   /** Starts to sync once a second, and to survey the stored rows. From any thread; call once. */

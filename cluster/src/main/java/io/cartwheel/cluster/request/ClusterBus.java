@@ -57,6 +57,11 @@ public interface ClusterBus {
 
   /** Hears what arrives; called on any loop, and must not block. */
   interface Listener {
+    /** Whether there is memory for another message or event. If not, its sender waits. */
+    default boolean admitsMessage() {
+      return true;
+    }
+
     /** Returns how many clients the message goes to. */
     default int onPublished(byte[] channel, byte[] payload, boolean sharded) {
       return 0;

@@ -46,6 +46,13 @@ public interface TransactionRun<R> {
   /** About how much memory the keys, rows and changes take that it can see. */
   long sizeBytes();
 
+  /**
+   * The body is about to hold so many bytes in all, such as results and Lua values. They count
+   * until the transaction ends. If the node lacks them, the run is aborted, and repeated once it
+   * has them.
+   */
+  void reserve(long bytes);
+
   /** Ends the run. The request gets this result once its changes are stored. */
   void commit(R result);
 

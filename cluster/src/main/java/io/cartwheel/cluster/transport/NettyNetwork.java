@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
@@ -31,7 +32,8 @@ public final class NettyNetwork implements Network {
       PeerSecurity security,
       TransportSettings settings,
       SplittableRandom random,
-      MetricRegistry metrics) {
+      MetricRegistry metrics,
+      NodeMemory memory) {
     this.environment =
         new NettyTransport.Environment(
             loops,
@@ -41,7 +43,8 @@ public final class NettyNetwork implements Network {
             InetAddress::getAllByName,
             new SystemClock(),
             random,
-            metrics);
+            metrics,
+            memory);
   }
 
   NettyNetwork(NettyTransport.Environment environment) {

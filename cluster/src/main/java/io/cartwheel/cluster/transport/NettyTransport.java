@@ -1,8 +1,9 @@
 package io.cartwheel.cluster.transport;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.Refusal;
@@ -71,7 +72,8 @@ final class NettyTransport implements Network.Links {
       Addresses.Resolver resolver,
       Clock clock,
       SplittableRandom random,
-      MetricRegistry metrics) {}
+      MetricRegistry metrics,
+      NodeMemory memory) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
@@ -120,8 +122,9 @@ final class NettyTransport implements Network.Links {
     this.addresses = new Addresses(environment.resolver());
     this.budgets =
         new Lane.Budgets(
-            new ByteBudget(settings.maxSentBytes()),
-            new ReceiveBudget(settings.maxReceivedBytes()));
+            environment.memory().newBudget(MemoryUse.SENT, settings.maxSentBytes()),
+            new ReceiveBudget(
+                environment.memory().newBudget(MemoryUse.RECEIVED, settings.maxReceivedBytes())));
     this.metrics = new TransportMetrics(environment.metrics());
     this.warnings = new RepeatedWarnings(machine, settings.warnIntervalMillis(), LOG::warn);
     this.handshake =

@@ -39,8 +39,8 @@ final class ReceiveBudget {
 
   private boolean othersWantOutsized;
 
-  ReceiveBudget(long maxBytes) {
-    this.budget = new ByteBudget(maxBytes);
+  ReceiveBudget(ByteBudget budget) {
+    this.budget = budget;
   }
 
   /** Takes room for a short message; false if there is none. */

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.Build;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -114,7 +115,8 @@ final class NettyCluster implements AutoCloseable {
                 new SplittableRandom(System.nanoTime() + i),
                 metrics[i],
                 broken::add,
-                Build.UNMARKED));
+                Build.UNMARKED,
+                NodeMemory.unlimited()));
   }
 
   private StorageEngine openEngine(int i, List<Table> tables) {

@@ -35,7 +35,14 @@ class NoticesTest {
   /** What the first node has heard. */
   private final List<String> heard = new ArrayList<>();
 
+  private int maxHeard = Integer.MAX_VALUE;
+
   private final class Ear implements ClusterBus.Listener {
+    @Override
+    public boolean admitsMessage() {
+      return heard.size() < maxHeard;
+    }
+
     @Override
     public int onPublished(byte[] channel, byte[] payload, boolean sharded) {
       heard.add(text(payload));
@@ -117,6 +124,24 @@ class NoticesTest {
     cluster.await(() -> counts.size() == sent.size(), "answers");
     assertEquals(sent, heard);
     assertEquals(Collections.nCopies(sent.size(), 2L), counts);
+  }
+
+  @Test
+  void publishers_waitForANodeWhoseSubscribersAreBehind_andLoseNothing() {
+    start();
+    cluster.network.worsen(0.02, 0.3, 20);
+    maxHeard = 1;
+    List<Long> counts = new ArrayList<>();
+    Stream.of("a", "b", "c")
+        .forEach(payload -> at(1).publish(bytes("c"), bytes(payload), false, counts::add));
+
+    cluster.time.advanceMillis(20_000);
+    assertEquals(List.of("a"), heard);
+    assertTrue(counts.size() <= 1, counts.toString());
+    maxHeard = Integer.MAX_VALUE;
+
+    assertHeard(2_000, "a", "b", "c");
+    assertEquals(List.of(2L, 2L, 2L), counts);
   }
 
   @Test

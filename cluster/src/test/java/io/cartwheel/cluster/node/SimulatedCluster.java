@@ -14,6 +14,7 @@ import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.replica.RowProbe;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Whole nodes in one thread under virtual time: real protocols, real message codec, memory engines;
@@ -72,6 +74,9 @@ final class SimulatedCluster implements AutoCloseable {
 
   /** Of all nodes that start from now on. */
   Update.Decoder decoder = new TestUpdates();
+
+  /** Asked at each start of a node. */
+  Supplier<NodeMemory> newMemory = NodeMemory::unlimited;
 
   /** Sees whatever is sent. */
   Consumer<Message> onMessage = message -> {};
@@ -120,8 +125,9 @@ final class SimulatedCluster implements AutoCloseable {
     StallingEngine disk = newDisk();
     private List<FakeEventLoop> loops;
     private FakeEventLoop control;
-    private MetricRegistry metrics = new MetricRegistry();
+    MetricRegistry metrics = new MetricRegistry();
     Node node;
+    NodeMemory memory;
 
     /** From the next start on. */
     int weight = 1;
@@ -189,6 +195,7 @@ final class SimulatedCluster implements AutoCloseable {
         loops.add(time.newLoop());
       }
       control = time.newLoop();
+      memory = newMemory.get();
       metrics = new MetricRegistry();
       Executor threads = time.newExecutor(1, 3);
       long process = ++processes;
@@ -216,7 +223,8 @@ final class SimulatedCluster implements AutoCloseable {
                   io,
                   io,
                   time.newRandom(),
-                  new Build(build, version -> true)),
+                  new Build(build, version -> true),
+                  memory),
               decoder,
               metrics,
               SimulatedCluster::broken);

@@ -205,12 +205,16 @@ abstract class TransactionCluster {
     }
   }
 
-  /** Until no lock, record or request is left. */
+  /** Until no lock, record, request or reservation is left. */
   void awaitQuiet() {
     cluster.awaitLasting(
         () ->
             running().stream()
-                .allMatch(machine -> machine.node.inFlight() == 0 && !hasRecord(machine)),
+                .allMatch(
+                    machine ->
+                        machine.node.inFlight() == 0
+                            && !hasRecord(machine)
+                            && machine.memory.usedBytes() == 0),
         "quiet");
   }
 }

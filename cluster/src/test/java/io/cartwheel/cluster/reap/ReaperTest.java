@@ -10,6 +10,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.ConfirmDead;
 import io.cartwheel.cluster.message.Message.DeadConfirmed;
@@ -82,7 +83,8 @@ class ReaperTest {
                         0,
                         Pack.Limits.NONE),
                     1,
-                    0),
+                    0,
+                    NodeMemory.unlimited().caches()),
                 partition -> handingOn),
             new ReapMetrics(metrics));
     shard.loop.execute(reaper::start);

@@ -182,7 +182,7 @@ class OutboxTest {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 20; round++) {
       Outbox outbox = outbox(64 << 20);
-      ReceiveBudget budget = new ReceiveBudget(160L * CHUNK);
+      ReceiveBudget budget = new ReceiveBudget(new ByteBudget(160L * CHUNK));
       ReceiveBudget.Share share = new ReceiveBudget.Share();
       Reassembly reassembly =
           new Reassembly(8 * CHUNK, budget, share, Runnable::run, new Verdicts());
@@ -237,7 +237,7 @@ class OutboxTest {
   private static Reassembly reassembly(int maxMessageBytes) {
     return new Reassembly(
         maxMessageBytes,
-        new ReceiveBudget(Long.MAX_VALUE),
+        new ReceiveBudget(new ByteBudget(Long.MAX_VALUE)),
         new ReceiveBudget.Share(),
         Runnable::run,
         new Verdicts());
@@ -273,7 +273,7 @@ class OutboxTest {
 
   @Test
   void reassembly_dropsWhatItHasNoRoomForAndTakesWhatComesBesideAndAfter() {
-    ReceiveBudget budget = new ReceiveBudget(10L * CHUNK);
+    ReceiveBudget budget = new ReceiveBudget(new ByteBudget(10L * CHUNK));
     ReceiveBudget.Share share = new ReceiveBudget.Share();
     Verdicts refused = new Verdicts();
     Reassembly reassembly = new Reassembly(20 * CHUNK, budget, share, Runnable::run, refused);
@@ -297,7 +297,7 @@ class OutboxTest {
     for (boolean early : new boolean[] {false, true}) {
       ByteBudget own = new ByteBudget(64L * CHUNK);
       Outbox outbox = new Outbox(UnpooledByteBufAllocator.DEFAULT, own, own, () -> 77);
-      ReceiveBudget budget = new ReceiveBudget(10L * CHUNK);
+      ReceiveBudget budget = new ReceiveBudget(new ByteBudget(10L * CHUNK));
       ReceiveBudget.Share other = new ReceiveBudget.Share();
       assertTrue(budget.take(other, 5L * CHUNK));
       Verdicts told = new Verdicts();

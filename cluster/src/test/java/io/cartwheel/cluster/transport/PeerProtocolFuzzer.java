@@ -71,7 +71,7 @@ public final class PeerProtocolFuzzer {
     Lane.Budgets budgets =
         new Lane.Budgets(
             new ByteBudget(SETTINGS.maxSentBytes()),
-            new ReceiveBudget(SETTINGS.maxReceivedBytes()));
+            new ReceiveBudget(new ByteBudget(SETTINGS.maxReceivedBytes())));
     FuzzedConnection.run(
         false,
         channel -> open(channel, budgets),

@@ -14,7 +14,7 @@ class ReceiveBudgetTest {
   private static final long PIECE = ByteBudget.SMALL_BYTES + 1;
   private static final long ROOM = 24 * PIECE;
 
-  private final ReceiveBudget budget = new ReceiveBudget(ROOM);
+  private final ReceiveBudget budget = new ReceiveBudget(new ByteBudget(ROOM));
   private final ReceiveBudget.Share a = new ReceiveBudget.Share();
   private final ReceiveBudget.Share b = new ReceiveBudget.Share();
   private final List<String> served = new ArrayList<>();

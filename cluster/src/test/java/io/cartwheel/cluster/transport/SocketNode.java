@@ -3,6 +3,7 @@ package io.cartwheel.cluster.transport;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Message;
@@ -237,7 +238,8 @@ final class SocketNode implements Transport.Listener, Network.Gate, AutoCloseabl
                         config.resolver,
                         clock,
                         new SplittableRandom(System.nanoTime()),
-                        metrics))
+                        metrics,
+                        NodeMemory.unlimited()))
                 .open(self, hybrid, this, this);
   }
 

@@ -110,13 +110,13 @@ class DebianPackageTest {
   }
 
   @Test
-void unit_restartsANodeWhoseHeapWasFull() throws Exception {
-assertEquals("on-failure", unit().getProperty("Restart"));
-assertEquals("2", unit().getProperty("RestartPreventExitStatus"));
-assertEquals("143", unit().getProperty("SuccessExitStatus"));
-}
+  void unit_restartsANodeWhoseHeapWasFull() throws Exception {
+    assertEquals("on-failure", unit().getProperty("Restart"));
+    assertEquals("2", unit().getProperty("RestartPreventExitStatus"));
+    assertEquals("143", unit().getProperty("SuccessExitStatus"));
+  }
 
-@Test
+  @Test
   void manPageAndCompletion_areInstalled() throws Exception {
     assertTrue(
         debian.shell("zcat /usr/share/man/man1/cartwheel.1.gz").contains("cartwheel doctor"));

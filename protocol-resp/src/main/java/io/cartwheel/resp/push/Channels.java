@@ -42,6 +42,12 @@ public final class Channels {
   private final Map<String, Audience> patterns = new ConcurrentHashMap<>();
   private final Map<String, Audience> shards = new ConcurrentHashMap<>();
 
+  private final MessageBudget budget;
+
+  Channels(MessageBudget budget) {
+    this.budget = budget;
+  }
+
   private Map<String, Audience> of(Kind kind) {
     return switch (kind) {
       case CHANNEL -> channels;
@@ -83,7 +89,8 @@ public final class Channels {
   int deliver(byte[] channel, byte[] payload, boolean sharded, Predicate<Receiver> meant) {
     Kind kind = sharded ? Kind.SHARD : Kind.CHANNEL;
     Audience direct = of(kind).get(new String(channel, ISO_8859_1));
-    int sent = direct == null ? 0 : send(direct, meant, kind, channel, payload);
+    Broadcast shared = new Broadcast(budget, channel, payload);
+    int sent = direct == null ? 0 : send(direct, meant, shared, kind, channel, payload);
     if (!sharded) {
       for (Map.Entry<String, Audience> one : patterns.entrySet()) {
         if (one.getValue().pattern.matches(channel)) {
@@ -91,6 +98,7 @@ public final class Channels {
               send(
                   one.getValue(),
                   meant,
+                  shared,
                   Kind.PATTERN,
                   one.getKey().getBytes(ISO_8859_1),
                   channel,
@@ -98,23 +106,22 @@ public final class Channels {
         }
       }
     }
+    shared.onSent(sent);
     return sent;
   }
 
   private static int send(
-      Audience audience, Predicate<Receiver> meant, Kind kind, byte[]... words) {
+      Audience audience, Predicate<Receiver> meant, Broadcast shared, Kind kind, byte[]... words) {
     List<Reply> items = new ArrayList<>(List.of(Reply.bulk(kind.word("message"))));
-    long bytes = 0;
     for (byte[] word : words) {
       items.add(Reply.bulk(word));
-      bytes += word.length;
     }
     Reply message = new Reply.Push(items);
     int sent = 0;
     for (Receiver receiver : audience.receivers) {
       if (meant.test(receiver)) {
         // Who has unsubscribed meanwhile would take it for a reply.
-        receiver.push(bytes, () -> audience.receivers.contains(receiver) ? message : null);
+        receiver.deliver(shared, () -> audience.receivers.contains(receiver) ? message : null);
         sent++;
       }
     }

@@ -30,7 +30,8 @@ public final class PushRouter implements ClusterBus.Listener {
   private final ClusterBus notices;
   private final Supplier<EventFilter> filter;
   private final LongFunction<@Nullable Receiver> connections;
-  private final Channels channels = new Channels();
+  private final Channels channels;
+  private final MessageBudget messages;
   private final Trackers trackers;
   private final WaitQueues waitQueues = new WaitQueues(InstantSource.system());
 
@@ -43,7 +44,10 @@ public final class PushRouter implements ClusterBus.Listener {
       ClusterBus notices,
       Supplier<EventFilter> filter,
       LongSupplier trackedBytes,
-      LongFunction<@Nullable Receiver> connections) {
+      LongFunction<@Nullable Receiver> connections,
+      MessageBudget messages) {
+    this.messages = messages;
+    this.channels = new Channels(messages);
     this.notices = notices;
     this.filter = filter;
     this.connections = connections;
@@ -62,6 +66,10 @@ public final class PushRouter implements ClusterBus.Listener {
 
   public Channels channels() {
     return channels;
+  }
+
+  public MessageBudget messages() {
+    return messages;
   }
 
   public WaitQueues waitQueues() {
@@ -95,6 +103,11 @@ public final class PushRouter implements ClusterBus.Listener {
   /** A client of this node has read a key that does not exist. */
   public void onMiss(Key key) {
     notices.raise(key, KeyEvent.KEYMISS.number());
+  }
+
+  @Override
+  public boolean admitsMessage() {
+    return messages.admits();
   }
 
   @Override

@@ -27,4 +27,10 @@ public interface Receiver {
    *     to be sent after all
    */
   void push(long sizeBytes, Supplier<@Nullable Reply> push);
+
+  /**
+   * As {@link #push}, for a published message, whose payload all subscribers share. Calls {@link
+   * Broadcast#onArrived} on the connection's loop.
+   */
+  void deliver(Broadcast message, Supplier<@Nullable Reply> push);
 }

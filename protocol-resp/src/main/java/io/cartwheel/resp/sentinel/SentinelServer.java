@@ -67,7 +67,8 @@ public final class SentinelServer implements AutoCloseable {
             node.facts().at(port, ServerMode.SENTINEL, false),
             node.process(),
             new MetricRegistry(),
-            node.clock());
+            node.clock(),
+            node.memory());
     CommandTable commands = new CommandTable(new SentinelCommands(sentinel, settings, told)::specs);
     server = new RespServer(backend, commands, loops, limits);
     loop = loops.all().get(0);

@@ -2,6 +2,7 @@ package io.cartwheel.resp.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
@@ -22,6 +23,7 @@ import io.cartwheel.resp.command.ServerFacts;
  * @param process around the node
  * @param metrics where the server counts
  * @param clock of the machine
+ * @param memory the total in which the clients' memory counts
  */
 public record Backend(
     Coordinator coordinator,
@@ -32,4 +34,5 @@ public record Backend(
     ServerFacts facts,
     NodeProcess process,
     MetricRegistry metrics,
-    Clock clock) {}
+    Clock clock,
+    NodeMemory memory) {}

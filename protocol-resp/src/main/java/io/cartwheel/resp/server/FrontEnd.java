@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.metrics.FrontMetrics;
+import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
 import io.cartwheel.resp.server.control.Monitors;
 import io.cartwheel.resp.server.control.NodeServices;
@@ -60,7 +61,8 @@ public final class FrontEnd {
       List<? extends ChannelLoop> loops,
       ServerLimits limits) {
     this.limits = limits;
-    ClientBudget budget = new ClientBudget(backend.config()::clientsMaxMemoryBytes);
+    ClientBudget budget =
+        new ClientBudget(backend.config()::clientsMaxMemoryBytes, backend.memory());
     Pause pause = new Pause(backend.clock());
     this.registry = new SessionRegistry(budget, pause);
     ServerConfig config = backend.config();
@@ -70,7 +72,8 @@ public final class FrontEnd {
             backend.notices(),
             config::keyspaceEvents,
             () -> budget.maxBytes() / TRACKED_SHARE,
-            registry::client);
+            registry::client,
+            new MessageBudget(budget));
     ScriptCache scripts = ScriptCache.of(backend.system(), backend.clock());
 
     this.services =

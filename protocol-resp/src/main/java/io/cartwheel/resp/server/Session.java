@@ -7,6 +7,7 @@ import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.RespDecoder;
 import io.cartwheel.resp.protocol.RespLimits;
+import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.dispatch.CommandOrder;
@@ -61,6 +62,7 @@ final class Session implements Connection, SessionScheduler.Member {
   private final SessionPushes pushes;
   private final SessionMonitor monitor;
   private final SessionWatchdog watch;
+  private final SessionMemory memory;
 
   /** Whether it is having its turn. */
   private boolean running;
@@ -95,7 +97,7 @@ final class Session implements Connection, SessionScheduler.Member {
     RespLimits wordLimits =
         RespLimits.of(config.maxValueSizeBytes(), config::protoMaxBulkLenBytes, shareBytes);
     this.client = new ClientState(this, identity, Math.max(shareBytes, wordLimits.commandBytes()));
-    this.budget = new SessionBudget(scheduler);
+    this.budget = new SessionBudget(scheduler, this::incompleteBytes, this::onMemory);
     this.input =
         new SessionInput(
             channel,
@@ -112,6 +114,19 @@ final class Session implements Connection, SessionScheduler.Member {
     this.pushes = new SessionPushes(this, client, scheduler.budget, replies, output);
     this.monitor = new SessionMonitor(this, replies, pushes);
     this.watch = new SessionWatchdog(config, input, output);
+    this.memory =
+        new SessionMemory(
+            budget,
+            new SessionMemory.Parts(client, input, intake.paused(), replies, pushes, output));
+  }
+
+  private long incompleteBytes() {
+    return memory.incompleteBytes();
+  }
+
+  private void onMemory() {
+    pauseOrRead();
+    await();
   }
 
   ClientState client() {
@@ -130,12 +145,12 @@ final class Session implements Connection, SessionScheduler.Member {
 
   @Override
   public ClientMemory memory() {
-    return new ClientMemory(
-        input.queryBytes(),
-        input.freeBytes(),
-        input.wordBytes() + replies.wordBytes() + intake.paused().bytes(),
-        output.waitingBytes(),
-        replies.replyBytes());
+    return memory.figures();
+  }
+
+  /** As {@link SessionMemory#executingBytes}. */
+  long executingBytes() {
+    return memory.executingBytes();
   }
 
   /** How much it takes of the room that all clients share. From any thread, as of some moment. */
@@ -394,7 +409,7 @@ final class Session implements Connection, SessionScheduler.Member {
         || !gate.admitsCommand(replies.count(), replies.wordBytes(), outputBytes)) {
       return false;
     }
-    if (!budget.mayGrow(outputBytes) || services.acl().store().isAwaited()) {
+    if (!budget.mayGrow(outputBytes) || !memory.mayParse() || services.acl().store().isAwaited()) {
       scheduler.watch(this);
       return false;
     }
@@ -420,7 +435,7 @@ final class Session implements Connection, SessionScheduler.Member {
    */
   private void pauseOrRead() {
     boolean enough = input.hasEnough();
-    boolean pause = (enough && !watch.isDeaf()) || !budget.mayGrow(input.smallBytes());
+    boolean pause = (enough && !watch.isDeaf()) || !memory.mayRead();
     input.pause(pause);
     if (pause || enough) {
       scheduler.watch(this);
@@ -446,39 +461,31 @@ final class Session implements Connection, SessionScheduler.Member {
   }
 
   @Override
+  public void deliver(Broadcast message, Supplier<@Nullable Reply> push) {
+    pushes.deliver(message, push);
+  }
+
+  @Override
   public void count() {
     if (hasClosed) {
       // Not just once: commands may still be carried out after the connection has closed.
       monitor.end();
       client.subscriptions().end();
       client.tracker().end();
+      if (closing) {
+        memory.onEnded();
+      }
     }
-    budget.count(
-        input.queryBytes()
-            + input.freeBytes()
-            + input.undecryptedBytes()
-            + input.wordBytes()
-            + intake.paused().bytes()
-            + (hasClosed ? 0 : pushes.waitingBytes())
-            + client.subscriptions().sizeBytes()
-            + client.tracker().sizeBytes()
-            + replies.wordBytes()
-            + replies.replyBytes()
-            + output.waitingBytes()
-            + client.ledger().extraBytes()
-            + client.transaction().watchedBytes()
-            + client.transaction().sizeBytes());
+    memory.count();
   }
 
   @Override
   public void onSecond(long slowMillis) {
     commands.reportSlow(slowMillis);
-    // Part of a TLS record arrives without a call of onBytes.
-    if (input.undecryptedBytes() > 0) {
-      count();
-    }
     boolean hasCommands = replies.first() != null;
     String reason = watch.onSecond(hasCommands, client.isSubscribed());
+    memory.onSecond(watch.silentMillis());
+    pushes.onSecond();
     if (reason != null && !closing) {
       metrics.connectionsClosedOutput.inc();
       breakOff(reason);

@@ -124,13 +124,16 @@ final class SessionRegistry implements Clients {
   void onSecond() {
     long mostInput = 0;
     long mostOutput = 0;
+    long mostExecuting = 0;
     for (Session session : sessions.values()) {
       ClientMemory memory = session.memory();
+      mostExecuting = Math.max(mostExecuting, session.executingBytes());
       mostInput = Math.max(mostInput, memory.query());
       mostOutput = Math.max(mostOutput, memory.output() + memory.waitingReplies());
     }
     input.sample(mostInput);
     output.sample(mostOutput);
+    eviction.onExecuting(mostExecuting);
     if (eviction.onSecond(budget.lackingBytes(), budget.served())) {
       List<Holder> holders =
           sessions.values().stream()

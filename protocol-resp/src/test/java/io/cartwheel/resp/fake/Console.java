@@ -3,6 +3,7 @@ package io.cartwheel.resp.fake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Key;
@@ -36,7 +37,9 @@ import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplyReader;
 import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
+import io.cartwheel.resp.server.flow.ClientBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -253,7 +256,13 @@ public final class Console implements Services {
 
   @Override
   public PushRouter switchboard() {
-    return new PushRouter(new LocalNotices(), config()::keyspaceEvents, () -> 0, id -> null);
+    return new PushRouter(
+        new LocalNotices(),
+        config()::keyspaceEvents,
+        () -> 0,
+        id -> null,
+        new MessageBudget(
+            new ClientBudget(config()::clientsMaxMemoryBytes, NodeMemory.unlimited())));
   }
 
   private final LocalSystemDatabase system = new LocalSystemDatabase();

@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -74,9 +73,6 @@ public final class InMemoryCoordinator implements Coordinator {
   private Failure failure;
   public volatile WriteRequest<?> lastWrite;
   public volatile TransactionRequest<?> lastTransaction;
-
-  /** If set, the next run that rolls back counts as wounded: after this, its body runs again. */
-  public final AtomicReference<Runnable> beforeRerun = new AtomicReference<>();
 
   /** Its place in the preference list of every key. */
   public volatile int place;

@@ -22,7 +22,6 @@ import java.util.function.Consumer;
 final class InMemoryTransaction<R> implements TransactionRun<R> {
   private final InMemoryCoordinator store;
   private final RequestId id;
-  private final TransactionRequest<R> request;
   private final long nowMillis;
   private final Consumer<Result<R>> done;
   private final Set<Key> locked;
@@ -41,7 +40,6 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
     this.store = store;
     this.id = id;
     this.nowMillis = store.nowMillis();
-    this.request = request;
     this.locked = new HashSet<>(request.keys());
     this.done = done;
   }
@@ -95,6 +93,11 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   }
 
   @Override
+  public void reserve(long bytes) {
+    // The fake has memory for everything.
+  }
+
+  @Override
   public void commit(R result) {
     if (isAborted()) {
       rollback(result);
@@ -106,12 +109,6 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   @Override
   public void rollback(R result) {
     restorers.values().forEach(Runnable::run);
-    Runnable beforeRerun = store.beforeRerun.getAndSet(null);
-    if (beforeRerun == null) {
-      done.accept(new Result<>(failure == null ? result : null, failure));
-    } else {
-      beforeRerun.run();
-      store.transact(request, done);
-    }
+    done.accept(new Result<>(failure == null ? result : null, failure));
   }
 }

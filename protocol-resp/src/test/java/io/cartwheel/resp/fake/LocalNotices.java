@@ -2,7 +2,11 @@ package io.cartwheel.resp.fake;
 
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.Key;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -14,15 +18,29 @@ public final class LocalNotices implements ClusterBus {
   /** Whether nothing is answered, as if a peer were silent. */
   public volatile boolean silent;
 
+  private final Queue<Runnable> messages = new ArrayDeque<>();
+
+  /** Delivers the messages that wait, in order, as soon as the listener admits them. */
+  private synchronized void deliver() {
+    while (!messages.isEmpty() && !silent && listener.admitsMessage()) {
+      messages.remove().run();
+    }
+    if (!messages.isEmpty()) {
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS).execute(this::deliver);
+    }
+  }
+
   @Override
   public void listen(Listener next) {
     listener = next;
   }
 
   @Override
-  public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
-    if (!silent) {
-      done.accept(listener.onPublished(channel, payload, sharded));
+  public synchronized void publish(
+      byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
+    messages.add(() -> done.accept(listener.onPublished(channel, payload, sharded)));
+    if (messages.size() == 1) {
+      deliver();
     }
   }
 
@@ -33,7 +51,9 @@ public final class LocalNotices implements ClusterBus {
 
   @Override
   public void track(Key key, Runnable done) {
-    if (!silent) {
+    if (silent) {
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS).execute(() -> track(key, done));
+    } else {
       done.run();
     }
   }

@@ -42,7 +42,6 @@ public final class PartlyFailing implements Coordinator {
   public volatile int maxPageKeys = Integer.MAX_VALUE;
 
   public final AtomicInteger transactions = new AtomicInteger();
-  public final AtomicInteger endedTransactions = new AtomicInteger();
 
   public PartlyFailing(Coordinator healthy) {
     this.healthy = healthy;
@@ -86,10 +85,7 @@ public final class PartlyFailing implements Coordinator {
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
     transactions.incrementAndGet();
-    run(
-        request.keys(),
-        to -> healthy.transact(request, to),
-        done.andThen(result -> endedTransactions.incrementAndGet()));
+    run(request.keys(), to -> healthy.transact(request, to), done);
   }
 
   private <R> void run(

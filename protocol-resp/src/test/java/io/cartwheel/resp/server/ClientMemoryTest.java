@@ -43,7 +43,7 @@ class ClientMemoryTest {
   void anIdleConnection_takesNextToNothing() {
     assertEquals(0, field("qbuf"));
     assertEquals(0, field("argv-mem"));
-    assertEquals(0, field("omem"));
+    TestServer.await(() -> field("omem") == 0);
     assertTrue(field("tot-mem") <= 1024, "tot-mem=" + field("tot-mem"));
   }
 

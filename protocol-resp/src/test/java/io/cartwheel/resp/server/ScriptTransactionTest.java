@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -217,59 +216,6 @@ return {ok = joined(redis.call('keys', KEYS[1])) .. ' ' .. joined(found)}
     assertEquals(List.of(":1", ":2", KILLED, ":3"), List.of(reply(), reply(), reply(), reply()));
     assertTrue(reply().endsWith("nothing was written"));
     assertEquals(":4", reply());
-  }
-
-  @Test
-  void secondScriptThatNeedsMuchMemory_waitsForTheFirst() throws IOException {
-    server.config.scriptTimeLimitMillis = 0;
-    server.config.transactionMaxBytes = 8 << 20;
-    String large = "local s = string.rep('x', 4e6) ";
-    try (RawClient second = server.client()) {
-      client.call("EVAL", large + endless("'started'"), "2", "a", "b");
-      // The fake coordinator shows a write before its commit.
-      while (!second.ask("EXISTS", "started").equals(":1")) {
-        LockSupport.parkNanos(1_000_000);
-      }
-      second.call("EVAL", large + "return #s", "2", "c", "d");
-      TestServer.await(() -> server.faults.endedTransactions.get() == 1);
-
-      kill();
-
-      assertEquals(KILLED, client.reply());
-      assertEquals(":4000000", second.reply());
-    }
-  }
-
-  @Test
-  void scriptThatLacksMemoryInAWoundedRun_takesEffectOnce() throws Exception {
-    server.config.scriptTimeLimitMillis = 0;
-    server.config.transactionMaxBytes = 8 << 20;
-    String large = "local s = string.rep('x', 4e6) ";
-    try (RawClient second = server.client();
-        RawClient third = server.client()) {
-      client.call("EVAL", large + endless("'started'"), "2", "a", "b");
-      while (!second.ask("EXISTS", "started").equals(":1")) {
-        LockSupport.parkNanos(1_000_000);
-      }
-      CompletableFuture<Void> wounded = new CompletableFuture<>();
-      CompletableFuture<Void> needsLess = new CompletableFuture<>();
-      server.coordinator.beforeRerun.set(
-          () -> {
-            wounded.complete(null);
-            needsLess.join();
-          });
-
-      String unlessSmall = "if not redis.call('get', 'small') then " + large + "end ";
-      second.call("EVAL", unlessSmall + "return redis.call('incr', 'n')", "2", "c", "d");
-      wounded.get();
-      third.ask("SET", "small", "1");
-      needsLess.complete(null);
-      TestServer.await(() -> server.faults.endedTransactions.get() >= 1);
-      kill();
-
-      assertEquals(KILLED, client.reply());
-      assertEquals(":1", second.reply());
-    }
   }
 
   private static String endless(String key) {

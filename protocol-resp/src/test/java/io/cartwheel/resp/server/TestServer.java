@@ -3,6 +3,7 @@ package io.cartwheel.resp.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
@@ -58,6 +59,7 @@ final class TestServer implements AutoCloseable {
   final NettyLoops loops;
   final LocalNotices notices = new LocalNotices();
   final LocalSystemDatabase system = new LocalSystemDatabase();
+  final NodeMemory memory = NodeMemory.unlimited();
   final RespServer server;
   final InetSocketAddress address;
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();
@@ -108,7 +110,8 @@ final class TestServer implements AutoCloseable {
                     mode),
                 process,
                 metrics,
-                new SystemClock()),
+                new SystemClock(),
+                memory),
             new CommandTable(this::commands),
             loops,
             limits);
@@ -196,10 +199,26 @@ final class TestServer implements AutoCloseable {
 
   @Override
   public void close() {
+    notices.silent = false;
     server.close(2000);
-    loops.close();
-    if (broken.get() != null) {
-      throw new AssertionError("a loop broke", broken.get());
+    try {
+      if (broken.get() != null) {
+        throw new AssertionError("a loop broke", broken.get());
+      }
+      awaitMemoryReleased();
+    } finally {
+      loops.close();
     }
+  }
+
+  /** Answers the calls that are held, and waits until nothing is counted for any client. */
+  void awaitMemoryReleased() {
+    await(
+        () -> {
+          while (!held.isEmpty()) {
+            answer(0, "late");
+          }
+          return memory.usedBytes() == 0;
+        });
   }
 }

@@ -174,7 +174,8 @@ final class SimulatedNode {
             facts,
             new FakeProcess(),
             metrics,
-            time);
+            time,
+            ports.memory());
     ServerLimits limits = ServerLimits.of(NodeSettings.Timeouts.DEFAULTS.request());
     process =
         new ServerProcess(

@@ -53,11 +53,10 @@ public record LogSettings(
    * </ul>
    */
   public static LogSettings of(EngineSettings settings) {
-    long defaultBufferBytes =
-        Math.max(MIB, Math.min(256 * MIB, Runtime.getRuntime().maxMemory() / 8));
+
     long logSizeBytes = settings.sizeBytes("log-size", 256 * MIB, MIB, 64 * GIB);
     return new LogSettings(
-        settings.sizeBytes("log-buffer-size", defaultBufferBytes, 64 * KIB, 8 * GIB),
+        bufferBytes(settings, Runtime.getRuntime().maxMemory()),
         logSizeBytes,
         Math.min(logSizeBytes / SEGMENTS, MOST_SEGMENT_BYTES),
         settings.choice(
@@ -65,5 +64,11 @@ public record LogSettings(
         "restore a copy or give an empty directory, or set storage."
             + settings.engine()
             + ".wal-recovery = point-in-time to open it with what was written before the damage");
+  }
+
+  /** The value of {@code log-buffer-size} for a heap of this size. */
+  public static long bufferBytes(EngineSettings settings, long heapBytes) {
+    long defaultBytes = Math.max(MIB, Math.min(256 * MIB, heapBytes / 8));
+    return settings.sizeBytes("log-buffer-size", defaultBytes, 64 * KIB, 8 * GIB);
   }
 }

@@ -10,7 +10,9 @@ import io.cartwheel.cluster.coordinate.transaction.execute.SingleUpdate;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.coordinate.transaction.lock.ReadGate;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
-import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write;
@@ -50,7 +52,7 @@ public final class Transactions {
   private final List<TransactionShard> shards = new ArrayList<>();
   private final List<ShardService> gates = new ArrayList<>();
   private final AtomicInteger overdueRecords = new AtomicInteger();
-  private final ByteBudget records;
+  private final OverdraftBudget<RequestId> records;
   private final BatchScheduler scheduler;
 
   /**
@@ -58,10 +60,13 @@ public final class Transactions {
    * @param limitBytes of one transaction at its executor; also of all locks, and of all records
    * @param workers run the commands that are too large for a turn of a loop
    */
-  public Transactions(List<Ports> ports, long limitBytes, Executor workers) {
-    ExecutorMemory memory = new ExecutorMemory(limitBytes);
-    ByteBudget locks = new ByteBudget(limitBytes);
-    this.records = new ByteBudget(limitBytes);
+  public Transactions(List<Ports> ports, long limitBytes, Executor workers, NodeMemory total) {
+    ExecutorMemory memory = new ExecutorMemory(total, limitBytes);
+    OverdraftBudget<Attempt> locks =
+        new OverdraftBudget<>(total, MemoryUse.LOCKS, limitBytes, Attempt::isOlderThan);
+    // One witness is enough to commit, so the witnesses need not agree on an order.
+    this.records =
+        new OverdraftBudget<>(total, MemoryUse.RECORDS, limitBytes, (one, other) -> false);
     for (Ports of : ports) {
       shards.add(
           new TransactionShard(

@@ -3,6 +3,8 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.CollectionMetadata;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.memory.CacheMemory;
+import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
@@ -50,7 +52,7 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   private final ElementPorts ports;
   private final int partitions;
-  private final long cacheBytes;
+  private final IndexCacheSize size;
   private final PinnedKey.Common common = new Common();
 
   /** The one that was used last comes last. */
@@ -68,21 +70,22 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
   private final Sweeps sweeps;
   private final long[] departureTimes;
   private ObjLongConsumer<Key> onDue = (key, millis) -> {};
-  private long openBytes;
+
   private long lastName;
+  private int openedSinceTrim;
   private boolean trimComes;
 
   /**
    * @param cacheBytes about how much stays on the heap of indexes that nobody is using
    */
-  public ElementShard(ElementPorts ports, int partitions, long cacheBytes) {
+  public ElementShard(ElementPorts ports, int partitions, long cacheBytes, CacheMemory caches) {
     this.ports = ports;
     this.partitions = partitions;
     this.sweeps = new Sweeps(ports);
-    this.cacheBytes = cacheBytes;
     this.roots = new RecordCache(cacheBytes / 2);
+    this.size = new IndexCacheSize(cacheBytes, roots, caches);
     this.journals = new PageJournal.Budget(cacheBytes / 2);
-    this.closed = new ClosedKeys(ports, cacheBytes / 8, bytes -> openBytes += bytes);
+    this.closed = new ClosedKeys(ports, cacheBytes / 8, size::add);
     this.departureTimes = new long[partitions];
     this.lastName = ports.shard().incarnation() >>> 1;
   }
@@ -99,7 +102,9 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   private PinnedKey open(Key key) {
     PinnedKey held = openUncounted(key);
-    held.uses++;
+    if (held.uses++ > 0) {
+      size.onOpenHit();
+    }
     return held;
   }
 
@@ -121,6 +126,7 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     PinnedKey held = new PinnedKey(ports, key, roots, journals, common);
     held.open.start();
     young.add(held);
+    openedSinceTrim++;
     open.put(held.key(), held);
     count(held);
     return held;
@@ -371,16 +377,26 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     }
   }
 
-  /** Open keys have what the roots leave. */
-  private long budgetBytes() {
-    return cacheBytes - roots.sizeBytes();
+  public CacheStats cacheStats() {
+    return size;
+  }
+
+  /** Evicts indexes that exceed the node's present limit; returns whether there may be more. */
+  public boolean shrink() {
+    size.updateLimit();
+    trimIfDue();
+    return roots.shrink();
   }
 
   private void count(PinnedKey held) {
     long bytes = held.open.sizeBytes();
-    openBytes += bytes - held.countedBytes;
+    size.add(bytes - held.countedBytes);
     held.countedBytes = bytes;
-    if ((openBytes > budgetBytes() || young.size() > YOUNG_KEYS) && !trimComes) {
+    trimIfDue();
+  }
+
+  private void trimIfDue() {
+    if ((size.excessBytes() > 0 || young.size() > YOUNG_KEYS) && !trimComes) {
       trimComes = true;
       ports.loop().atTurnEnd(EventLoop.Phase.FLUSH, this::trim);
     }
@@ -388,7 +404,10 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   /** Not in the midst of a step, which may count on what it has just seen. */
   private void trim() {
-    for (int surplus = young.size() - YOUNG_KEYS; surplus > 0; surplus--) {
+    // A large transaction holds thousands of keys open, too many to look at in every turn.
+    int surplus = Math.min(young.size() - YOUNG_KEYS, YOUNG_KEYS + 2 * openedSinceTrim);
+    openedSinceTrim = 0;
+    for (; surplus > 0; surplus--) {
       PinnedKey held = young.remove();
       if (held.uses >= BUSY_USES || held.open.pages.sizeBytes() > 0) {
         continue;
@@ -397,20 +416,20 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
         // With many requests under way, most are still in use by now.
         young.add(held);
       } else if (open.remove(held.key(), held)) {
-        openBytes -= held.countedBytes;
+        size.add(-held.countedBytes);
       }
     }
 
     for (Iterator<PinnedKey> oldest = open.values().iterator();
-        oldest.hasNext() && openBytes > budgetBytes(); ) {
+        oldest.hasNext() && size.excessBytes() > 0; ) {
       PinnedKey held = oldest.next();
       if (held.open.mayForgetPages()) {
-        held.open.pages.forget(openBytes - budgetBytes());
+        held.open.pages.forget(size.excessBytes());
         count(held);
       }
-      if (openBytes > budgetBytes() && held.open.mayClose()) {
+      if (size.excessBytes() > 0 && held.open.mayClose()) {
         oldest.remove();
-        openBytes -= held.countedBytes;
+        size.add(-held.countedBytes);
       }
     }
     trimComes = false;
@@ -426,10 +445,10 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     @Override
     public void onIdle(PinnedKey key) {
       count(key);
-      long mostBytes = budgetBytes() + cacheBytes / 2;
-      if (openBytes > mostBytes && key.open.mayForgetPages()) {
+      long urgentBytes = size.excessBytes() - size.limitBytes() / 2;
+      if (urgentBytes > 0 && key.open.mayForgetPages()) {
         // At the end of the turn it may be waiting for the disk again.
-        key.open.pages.forget(openBytes - mostBytes);
+        key.open.pages.forget(urgentBytes);
         count(key);
       }
     }

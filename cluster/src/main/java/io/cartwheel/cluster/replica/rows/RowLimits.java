@@ -2,6 +2,8 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.CacheMemory;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
 
 /**
@@ -11,6 +13,7 @@ import io.cartwheel.cluster.replica.rows.cache.RowCache;
  * @param cacheBytes about how many bytes are kept on the heap of recently used rows, and of what is
  *     known of others; 0 for none
  * @param versionCacheBytes as many more for rows without their values
+ * @param growthBytes as many more for whole rows, while {@code caches} has them to spare
  * @param merges room for what peers send to be merged, from its arrival until it is committed;
  *     shared by all shards
  * @param loaded room for rows that were read from the disk, until the loop takes them; shared by
@@ -18,15 +21,18 @@ import io.cartwheel.cluster.replica.rows.cache.RowCache;
  * @param fetched room for the elements that commands have read from the disk, and for snapshots;
  *     shared by all shards
  * @param packing which collections are stored as one record
+ * @param caches of all shards
  */
 public record RowLimits(
     int waiting,
     long cacheBytes,
     long versionCacheBytes,
+    long growthBytes,
     ByteBudget merges,
     ByteBudget loaded,
     ByteBudget fetched,
-    Pack.Limits packing) {
+    Pack.Limits packing,
+    CacheMemory caches) {
   /** One part in this many of the bytes for the cache is for {@link StoredIds}. */
   private static final int IDS_SHARE = 8;
 
@@ -35,7 +41,16 @@ public record RowLimits(
 
   /** Without a bound on elements. */
   public RowLimits(int waiting, long cacheBytes, ByteBudget merges, ByteBudget loaded) {
-    this(waiting, cacheBytes, 0, merges, loaded, ByteBudget.unlimited(), Pack.Limits.DEFAULTS);
+    this(
+        waiting,
+        cacheBytes,
+        0,
+        0,
+        merges,
+        loaded,
+        ByteBudget.unlimited(),
+        Pack.Limits.DEFAULTS,
+        NodeMemory.unlimited().caches());
   }
 
   /** Without a bound on bytes. */
@@ -64,6 +79,7 @@ public record RowLimits(
   }
 
   RowCache newCache() {
-    return new RowCache(cacheBytes - idBytes() - indexFilterBytes(), versionCacheBytes);
+    return new RowCache(
+        cacheBytes - idBytes() - indexFilterBytes(), versionCacheBytes, growthBytes);
   }
 }

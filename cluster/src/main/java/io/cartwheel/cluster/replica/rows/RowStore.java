@@ -2,6 +2,7 @@ package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.replica.rows.cache.RowCache;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.commit.RowTable;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
@@ -493,5 +494,10 @@ public final class RowStore {
   /** Other keyspaces are in effect, perhaps with other fsync modes. */
   public void onKeyspaces(Keyspaces now) {
     keyspaces = now;
+  }
+
+  /** The committed rows that are on the heap. */
+  public RowCache cache() {
+    return table.committed();
   }
 }

@@ -28,8 +28,12 @@ public abstract class AtomicExecutor {
     } else if (plan instanceof Plan.Steps several) {
       return add(several.atOnce());
     } else if (plan instanceof Plan.Read read && read.r() == 0) {
-      Supplier<Reading> reading = read(read.key());
-      return () -> show(read, reading.get());
+      Supplier<UpdateResult> result =
+          addStep(new AtomicStep.Read(indexOf(read.key()), reading -> show(read, reading)));
+      return () ->
+          result.get() instanceof UpdateResult.Read whole
+              ? show(read, whole.reading())
+              : result.get().reply();
     } else if (plan instanceof Plan.Write write && write.past() == null && accepts(write)) {
       Supplier<UpdateResult> result = write(write);
       return () -> result.get().reply();

@@ -1,8 +1,13 @@
 package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** One read or update inside a transaction or a script, on keys given by their indices. */
 public sealed interface AtomicStep {
@@ -14,25 +19,16 @@ public sealed interface AtomicStep {
   /** The step as an update of only its own keys. */
   CommandUpdate update();
 
-  /** Yields what a key holds. */
-  record Read(int key) implements AtomicStep {
-    private static final CommandUpdate OF_ONLY_KEY =
-        new CommandUpdate() {
-          @Override
-          public UpdateResult execute(WorkingSet keys) {
-            return new UpdateResult.Read(keys.reading(0));
-          }
-
-          @Override
-          public Access access() {
-            return Access.QUERY;
-          }
-
-          @Override
-          public byte[] encode() {
-            throw new IllegalStateException("a read travels as the index of its key");
-          }
-        };
+  /**
+   * Yields what a key holds.
+   *
+   * @param view if set, {@link #update} yields the command's reply in place of a long value, which
+   *     the transaction would otherwise keep until its end
+   */
+  record Read(int key, @Nullable Function<Reading, Reply> view) implements AtomicStep {
+    public Read(int key) {
+      this(key, null);
+    }
 
     @Override
     public UpdateResult execute(WorkingSet keys) {
@@ -46,7 +42,25 @@ public sealed interface AtomicStep {
 
     @Override
     public CommandUpdate update() {
-      return OF_ONLY_KEY;
+      return new CommandUpdate() {
+        @Override
+        public UpdateResult execute(WorkingSet keys) {
+          Reading reading = keys.reading(0);
+          return view != null && reading.live().stream().anyMatch(ResultSizes::isLong)
+              ? new UpdateResult.Done(view.apply(reading))
+              : new UpdateResult.Read(reading);
+        }
+
+        @Override
+        public Access access() {
+          return Access.QUERY;
+        }
+
+        @Override
+        public byte[] encode() {
+          throw new IllegalStateException("a read travels as the index of its key");
+        }
+      };
     }
   }
 

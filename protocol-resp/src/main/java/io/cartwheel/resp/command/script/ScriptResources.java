@@ -17,7 +17,6 @@ final class ScriptResources {
    */
   final Permits threadPermits = new Permits(MAX_THREADS);
 
-  final ScriptMemory memory = new ScriptMemory();
   final LongScripts longScripts = new LongScripts();
 
   private final RecentlyUsed<ScriptHistory> histories =

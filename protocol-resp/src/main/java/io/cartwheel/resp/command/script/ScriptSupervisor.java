@@ -41,6 +41,7 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
   private final long startNanos;
   private final long startBytes;
   private long work;
+  private long peakAddedBytes;
   private int reports;
   private boolean isLong;
   private boolean hasTimedOut;
@@ -93,8 +94,8 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
       isLong = true;
       longScripts.add(run);
     }
-    long earnedNanos =
-        EARNED_NANOS_PER_BYTE * Math.max(0, transactionBytes.getAsLong() - startBytes);
+    peakAddedBytes = Math.max(peakAddedBytes, transactionBytes.getAsLong() - startBytes);
+    long earnedNanos = EARNED_NANOS_PER_BYTE * peakAddedBytes;
     hasTimedOut =
         limitMillis > 0
             && nanos - earnedNanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.Meter;
@@ -34,7 +35,7 @@ final class ScriptTransaction {
   private final Call call;
   private final List<Plan.Write> steps;
   private final List<Key> firstKeys;
-  private final ScriptMemory.Account memory;
+  private final long limitBytes;
   private final @Nullable Tracker noLoopTracker;
 
   // Written by the script thread before it ends its run, and read after the transaction's result.
@@ -50,7 +51,7 @@ final class ScriptTransaction {
     this.call = call;
     this.steps = steps;
     this.firstKeys = declaredAndPredictedKeys();
-    this.memory = resources.memory.new Account(call.services().config().transactionMaxBytes());
+    this.limitBytes = call.services().config().transactionMaxBytes();
     Tracker tracker = call.client().tracker();
     this.noLoopTracker = tracker.isNoLoop() ? tracker : null;
   }
@@ -63,7 +64,7 @@ final class ScriptTransaction {
     TransactionRequest<UpdateResult> request = new TransactionRequest<>(firstKeys, w, this::onRun);
     Coordinator cluster = call.services().coordinator();
     resources.threadPermits.acquire(
-        () -> cluster.transact(request, result -> onResult(result, w, done)));
+        () -> cluster.transact(request, result -> onResult(result, done)));
   }
 
   private List<Key> declaredAndPredictedKeys() {
@@ -85,19 +86,13 @@ final class ScriptTransaction {
     return stoppedStep;
   }
 
-  private void onResult(Result<UpdateResult> result, int w, Consumer<UpdateResult> done) {
-    memory.release();
+  private void onResult(Result<UpdateResult> result, Consumer<UpdateResult> done) {
     resources.threadPermits.release();
-    if (memory.needsLargeTurn()) {
-      memory.awaitLargeTurn(() -> start(w, done));
-    } else {
-      call.ledger().note(written, result);
-      call.client().run(() -> done.accept(Failures.orFailed(result)));
-    }
+    call.ledger().note(written, result);
+    call.client().run(() -> done.accept(Failures.orFailed(result)));
   }
 
   private void onRun(TransactionRun<UpdateResult> run) {
-    memory.onRun();
     if (noLoopTracker != null) {
       noLoopTracker.onOwnWrite(run.id());
     }
@@ -126,23 +121,33 @@ final class ScriptTransaction {
 
   private UpdateResult runSteps(TransactionRun<UpdateResult> run, TransactionKeys keys) {
     List<UpdateResult> results = new ArrayList<>(steps.size());
-    long resultBytes = 0;
+    ResultSizes sizes = new ResultSizes();
     for (Plan.Write step : steps) {
       UpdateResult result =
           step.update() instanceof ScriptUpdate script
-              ? runScript(script, results.size(), run, keys, resultBytes)
+              ? runScript(script, results.size(), run, keys, sizes.bytes())
               : keys.execute(step.keys(), step.update().after(results));
       if (result instanceof UpdateResult.Aborted) {
         return result;
       }
       results.add(result);
-      resultBytes += step.update().results().sizeOf(result);
-      memory.reserve(resultBytes);
+      sizes.add(step.update(), result);
+      reserve(run, sizes.bytes());
       if (result instanceof UpdateResult.Unmet) {
         break;
       }
     }
     return new UpdateResult.Sequence(results);
+  }
+
+  private void reserve(TransactionRun<UpdateResult> run, long bytes) {
+    if (bytes > limitBytes) {
+      throw Halt.beyond("transaction.max-memory (" + limitBytes + " bytes)");
+    }
+    run.reserve(bytes);
+    if (run.isAborted()) {
+      throw new Halt(Failures.ABORTED.text());
+    }
   }
 
   private UpdateResult runScript(
@@ -159,7 +164,7 @@ final class ScriptTransaction {
             call.services().config().scriptTimeLimitMillis(),
             run::isAborted,
             run::sizeBytes,
-            bytes -> memory.reserve(heldBytes + bytes));
+            bytes -> reserve(run, heldBytes + bytes));
     ScriptHistory.Recorder recorder =
         resources.historyOf(script.call().source()).new Recorder(script.call().keys());
     keys.beginScript(

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Metrics as lines of INFO. */
 final class Statistics {
@@ -75,6 +76,11 @@ final class Statistics {
           Metric metric = registry.getMetrics().get(described.name());
           if (metric != null) {
             lines.put(described.field(), value(metric));
+          } else if (described.name().contains("<")) {
+            Pattern family = Pattern.compile(described.name().replaceAll("<\\w+>", "[^.]+"));
+            registry
+                .getGauges((name, any) -> family.matcher(name).matches())
+                .forEach((name, gauge) -> lines.put(name.replace('.', '_'), gauge.getValue()));
           }
         });
     return lines;

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.AtomicStep;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,7 @@ final class TransactionDriver {
   private final long maxResultBytes;
   private final List<UpdateResult> results = new ArrayList<>();
 
-  private long resultBytes;
+  private final ResultSizes sizes = new ResultSizes();
 
   /**
    * @param keys to which the steps' indices refer
@@ -60,11 +61,12 @@ final class TransactionDriver {
         return;
       }
       results.add(result);
-      resultBytes += update.results().sizeOf(result);
-      if (resultBytes > maxResultBytes) {
+      sizes.add(update, result);
+      if (sizes.bytes() > maxResultBytes) {
         run.rollback(Failures.orFailed(new Result<>(null, new Failure.TooLarge())));
         return;
       }
+      run.reserve(sizes.bytes());
       if (result instanceof UpdateResult.Unmet) {
         break;
       }

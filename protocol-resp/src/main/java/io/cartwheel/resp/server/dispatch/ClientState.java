@@ -9,6 +9,7 @@ import io.cartwheel.resp.command.session.Blocking;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Transaction;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.push.Channels;
 import io.cartwheel.resp.push.Receiver;
 import io.cartwheel.resp.push.Subscriptions;
@@ -178,6 +179,11 @@ public final class ClientState implements Client, Receiver {
   @Override
   public void push(long sizeBytes, Supplier<@Nullable Reply> push) {
     connection.push(sizeBytes, push);
+  }
+
+  @Override
+  public void deliver(Broadcast message, Supplier<@Nullable Reply> push) {
+    connection.deliver(message, push);
   }
 
   @Override

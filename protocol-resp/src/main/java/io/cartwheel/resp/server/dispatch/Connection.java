@@ -3,6 +3,7 @@ package io.cartwheel.resp.server.dispatch;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.server.control.NodeServices;
 import io.cartwheel.resp.server.flow.ClientMemory;
 import java.util.function.Supplier;
@@ -29,6 +30,9 @@ public interface Connection {
 
   /** As {@link io.cartwheel.resp.push.Receiver#push}. */
   void push(long sizeBytes, Supplier<@Nullable Reply> push);
+
+  /** As {@link io.cartwheel.resp.push.Receiver#deliver}. */
+  void deliver(Broadcast message, Supplier<@Nullable Reply> push);
 
   /** Reports how much memory it takes now. */
   void count();

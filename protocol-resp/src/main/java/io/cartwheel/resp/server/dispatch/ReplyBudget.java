@@ -28,14 +28,14 @@ final class ReplyBudget {
     if (!replies.isAwaited(call)) {
       return budget.takeAhead(bytes);
     }
-    call.awaitsBudget = !budget.take(bytes, call);
+    call.awaitsBudget = !budget.take(bytes, replies.wordBytes(), call);
     return !call.awaitsBudget;
   }
 
   /** Reserves room for a postponed command if its reply leaves next: now, or once there is some. */
   void reserve(PendingCall call, long bytes) {
     if (replies.isAwaited(call)) {
-      call.awaitsBudget = !budget.take(bytes, call);
+      call.awaitsBudget = !budget.take(bytes, replies.wordBytes(), call);
       if (!call.awaitsBudget) {
         promise(call, bytes);
       }
@@ -62,11 +62,12 @@ final class ReplyBudget {
 
   /** A command will never begin: it neither keeps room nor waits for any. */
   void forget(PendingCall call) {
-    budget.onKept(call.budgetBytes);
+    release(call);
     budget.forget(call);
   }
 
   private void promise(PendingCall call, long bytes) {
+    release(call);
     budget.promise(bytes);
     call.budgetBytes = bytes;
   }

@@ -396,6 +396,8 @@ public final class SessionCommands {
 
   /** A command that had begun now has its reply. */
   private void settle(PendingCall call, Reply reply, long bytes) {
+    // A read that was repeated may have found a shorter value than it has reserved room for.
+    budget.release(call);
     long nowNanos = scheduler.time.nanos();
     if (nowNanos == call.begunNanos) {
       // It began in this same step, which may have taken long.

@@ -180,6 +180,12 @@ public final class SessionReplies {
     return array != null && array.items().hasBegun();
   }
 
+  /** Whether the next reply depends on the cluster alone, and not on any client. */
+  public boolean isExecuting() {
+    PendingCall first = first();
+    return first != null && first.state == PendingCall.State.BEGUN && !first.mayBlock();
+  }
+
   /** Whether the client has said that it wants no replies. */
   public boolean isOff() {
     return off;

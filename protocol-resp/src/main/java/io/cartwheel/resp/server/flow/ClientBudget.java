@@ -1,8 +1,12 @@
 package io.cartwheel.resp.server.flow;
 
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.resp.push.MessageBudget;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Room in this node's memory for everything that its clients make it keep: what they have sent, the
@@ -18,9 +22,14 @@ import java.util.function.LongSupplier;
  * <p>For long things, a word or a reply, room is asked for first ({@link #take}). Those who find
  * none get it in the order in which they asked, so that each can be completed once it has begun;
  * meanwhile an eighth is left for small things. What is larger than there will ever be room for
- * gets it once the others take no more than half.
+ * gets it once the others take no more than half. Beyond half of the room, long things also wait
+ * for the node's total.
+ *
+ * <p>A connection in a long MULTI releases nothing before it gets more, so several could wait for
+ * each other. They ask with {@link #takeMore}: one at a time gets the <em>overdraft</em>, with
+ * which it completes its request whether or not there is room.
  */
-public final class ClientBudget {
+public final class ClientBudget implements MessageBudget.Parent {
   /** A connection may take this many times what is left. */
   private static final int GREED = 2;
 
@@ -33,6 +42,9 @@ public final class ClientBudget {
   /** One part in this many is left for small things. */
   private static final int SMALL_SHARE = 8;
 
+  /** A request that holds more than one part in this many grows only within half of the room. */
+  private static final int LARGE_SHARE = 32;
+
   /** Someone who asks for room. */
   public interface Taker {
     /** There is room for what was asked for, and it has been taken. From any thread. */
@@ -41,10 +53,17 @@ public final class ClientBudget {
 
   private record Waiting(Taker taker, long bytes, long ownBytes) {}
 
+  private record Growing(Object holder, Waiting asked) {}
+
   private final LongSupplier maxBytes;
+  private final NodeMemory total;
   private final AtomicLong takenBytes = new AtomicLong();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Growing> growing = new ArrayDeque<>();
   private volatile boolean anyWaits;
+
+  /** The holder that has the overdraft. */
+  private volatile @Nullable Object debtor;
 
   /** How often somebody who was waiting has been given room. */
   private volatile long served;
@@ -52,14 +71,18 @@ public final class ClientBudget {
   /**
    * @param maxBytes how much room there is; may change at any time
    */
-  public ClientBudget(LongSupplier maxBytes) {
+  public ClientBudget(LongSupplier maxBytes, NodeMemory total) {
     this.maxBytes = maxBytes;
+    this.total = total;
+    total.register(MemoryUse.CLIENTS, takenBytes::get);
   }
 
+  @Override
   public long maxBytes() {
     return maxBytes.getAsLong();
   }
 
+  @Override
   public long takenBytes() {
     return takenBytes.get();
   }
@@ -70,10 +93,13 @@ public final class ClientBudget {
   }
 
   /** This much more has been taken, whether or not there was room; given back if it is negative. */
-  void count(long changeBytes) {
+  @Override
+  public void count(long changeBytes) {
     takenBytes.addAndGet(changeBytes);
-    if (changeBytes < 0 && anyWaits) {
-      serve();
+    if (changeBytes < 0) {
+      retry();
+    } else if (!anyWaits) {
+      total.caches().reclaim();
     }
   }
 
@@ -99,8 +125,67 @@ public final class ClientBudget {
     } else {
       waiting.add(asked);
     }
-    anyWaits = !waiting.isEmpty();
+    updateAnyWaits();
     return fits;
+  }
+
+  /**
+   * As {@link #take}, for a holder that cannot release what it has before it gets this.
+   *
+   * @param holder has the overdraft afterwards if {@link #isDebtor} says so, and must {@link
+   *     #repay}
+   */
+  synchronized boolean takeMore(Object holder, long bytes, long heldBytes, Taker taker) {
+    anyWaits = true;
+    Growing request = new Growing(holder, new Waiting(taker, bytes, heldBytes));
+    boolean isAdmitted = admit(request);
+    if (isAdmitted) {
+      takenBytes.addAndGet(bytes);
+    } else {
+      growing.add(request);
+    }
+    updateAnyWaits();
+    return isAdmitted;
+  }
+
+  /** Whether a request may grow; gives it the overdraft if it needs that, and can have it. */
+  private boolean admit(Growing request) {
+    Waiting asked = request.asked;
+    boolean isLarge = asked.ownBytes > maxBytes() / LARGE_SHARE;
+    // Large requests could keep their half full for good, and starve those that hold nothing yet.
+    if (isLarge ? (waiting.isEmpty() && fitsHalf(asked.bytes)) : fits(asked)) {
+      return true;
+    }
+    // Debtors that fall silent pass the overdraft on, and must not pile up.
+    if (debtor == null
+        && takenBytes.get() - asked.ownBytes - maxBytes() / SMALL_SHARE <= maxBytes()) {
+      debtor = request.holder;
+    }
+    return isDebtor(request.holder);
+  }
+
+  boolean isDebtor(Object holder) {
+    return debtor == holder;
+  }
+
+  /** Passes the overdraft on, if this holder has it. */
+  synchronized void repay(Object holder) {
+    if (isDebtor(holder)) {
+      debtor = null;
+      serve();
+    }
+  }
+
+  /** Whether so many more bytes stay within the half of the room that needs no asking. */
+  boolean fitsHalf(long bytes) {
+    return takenBytes.get() + bytes <= maxBytes() / 2;
+  }
+
+  /** Serves those who wait, if it can. Other budgets do not report what they release. */
+  void retry() {
+    if (anyWaits) {
+      serve();
+    }
   }
 
   /**
@@ -108,7 +193,7 @@ public final class ClientBudget {
    * things.
    */
   public boolean takeAhead(long bytes) {
-    boolean fits = !anyWaits && takenBytes.get() + bytes <= maxBytes() / 2;
+    boolean fits = !anyWaits && fitsHalf(bytes);
     if (fits) {
       takenBytes.addAndGet(bytes);
     }
@@ -120,25 +205,42 @@ public final class ClientBudget {
     if (anyWaits) {
       synchronized (this) {
         waiting.removeIf(one -> one.taker == taker);
+        growing.removeIf(one -> one.asked.taker == taker);
         serve();
       }
     }
   }
 
   private synchronized void serve() {
-    while (!waiting.isEmpty() && fits(waiting.peek())) {
-      Waiting first = waiting.poll();
-      served++;
-      takenBytes.addAndGet(first.bytes);
-      first.taker.onCapacity(first.bytes);
+    for (int left = growing.size(); left > 0; left--) {
+      Growing request = growing.remove();
+      if (admit(request)) {
+        grant(request.asked);
+      } else {
+        growing.add(request);
+      }
     }
-    anyWaits = !waiting.isEmpty();
+    while (!waiting.isEmpty() && fits(waiting.peek())) {
+      grant(waiting.remove());
+    }
+    updateAnyWaits();
+  }
+
+  private synchronized void grant(Waiting asked) {
+    served++;
+    takenBytes.addAndGet(asked.bytes);
+    asked.taker.onCapacity(asked.bytes);
+  }
+
+  private void updateAnyWaits() {
+    anyWaits = !waiting.isEmpty() || !growing.isEmpty();
   }
 
   private boolean fits(Waiting asked) {
     long most = maxBytes() - maxBytes() / SMALL_SHARE;
     long taken = takenBytes.get();
-    return taken + asked.bytes <= most || taken - asked.ownBytes <= most / 2;
+    return (taken + asked.bytes <= most && asked.bytes <= total.spareBytes(MemoryUse.CLIENTS))
+        || taken - asked.ownBytes <= most / 2;
   }
 
   /** Changes whenever somebody who was waiting has been given room. */
@@ -151,6 +253,9 @@ public final class ClientBudget {
    */
   public synchronized long lackingBytes() {
     long wanted = waiting.stream().mapToLong(Waiting::bytes).sum();
+    for (Growing request : growing) {
+      wanted += fits(request.asked) ? 0 : request.asked.bytes;
+    }
     return Math.max(0, takenBytes.get() - maxBytes()) + wanted;
   }
 }

@@ -49,6 +49,16 @@ public final class Eviction {
     return secondsShort >= STILL_SECONDS;
   }
 
+  /**
+   * A connection holds so much for commands that the cluster is executing. That comes free by
+   * itself, so waiting for it is no reason to close a connection that does its part.
+   */
+  public void onExecuting(long bytes) {
+    if (bytes >= LEAST_BYTES) {
+      secondsShort = Math.min(secondsShort, STILL_SECONDS);
+    }
+  }
+
   /** Which connections to close now, to make room for what is wanted. */
   public List<Holder> choose(long lackingBytes, List<Holder> holders) {
     List<Holder> largestFirst = new ArrayList<>(holders);

@@ -1,13 +1,21 @@
 package io.cartwheel.resp.server.flow;
 
 import io.cartwheel.resp.server.flow.ClientBudget.Taker;
+import java.util.function.LongSupplier;
 
 /**
- * What one connection takes of the room that all share. On its loop, except for {@link
- * #takenBytes}.
+ * What one connection takes of the room that all share. It owns all of the connection's
+ * reservations, and {@link #close} releases them. On its loop, except for {@link #takenBytes}.
  */
 public final class SessionBudget {
+  /** A connection that holds less is not in the way of others while it waits. */
+  private static final int HOLDING_BYTES = 32 * 1024;
+
   private final SessionScheduler scheduler;
+  private final LongSupplier incompleteBytes;
+  private final Taker onTurn;
+  private boolean awaitsTurn;
+  private boolean isClosed;
 
   /** As last reported. */
   private long takenBytes;
@@ -15,8 +23,20 @@ public final class SessionBudget {
   /** The part of it that is for replies to come. */
   private long promisedBytes;
 
-  public SessionBudget(SessionScheduler scheduler) {
+  /**
+   * @param incompleteBytes of the command or MULTI that the client is still sending
+   * @param resume called on the loop when {@link #mayExtend} is worth asking again
+   */
+  public SessionBudget(SessionScheduler scheduler, LongSupplier incompleteBytes, Runnable resume) {
     this.scheduler = scheduler;
+    this.incompleteBytes = incompleteBytes;
+    this.onTurn =
+        none ->
+            scheduler.loop.execute(
+                () -> {
+                  awaitsTurn = false;
+                  resume.run();
+                });
   }
 
   /** What this connection takes. From any thread, as of some moment. */
@@ -34,11 +54,43 @@ public final class SessionBudget {
     return scheduler.budget.anyWaits();
   }
 
-  /** Asks for room, as {@link ClientBudget#take}. */
-  public boolean take(long bytes, Taker taker) {
-    boolean found = scheduler.budget.take(bytes, takenBytes, taker);
+  /**
+   * Asks for room, as {@link ClientBudget#take}.
+   *
+   * @param blockedBytes of the complete commands that cannot end before it is found
+   */
+  public boolean take(long bytes, long blockedBytes, Taker taker) {
+    long heldBytes = blockedBytes + incompleteBytes.getAsLong();
+    boolean found =
+        (heldBytes > HOLDING_BYTES || isDebtor())
+            ? scheduler.budget.takeMore(this, bytes, heldBytes, taker)
+            : scheduler.budget.take(bytes, takenBytes, taker);
     takenBytes += found ? bytes : 0;
     return found;
+  }
+
+  /** Whether an incomplete request is so long that it grows only as {@link #mayExtend} allows. */
+  public boolean holdsLongRequest() {
+    return incompleteBytes.getAsLong() > HOLDING_BYTES;
+  }
+
+  /** Whether that request may grow by short words; if not, it queues for its turn. */
+  public boolean mayExtend() {
+    if (isDebtor() || scheduler.budget.fitsHalf(0)) {
+      return true;
+    }
+    awaitsTurn = awaitsTurn || !take(0, 0, onTurn);
+    return !awaitsTurn;
+  }
+
+  /** Whether it has the overdraft of the {@link ClientBudget}. */
+  public boolean isDebtor() {
+    return scheduler.budget.isDebtor(this);
+  }
+
+  /** Passes the overdraft on. */
+  public void repay() {
+    scheduler.budget.repay(this);
   }
 
   /** As {@link ClientBudget#takeAhead}. */
@@ -75,10 +127,19 @@ public final class SessionBudget {
 
   /** Reports how much this connection keeps now. */
   public void count(long keptBytes) {
-    long change = keptBytes + promisedBytes - takenBytes;
+    long change = (isClosed ? 0 : keptBytes + promisedBytes) - takenBytes;
     if (change != 0) {
       takenBytes += change;
       scheduler.count(change);
     }
+  }
+
+  /** The connection has ended, and so have its commands. Idempotent. */
+  public void close() {
+    isClosed = true;
+    forget(onTurn);
+    count(0);
+    scheduler.report();
+    repay();
   }
 }

@@ -121,6 +121,7 @@ public final class SessionScheduler {
   /** Calls {@link Member#onSecond} of all sessions. */
   public void onSecond(long slowMillis) {
     List.copyOf(members).forEach(session -> session.onSecond(slowMillis));
+    report();
   }
 
   /** The session may have something to begin, and is called when its turn comes. */
@@ -152,6 +153,7 @@ public final class SessionScheduler {
   }
 
   private void onTick() {
+    budget.retry();
     List<Member> now = List.copyOf(watched);
     watched.clear();
     now.forEach(Member::onTick);
@@ -161,9 +163,15 @@ public final class SessionScheduler {
   void count(long changeBytes) {
     untoldBytes += changeBytes;
     if (Math.abs(untoldBytes) >= UNTOLD_BYTES || budget.anyWaits()) {
-      budget.count(untoldBytes);
-      untoldBytes = 0;
+      report();
     }
+  }
+
+  /** Brings the budget up to date with this loop's sessions. */
+  void report() {
+    long changeBytes = untoldBytes;
+    untoldBytes = 0;
+    budget.count(changeBytes);
   }
 
   /** Whether one more command may begin. */

@@ -78,7 +78,7 @@ public final class SessionInput implements ClientBudget.Taker {
   }
 
   private boolean reserveBudget() {
-    wordWaits = !budget.take(decoder.longWordBytes(), this);
+    wordWaits = !budget.take(decoder.longWordBytes(), 0, this);
     if (!wordWaits) {
       decoder.takeLongWord();
     }

@@ -6,6 +6,7 @@ import io.cartwheel.resp.protocol.PackedBulks;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.protocol.ReplySink;
 import io.cartwheel.resp.protocol.RespEncoder;
+import io.cartwheel.resp.push.Broadcast;
 import io.cartwheel.resp.server.flow.SessionScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,6 +17,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replies on their way to one client: gathered during a turn, and flushed once at its end. Of
@@ -32,6 +34,14 @@ public final class SessionOutput {
 
   /** Beyond what the socket holds, its queue is filled up to this, and one chunk more. */
   private static final int QUEUE_BYTES = 128 * 1024;
+
+  /**
+   * The queue holds a copy of shared payloads for each subscriber: only this, if memory is short.
+   */
+  private static final int SHORT_QUEUE_BYTES = 8 * 1024;
+
+  /** What it takes to refer to a shared payload. */
+  private static final int REFERENCE_BYTES = 48;
 
   /** So much does not wait for more: it is worth a packet of its own. */
   private static final int ENOUGH_BYTES = 8 * 1024;
@@ -56,6 +66,11 @@ public final class SessionOutput {
   /** What comes before {@link #sink} and after what is in the socket's queue. */
   private final ArrayDeque<byte[]> pieces = new ArrayDeque<>();
 
+  /** The messages whose payloads are among the pieces, in the same order. */
+  private final ArrayDeque<Broadcast> shared = new ArrayDeque<>(0);
+
+  private long sharedBytes;
+
   /** How much of the first piece has gone. */
   private int firstFrom;
 
@@ -77,7 +92,8 @@ public final class SessionOutput {
   private boolean isWatched;
 
   /**
-   * @param onSent called on the loop whenever bytes have left
+   * @param onSent called on the loop whenever bytes have left, or {@link #ownBytes} has changed in
+   *     a flush
    */
   public SessionOutput(
       Channel channel, SessionScheduler scheduler, FrontMetrics metrics, Runnable onSent) {
@@ -92,13 +108,23 @@ public final class SessionOutput {
     return queueBytes + pieceBytes + sink.size();
   }
 
+  /** The part of that which is in shared payloads. */
+  public long sharedBytes() {
+    return sharedBytes;
+  }
+
+  /** The memory that it takes for this client alone. */
+  public long ownBytes() {
+    return waitingBytes() - sharedBytes + (long) REFERENCE_BYTES * shared.size();
+  }
+
   /** Whether there are bytes that the socket does not take. */
   public boolean isStuck() {
     return queueBytes > 0;
   }
 
   /** How many bytes have ever left, exactly. */
-  long sentBytes() {
+  public long sentBytes() {
     ChannelOutboundBuffer queue = channel.unsafe().outboundBuffer();
     return sentBytes + (queue == null ? 0 : queue.currentProgress());
   }
@@ -132,7 +158,14 @@ public final class SessionOutput {
   }
 
   public void write(Reply reply, int version) {
-    encode(reply, version);
+    write(reply, version, null);
+  }
+
+  /**
+   * @param message whose payload is in the reply; null for none
+   */
+  public void write(Reply reply, int version, @Nullable Broadcast message) {
+    encode(reply, version, message);
     flushLater();
   }
 
@@ -157,20 +190,29 @@ public final class SessionOutput {
     }
   }
 
-  private void encode(Reply reply, int version) {
-    if (reply instanceof Reply.Bulk bulk && bulk.bytes().length > OWN_PIECE_BYTES) {
-      RespEncoder.beginBulk(bulk.bytes().length, sink);
-      cutSink();
-      add(bulk.bytes());
-      RespEncoder.endBulk(sink);
+  private void addBulk(byte[] bytes) {
+    RespEncoder.beginBulk(bytes.length, sink);
+    cutSink();
+    add(bytes);
+    RespEncoder.endBulk(sink);
+  }
+
+  private void encode(Reply reply, int version, @Nullable Broadcast message) {
+    if (message != null && reply instanceof Reply.Bulk bulk && message.shares(bulk.bytes())) {
+      message.retain();
+      shared.add(message);
+      sharedBytes += bulk.bytes().length;
+      addBulk(bulk.bytes());
+    } else if (reply instanceof Reply.Bulk bulk && bulk.bytes().length > OWN_PIECE_BYTES) {
+      addBulk(bulk.bytes());
     } else if (reply instanceof Reply.Array array && !(array.items() instanceof PackedBulks)) {
       RespEncoder.beginArray(array.items().size(), sink);
       for (Reply item : array.items()) {
-        encode(item, version);
+        encode(item, version, message);
       }
     } else if (reply instanceof Reply.Push push) {
       RespEncoder.beginPush(push.items().size(), version, sink);
-      push.items().forEach(item -> encode(item, version));
+      push.items().forEach(item -> encode(item, version, message));
     } else {
       RespEncoder.write(reply, version, sink);
     }
@@ -239,20 +281,32 @@ public final class SessionOutput {
     }
     channel.flush();
     closeIfSent();
+    if (!shared.isEmpty()) {
+      // What the socket has not taken is now a copy, which counts.
+      onSent.run();
+    }
   }
 
   private void sendPieces() {
-    while (queueBytes < QUEUE_BYTES && !pieces.isEmpty()) {
-      int size = (int) Math.min(CHUNK_BYTES, pieceBytes);
+    boolean isShort =
+        !shared.isEmpty() && scheduler.budget.takenBytes() > scheduler.budget.maxBytes() / 4;
+    int maxBytes = isShort ? SHORT_QUEUE_BYTES : QUEUE_BYTES;
+    while (queueBytes < maxBytes && !pieces.isEmpty()) {
+      int size = (int) Math.min(Math.min(CHUNK_BYTES, maxBytes), pieceBytes);
       ByteBuf chunk = channel.alloc().ioBuffer(size);
       while (chunk.readableBytes() < size) {
         byte[] first = pieces.peek();
         int length = Math.min(first.length - firstFrom, size - chunk.readableBytes());
         chunk.writeBytes(first, firstFrom, length);
         firstFrom += length;
+        boolean isShared = !shared.isEmpty() && shared.element().shares(first);
+        sharedBytes -= isShared ? length : 0;
         if (firstFrom == first.length) {
           pieces.poll();
           firstFrom = 0;
+          if (isShared) {
+            shared.remove().release();
+          }
         }
       }
       pieceBytes -= size;
@@ -274,6 +328,9 @@ public final class SessionOutput {
     if (!success) {
       // Otherwise the session would go on answering nobody.
       pieces.clear();
+      shared.forEach(Broadcast::release);
+      shared.clear();
+      sharedBytes = 0;
       firstFrom = 0;
       pieceBytes = 0;
       Future<?> unused = channel.close();

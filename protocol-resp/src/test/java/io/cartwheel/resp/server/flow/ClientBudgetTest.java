@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.resp.server.flow.ClientBudget.Taker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ClientBudgetTest {
   private static final int MAX = 800_000;
 
-  private final ClientBudget budget = new ClientBudget(() -> MAX);
+  private final NodeMemory total = new NodeMemory(100L * MAX, 0);
+  private final ClientBudget budget = new ClientBudget(() -> MAX, total);
   private final List<String> told = new ArrayList<>();
 
   private Taker taker(String name) {
@@ -107,5 +111,32 @@ class ClientBudgetTest {
     }
     assertEquals(0, budget.takenBytes(), "seed " + seed);
     assertTrue(ended > 0 && !budget.anyWaits(), "seed " + seed);
+  }
+
+  @Test
+  void longWord_waitsForTheTotal_butOnlyBeyondHalfOfTheRoom() {
+    AtomicLong others = new AtomicLong(total.totalBytes());
+    total.register(MemoryUse.RECORDS, others::get);
+
+    assertTrue(budget.take(400_000, 0, taker("a")));
+    assertFalse(budget.take(100_000, 0, taker("b")));
+    others.set(0);
+    budget.retry();
+
+    assertEquals(List.of("b 100000"), told);
+  }
+
+  @Test
+  void requestsThatFillTheRoomTogether_completeOneAtATime() {
+    budget.count(MAX);
+
+    assertTrue(budget.takeMore("a", 100_000, MAX / 2, taker("a")));
+    assertFalse(budget.takeMore("b", 100_000, MAX / 2, taker("b")));
+    assertTrue(budget.takeMore("a", 100_000, MAX / 2 + 100_000, taker("a")));
+    budget.count(-MAX / 2 - 200_000);
+    assertEquals(List.of(), told);
+    budget.repay("a");
+
+    assertEquals(List.of("b 100000"), told);
   }
 }

@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
@@ -34,7 +34,7 @@ public final class Witness {
 
   private final RequestShard shard;
   private final TransactionStorage storage;
-  private final ByteBudget budget;
+  private final OverdraftBudget<RequestId> budget;
   private final AtomicInteger overdue;
   private final Map<RequestId, Kept> records = new LinkedHashMap<>();
   private final Map<RequestId, Long> fences = new LinkedHashMap<>();
@@ -45,7 +45,10 @@ public final class Witness {
    * @param overdue counts those of them that their executors have not delivered promptly
    */
   public Witness(
-      RequestShard shard, TransactionStorage storage, ByteBudget budget, AtomicInteger overdue) {
+      RequestShard shard,
+      TransactionStorage storage,
+      OverdraftBudget<RequestId> budget,
+      AtomicInteger overdue) {
     this.shard = shard;
     this.storage = storage;
     this.budget = budget;
@@ -54,7 +57,7 @@ public final class Witness {
 
   /** Takes over a record from the disk, which has been counted as overdue. */
   public void restore(StoredRecord record) {
-    Kept kept = new Kept(record).start();
+    Kept kept = new Kept(record, budget.open(record.attempt().id())).start();
     records.put(record.attempt().id(), kept);
     kept.isOverdue = true;
     kept.isStored = record.isComplete();
@@ -64,16 +67,18 @@ public final class Witness {
   public void onStore(NodeName from, StoreRecord asked) {
     Kept kept = records.get(asked.attemptId());
     int have = kept == null ? 0 : kept.record.chunks().size();
+    OverdraftBudget<RequestId>.Account memory =
+        kept == null ? budget.open(asked.attemptId()) : kept.memory;
     if (asked.index() > have
         || (kept == null && (isFenced(asked.attempt()) || !shard.isRecent(asked.sentTime())))) {
       shard.send(from, new Verdict(asked.id(), false));
     } else if (asked.count() == 0) {
       shard.send(from, new Verdict(asked.id(), true));
     } else if (asked.index() == have
-        && (shard.rows().isStalled() || !budget.take(asked.chunk().length))) {
+        && (shard.rows().isStalled() || !memory.take(asked.chunk().length))) {
       shard.send(from, new Message.Overloaded(asked.id()));
     } else {
-      Kept taken = asked.index() == have ? add(kept, asked) : Objects.requireNonNull(kept);
+      Kept taken = asked.index() == have ? add(kept, asked, memory) : Objects.requireNonNull(kept);
       shard
           .rows()
           .whenStored(
@@ -85,19 +90,19 @@ public final class Witness {
     }
   }
 
-  private Kept add(@Nullable Kept earlier, StoreRecord asked) {
+  private Kept add(
+      @Nullable Kept earlier, StoreRecord asked, OverdraftBudget<RequestId>.Account memory) {
     StoredChunk chunk =
         new StoredChunk(
             asked.attempt(), asked.index(), asked.count(), asked.sentTime(), asked.chunk());
     storage.stageChunk(chunk.name(), chunk.encode());
     Kept kept = earlier;
     if (kept == null) {
-      kept = new Kept(new StoredRecord(chunk)).start();
+      kept = new Kept(new StoredRecord(chunk), memory).start();
       records.put(asked.attemptId(), kept);
     } else {
       kept.record.chunks().add(chunk);
     }
-    kept.isBudgeted = true;
     return kept;
   }
 
@@ -194,7 +199,7 @@ public final class Witness {
   /** A record, until it is delivered. */
   private final class Kept extends Operation {
     private final StoredRecord record;
-    private boolean isBudgeted;
+    private final OverdraftBudget<RequestId>.Account memory;
     private boolean isStored;
     private boolean isOverdue;
     private int unanswered;
@@ -204,9 +209,10 @@ public final class Witness {
     /** Whether a delivery has ended short of a quorum. Locks no longer wait for the next. */
     private boolean hasTried;
 
-    Kept(StoredRecord record) {
+    Kept(StoredRecord record, OverdraftBudget<RequestId>.Account memory) {
       super(Witness.this.shard);
       this.record = record;
+      this.memory = memory;
     }
 
     Kept start() {
@@ -271,10 +277,8 @@ public final class Witness {
       records.remove(record.attempt().id());
       for (StoredChunk chunk : record.chunks()) {
         storage.stageChunk(chunk.name(), null);
-        if (isBudgeted) {
-          budget.giveBack(chunk.bytes().length);
-        }
       }
+      memory.releaseAll();
       if (isOverdue) {
         overdue.decrementAndGet();
       }

@@ -70,6 +70,22 @@ final class Batch extends Operation implements BatchAttempt.Listener {
         .start();
   }
 
+  /** Only a failure keeps other work from releasing its memory, so the wait has a limit. */
+  private void attemptLarge(ExecutorMemory.Account memory, long sinceNanos) {
+    if (!executor.memory().isDraining()) {
+      attempt(memory);
+    } else if (shard.mayAwaitLock(sinceNanos)) {
+      shard
+          .loop()
+          .schedule(shard.settings().lockPollMillis(), () -> attemptLarge(memory, sinceNanos));
+    } else {
+      memory.close();
+      members.forEach(
+          member -> member.fail(shard, new Failure.Busy("no memory for a large transaction")));
+      onDecided();
+    }
+  }
+
   @Override
   public void onDecided() {
     end();
@@ -91,7 +107,11 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       end();
       listener.onEnded(deferred, faultNanos);
     } else if (why.cause() == Abort.Cause.AWAITS_MEMORY) {
-      executor.memory().openLarge(memory -> shard.loop().execute(() -> attempt(memory)));
+      executor
+          .memory()
+          .openLarge(
+              memory ->
+                  shard.loop().execute(() -> attemptLarge(memory, shard.time().machineNanos())));
     } else if (why.cause() == Abort.Cause.FAULT) {
       setTimer(shard.settings().retryPauseNanos());
     } else {

@@ -187,10 +187,10 @@ final class BatchAttempt implements Run.Host {
     }
     List<KeyReplicas> replicas = new ArrayList<>(workspace.keys().size());
     CommitRecord.Builder builder = new CommitRecord.Builder();
-    for (Workspace.LockedKey key : workspace.keys()) {
+    for (LockedKey key : workspace.keys()) {
       Quorum w = quorumOf(key.replicas());
       AttemptResult noSpace =
-          key.copy().hasNewValue()
+          key.hasNewValue()
               ? KeyReplicas.noSpace(
                   shard.ring(), List.of(key.replicas()), w.size(), key.coordinator())
               : null;
@@ -199,7 +199,7 @@ final class BatchAttempt implements Run.Host {
         return;
       }
       replicas.add(key.replicas());
-      key.copy().forEachChange(builder.add(key.replicas(), key.coordinator(), w));
+      key.forEachChange(builder.add(key.replicas(), key.coordinator(), w));
     }
     if (lacksWitnesses()) {
       workspace.abort(Abort.of(Abort.Cause.FAULT));

@@ -1,13 +1,18 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.MemoryUse;
+import io.cartwheel.cluster.memory.NodeMemory;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of a node's attempts. Small ones share a pool. One attempt at a time may be large, and
  * grow up to the limit; another that outgrows the pool gives up its locks and waits for its turn,
- * so no attempt waits for memory while it holds a lock. Safe for use by all threads.
+ * so no attempt waits for memory while it holds a lock. The large attempt counts in the node's
+ * total with the whole limit from the start, so it need not ask again. Safe for use by all threads.
  */
 public final class ExecutorMemory {
   /** The pool is the limit divided by this. */
@@ -19,16 +24,21 @@ public final class ExecutorMemory {
   /** An attempt takes from the pool in steps of this size. */
   private static final int STEP_BYTES = 16 << 10;
 
+  private final NodeMemory total;
   private final long limitBytes;
   private final ArrayDeque<Consumer<Account>> waiting = new ArrayDeque<>();
-  private long pooledBytes;
-  private boolean isLargeTaken;
+  private final AtomicLong pooledBytes = new AtomicLong();
+
+  /** What the large attempt counts as; 0 if there is none. */
+  private volatile long largeBytes;
 
   /**
    * @param limitBytes of one attempt
    */
-  public ExecutorMemory(long limitBytes) {
+  public ExecutorMemory(NodeMemory total, long limitBytes) {
+    this.total = total;
     this.limitBytes = limitBytes;
+    total.register(MemoryUse.TRANSACTIONS, () -> pooledBytes.get() + largeBytes);
   }
 
   long limitBytes() {
@@ -42,19 +52,25 @@ public final class ExecutorMemory {
   /** Hands over the account for a large attempt as soon as it is free, on any thread. */
   void openLarge(Consumer<Account> then) {
     synchronized (this) {
-      if (isLargeTaken) {
+      if (largeBytes > 0) {
         waiting.add(then);
         return;
       }
-      isLargeTaken = true;
+      largeBytes = limitBytes;
     }
     then.accept(new Account(true));
+  }
+
+  /** Whether an attempt that has the large account must still wait for memory to be released. */
+  boolean isDraining() {
+    return total.isDraining();
   }
 
   /** What one attempt takes. For one thread at a time. */
   final class Account {
     private boolean isLarge;
     private long usedBytes;
+    private long bodyBytes;
     private long takenBytes;
 
     private Account(boolean isLarge) {
@@ -73,36 +89,63 @@ public final class ExecutorMemory {
     /** Counts more bytes, or fewer; returns why the attempt cannot go on, or null. */
     Abort.@Nullable Cause add(long bytes) {
       usedBytes += bytes;
-      if (usedBytes > limitBytes) {
-        return Abort.Cause.TOO_LARGE;
-      }
-      return isLarge || usedBytes <= takenBytes || tryGrow() ? null : Abort.Cause.AWAITS_MEMORY;
+      return usedBytes > limitBytes ? Abort.Cause.TOO_LARGE : cover();
     }
 
-    private boolean tryGrow() {
-      long more = usedBytes - takenBytes + STEP_BYTES;
-      synchronized (ExecutorMemory.this) {
-        if (usedBytes <= limitBytes / SMALL_SHARE
-            && pooledBytes + more <= limitBytes / POOL_SHARE) {
-          pooledBytes += more;
-          takenBytes += more;
-          return true;
-        }
-        isLarge = !isLargeTaken;
-        isLargeTaken = true;
-        return isLarge;
+    /** The same for what one member's body holds. Each body limits itself, but not their sum. */
+    Abort.@Nullable Cause resizeBody(long fromBytes, long toBytes) {
+      bodyBytes += toBytes - fromBytes;
+      return toBytes > fromBytes && bodyBytes > Math.max(toBytes, limitBytes)
+          ? Abort.Cause.TOO_LARGE
+          : cover();
+    }
+
+    private Abort.@Nullable Cause cover() {
+      long bytes = usedBytes + bodyBytes;
+      if (isLarge && bytes > largeBytes) {
+        largeBytes = bytes + STEP_BYTES;
+        total.caches().reclaim();
       }
+      return isLarge || bytes <= takenBytes || tryPool(bytes) || tryLarge(bytes)
+          ? null
+          : Abort.Cause.AWAITS_MEMORY;
+    }
+
+    private boolean tryPool(long bytes) {
+      long more = bytes - takenBytes + STEP_BYTES;
+      if (pooledBytes.addAndGet(more) <= limitBytes / POOL_SHARE
+          && bytes <= limitBytes / SMALL_SHARE
+          && (bytes <= ByteBudget.SMALL_BYTES || total.spareBytes(MemoryUse.TRANSACTIONS) >= 0)) {
+        takenBytes += more;
+        return true;
+      }
+      pooledBytes.addAndGet(-more);
+      return false;
+    }
+
+    private boolean tryLarge(long bytes) {
+      synchronized (ExecutorMemory.this) {
+        if (largeBytes > 0) {
+          return false;
+        }
+        largeBytes = Math.max(limitBytes, bytes);
+      }
+      isLarge = true;
+      pooledBytes.addAndGet(-takenBytes);
+      takenBytes = 0;
+      return !isDraining();
     }
 
     /** Once. */
     void close() {
-      Consumer<Account> next = null;
+      pooledBytes.addAndGet(-takenBytes);
+      if (!isLarge) {
+        return;
+      }
+      Consumer<Account> next;
       synchronized (ExecutorMemory.this) {
-        pooledBytes -= takenBytes;
-        if (isLarge) {
-          next = waiting.poll();
-          isLargeTaken = next != null;
-        }
+        next = waiting.poll();
+        largeBytes = next == null ? 0 : limitBytes;
       }
       if (next != null) {
         next.accept(new Account(true));

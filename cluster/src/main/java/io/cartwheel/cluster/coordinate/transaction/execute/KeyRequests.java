@@ -257,10 +257,10 @@ final class KeyRequests extends Operation {
   }
 
   private final class FetchAsk extends Ask {
-    private final Workspace.LockedKey locked;
+    private final LockedKey locked;
 
-    FetchAsk(Workspace.LockedKey locked) {
-      super(locked.copy().key());
+    FetchAsk(LockedKey locked) {
+      super(locked.key());
       this.locked = locked;
       this.coordinator = locked.coordinator();
     }

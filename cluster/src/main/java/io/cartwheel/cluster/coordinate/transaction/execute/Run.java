@@ -52,6 +52,7 @@ final class Run<R> implements TransactionRun<R> {
   private final long changesBefore;
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
+  private long bodyBytes;
 
   /** As the last command has left it: see {@link ExecutionContext#importAs}. */
   private int importMark = Sibling.NOT_IMPORTED;
@@ -157,6 +158,12 @@ final class Run<R> implements TransactionRun<R> {
     return workspace.usedBytes();
   }
 
+  @Override
+  public void reserve(long bytes) {
+    workspace.resizeBody(bodyBytes, bytes);
+    bodyBytes = bytes;
+  }
+
   /** Whether it has changed the workspace. */
   private boolean hasChanges() {
     return workspace.changes() != changesBefore;
@@ -186,6 +193,9 @@ final class Run<R> implements TransactionRun<R> {
       onLoop(
           () -> {
             outcome.run();
+            if (!isCommit) {
+              reserve(0);
+            }
             if (!isCommit && hasChanges()) {
               workspace.abort(Abort.of(Abort.Cause.RERUN));
             }

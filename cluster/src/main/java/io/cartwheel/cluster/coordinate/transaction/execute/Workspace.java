@@ -39,9 +39,6 @@ final class Workspace {
 
   private static final int EVENT_BYTES = 32;
 
-  /** A key, as it was when its lock was granted. */
-  record LockedKey(RemoteKey copy, KeyReplicas replicas, NodeName coordinator) {}
-
   private final HybridClock clock;
   private final ExecutorMemory.Account memory;
   private final boolean wantsEvents;
@@ -75,7 +72,15 @@ final class Workspace {
   }
 
   private void count(long bytes) {
-    Abort.Cause cause = memory.add(bytes);
+    abortFor(memory.add(bytes));
+  }
+
+  /** As {@link ExecutorMemory.Account#resizeBody}; aborts if there is no memory. */
+  void resizeBody(long fromBytes, long toBytes) {
+    abortFor(memory.resizeBody(fromBytes, toBytes));
+  }
+
+  private void abortFor(Abort.@Nullable Cause cause) {
     if (cause != null) {
       abort(Abort.of(cause));
     }
@@ -110,21 +115,18 @@ final class Workspace {
   }
 
   void onGranted(KeyReplicas replicas, NodeName coordinator, TransactionMessages.Granted grant) {
-    Key key = Key.of(replicas.entry());
-    RemoteKey copy = new RemoteKey(key, grant.head(), grant.dot(), grant.spent(), grant.index());
-    copy.add(grant.excerpt());
-    keys.put(key, new LockedKey(copy, replicas, coordinator));
-    count(copy.sizeBytes());
+    LockedKey locked = new LockedKey(replicas, coordinator, grant);
+    keys.put(locked.key(), locked);
+    count(locked.recount());
   }
 
   Excerpt.Request wanted(LockedKey key) {
-    return key.copy.wanted(memory.isAmple());
+    return key.copy().wanted(memory.isAmple());
   }
 
   void onFetched(LockedKey key, Excerpt excerpt) {
-    long before = key.copy.sizeBytes();
-    key.copy.add(excerpt);
-    count(key.copy.sizeBytes() - before);
+    key.copy().add(excerpt);
+    count(key.recount());
   }
 
   /** Whether it has kept its loop busy for long enough. */
@@ -139,7 +141,8 @@ final class Workspace {
   /** A context for one command, whose keys are locked. */
   ExecutionContext newContext(List<Key> of, RequestId request, long nowMillis, long maxBytes) {
     LockedKey first = Objects.requireNonNull(keys.get(of.get(0)));
-    int place = Math.max(0, first.replicas.owners().preferenceList().indexOf(first.coordinator));
+    int place =
+        Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     return new ExecutionContext(
         new ExecutionContext.Coordinator(RemoteKey.DOTS, clock, place, maxBytes),
         request,
@@ -163,23 +166,24 @@ final class Workspace {
       List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
       drafts.forEach(draft -> made.add(draft.finish()));
       for (int k = 0; k < made.size(); k++) {
-        apply(used.get(k).copy, made.get(k));
+        apply(used.get(k).copy(), made.get(k));
       }
       if (set.events() != null && !context.isAbandoned()) {
         set.events().forEach(event -> addEvent(of.get(event.key()), event.number()));
       }
       return result;
     } catch (CacheMiss miss) {
-      used.stream().distinct().filter(key -> key.copy.missing() > 0).forEach(toFetch::add);
+      used.stream().distinct().filter(key -> key.copy().missing() > 0).forEach(toFetch::add);
       throw miss;
     } finally {
       work += context.work() + (long) KEY_WORK * used.size();
+      used.forEach(key -> count(key.recount()));
     }
   }
 
   /** The keys of the last command, the undeclared ones included. */
   List<Key> usedKeys() {
-    return used.stream().map(key -> key.copy.key()).distinct().toList();
+    return used.stream().map(LockedKey::key).distinct().toList();
   }
 
   /** Throws only after all have been tried, so that what they miss is fetched together. */
@@ -193,7 +197,7 @@ final class Workspace {
       LockedKey locked = Objects.requireNonNull(keys.get(key));
       used.add(locked);
       try {
-        drafts.add(new Draft(locked.copy, locked.replicas.keyspace(), context));
+        drafts.add(new Draft(locked.copy(), locked.replicas().keyspace(), context));
       } catch (CacheMiss one) {
         miss = one;
       }
@@ -207,9 +211,7 @@ final class Workspace {
   private void apply(RemoteKey key, List<Draft.Made> made) {
     if (!made.isEmpty()) {
       changes++;
-      long before = key.sizeBytes();
       key.apply(made);
-      count(key.sizeBytes() - before);
     }
   }
 

@@ -32,6 +32,7 @@ import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,23 @@ import org.jspecify.annotations.Nullable;
  * takes a snapshot, and lends the key's actor to the transaction. On the shard's loop only.
  */
 final class Grant {
+  /** What a grant takes with the key's open index and its snapshot, besides the head. */
+  static final int PINNED_BYTES = 2_048;
+
+  /** The same without index and snapshot. */
+  private static final int UNPINNED_BYTES = 320;
+
   private final RequestShard shard;
-  private final LocalElements.Held key;
+  private final Key key;
+  private final LongConsumer onResized;
+
+  /** Null while the key need not stay open. */
+  private LocalElements.@Nullable Held held;
+
+  /**
+   * The reply for a key without elements. Nothing is left to fetch, so it replaces the snapshot.
+   */
+  private @Nullable Granted whole;
 
   /** The request that awaits the read-check under way; null if none is. */
   private @Nullable Lock checking;
@@ -55,9 +71,28 @@ final class Grant {
   private boolean hasRemoved;
   private boolean isClosed;
 
-  Grant(RequestShard shard, Key key) {
+  /**
+   * @param onResized told how many bytes the grant takes, once that is known
+   */
+  Grant(RequestShard shard, Key key, LongConsumer onResized) {
     this.shard = shard;
-    this.key = shard.elements().hold(key);
+    this.key = key;
+    this.onResized = onResized;
+  }
+
+  private LocalElements.Held pin() {
+    if (held == null) {
+      held = shard.elements().hold(key);
+    }
+    return held;
+  }
+
+  private void unpin() {
+    dropSnapshot();
+    if (held != null) {
+      held.release();
+      held = null;
+    }
   }
 
   /** The executor asks for the lock, for the first time or again. */
@@ -67,7 +102,8 @@ final class Grant {
     if (isChecking) {
       return;
     }
-    List<KeyReplicas> replicas = List.of(KeyReplicas.of(shard.ring(), key.key()));
+    pin();
+    List<KeyReplicas> replicas = List.of(KeyReplicas.of(shard.ring(), key));
     PinnedKeys pinned = new PinnedKeys(shard.elements(), replicas);
     boolean isReturning = FailbackGuard.isReturning(shard, asked.partition());
     CollectionReadCheck[] check = new CollectionReadCheck[1];
@@ -105,28 +141,39 @@ final class Grant {
       answer(
           asked.id(),
           () -> granted(asked, replicas.get(0)),
-          reply ->
-              key.whenStored(
-                  List.of(key.key()),
-                  KeyReplicas.durability(replicas),
-                  () -> shard.send(from, reply)));
+          reply -> {
+            pin()
+                .whenStored(
+                    List.of(key), KeyReplicas.durability(replicas), () -> shard.send(from, reply));
+            if (whole != null) {
+              unpin();
+            }
+          });
     }
   }
 
   private Message.Reply granted(Lock asked, KeyReplicas replicas) {
+    if (whole != null) {
+      return new Granted(
+          asked.id(), whole.head(), whole.dot(), whole.spent(), whole.index(), whole.excerpt());
+    }
     if (dot == null) {
       takeSnapshot(asked, replicas);
     }
-    StoredKey kept = key.snapshot(snapshot);
+    StoredKey kept = pin().snapshot(snapshot);
     if (kept == null) {
       return AttemptResult.NOT_SERVING.toRefusal(asked.id());
     }
     Excerpt excerpt = ExcerptReader.first(kept);
     ByteWriter index = new ByteWriter();
     kept.index().write(index);
-    Row head = Objects.requireNonNull(kept.find(key.key(), StoredKey.Use.READ)).row();
-    return new Granted(
-        asked.id(), head, Objects.requireNonNull(dot), key.spent(), index.finish(), excerpt);
+    Row head = Objects.requireNonNull(kept.find(key, StoredKey.Use.READ)).row();
+    Granted reply =
+        new Granted(
+            asked.id(), head, Objects.requireNonNull(dot), pin().spent(), index.finish(), excerpt);
+    whole = kept.index().tree().size() == 0 ? reply : null;
+    onResized.accept(head.sizeBytes() + (whole == null ? PINNED_BYTES : UNPINNED_BYTES));
+    return reply;
   }
 
   private void takeSnapshot(Lock asked, KeyReplicas replicas) {
@@ -135,23 +182,23 @@ final class Grant {
             new ExecutionContext.Coordinator(shard.minter(), shard.hybrid(), 0, Long.MAX_VALUE),
             asked.attempt().id(),
             shard.hybrid().expiry().nowMillis());
-    StoredRow.Mint mint = new Draft(key, replicas.keyspace(), context).mint();
-    StoredRow head = key.find(key.key(), StoredKey.Use.READ);
+    StoredRow.Mint mint = new Draft(pin(), replicas.keyspace(), context).mint();
+    StoredRow head = pin().find(key, StoredKey.Use.READ);
     if (head == null) {
       throw new CacheMiss();
     }
-    snapshot = key.snapshot(head);
+    snapshot = pin().snapshot(head);
     dot = new Dot(mint.actor(), mint.counter());
     process = mint.process();
   }
 
   /** The executor asks for more of the snapshot. */
   void onFetch(NodeName from, Fetch asked) {
-    key.ageFetched();
+    pin().ageFetched();
     answer(
         asked.id(),
         () -> {
-          StoredKey kept = key.snapshot(snapshot);
+          StoredKey kept = pin().snapshot(snapshot);
           return kept == null
               ? AttemptResult.NOT_SERVING.toRefusal(asked.id())
               : new Fetched(asked.id(), ExcerptReader.read(kept, asked.wanted()));
@@ -168,11 +215,11 @@ final class Grant {
     try {
       reply = make.get();
     } catch (CacheMiss miss) {
-      if (!key.isCrowded()) {
-        key.whenResident(() -> answer(id, make, send));
+      if (!pin().isCrowded()) {
+        pin().whenResident(() -> answer(id, make, send));
         return;
       }
-      key.ageFetched();
+      pin().ageFetched();
       reply = AttemptResult.BUSY.toRefusal(id);
     }
     send.accept(reply);
@@ -180,7 +227,9 @@ final class Grant {
 
   /** The transaction has committed: its rows need not be kept apart from the snapshot. */
   void dropSnapshot() {
-    key.dropSnapshot(snapshot);
+    if (held != null) {
+      held.dropSnapshot(snapshot);
+    }
   }
 
   /**
@@ -210,7 +259,7 @@ final class Grant {
   /** The lock ends: all of the transaction's rows are here, or it has none. */
   void release() {
     if (!isClosed && lastWrite != null) {
-      key.adopt(lastWrite, hasRemoved);
+      pin().adopt(lastWrite, hasRemoved);
     }
     close();
   }
@@ -220,12 +269,12 @@ final class Grant {
    * dot would cover its rows unseen: so the key's next write begins another actor.
    */
   void retireActor(Runnable retired) {
-    key.disown();
+    pin().disown();
     close();
     shard
         .rows()
         .update(
-            List.of(key.key()),
+            List.of(key),
             rows -> List.of(new StoredRow(rows.get(0).row(), null)),
             Durability.BUFFERED,
             retired);
@@ -234,8 +283,7 @@ final class Grant {
   private void close() {
     if (!isClosed) {
       isClosed = true;
-      dropSnapshot();
-      key.release();
+      unpin();
     }
   }
 }

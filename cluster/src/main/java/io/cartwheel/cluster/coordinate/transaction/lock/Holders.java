@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.KeyLocks;
@@ -20,9 +20,6 @@ final class Holders {
   /** What a lock takes in memory besides its key. */
   private static final int LOCK_BYTES = 384;
 
-  /** And a grant, with the key's open index and its snapshot. */
-  private static final int GRANT_BYTES = 2_048;
-
   /** So many ended attempts are remembered; a later request for a lock is left to recovery. */
   private static final int ENDED = 4_096;
 
@@ -30,54 +27,75 @@ final class Holders {
   private static final class Held {
     private final Key key;
     private final KeyLocks.Lock lock;
-    private final long bytes;
+    private final OverdraftBudget<Attempt>.Account memory;
+    private long bytes;
 
     /** The key's n at the executor; during a change this node may know another. */
     private final int copies;
 
     private @Nullable Grant grant;
 
-    private Held(Key key, KeyLocks.Lock lock, long bytes, int copies) {
+    private Held(
+        Key key,
+        KeyLocks.Lock lock,
+        OverdraftBudget<Attempt>.Account memory,
+        long bytes,
+        int copies) {
       this.copies = copies;
       this.key = key;
       this.lock = lock;
+      this.memory = memory;
       this.bytes = bytes;
+    }
+
+    private void resize(long newBytes) {
+      memory.add(newBytes - bytes);
+      bytes = newBytes;
     }
   }
 
   private static final class Holder {
     private final Map<Integer, Map<Key, Held>> byPartition = new LinkedHashMap<>(4);
     private final LockRecovery recovery;
+    private final OverdraftBudget<Attempt>.Account memory;
 
-    Holder(LockRecovery recovery) {
+    Holder(LockRecovery recovery, OverdraftBudget<Attempt>.Account memory) {
+      this.memory = memory;
       this.recovery = recovery;
     }
   }
 
   private final RequestShard shard;
-  private final ByteBudget budget;
+  private final OverdraftBudget<Attempt> budget;
   private final Map<RequestId, Holder> holders = new LinkedHashMap<>();
   private final Set<RequestId> ended = new LinkedHashSet<>();
 
-  Holders(RequestShard shard, ByteBudget budget) {
+  Holders(RequestShard shard, OverdraftBudget<Attempt> budget) {
     this.shard = shard;
     this.budget = budget;
   }
 
   /** Locks a free key; returns false if there is no memory for that. */
   boolean tryLock(Attempt attempt, int partition, Key key, int copies, boolean isCoordinator) {
-    long bytes = (long) LOCK_BYTES + key.bytes().length + (isCoordinator ? GRANT_BYTES : 0);
-    if (!budget.take(bytes)) {
+    long bytes = lockBytes(key) + (isCoordinator ? Grant.PINNED_BYTES : 0);
+    Holder holder = holders.get(attempt.id());
+    OverdraftBudget<Attempt>.Account memory = holder == null ? budget.open(attempt) : holder.memory;
+    if (!memory.take(bytes)) {
       return false;
     }
     holders
         .computeIfAbsent(
             attempt.id(),
-            id -> new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id)).start()))
+            id ->
+                new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id)).start(), memory))
         .byPartition
         .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
-        .put(key, new Held(key, shard.locks().lock(key, attempt), bytes, copies));
+        .put(key, new Held(key, shard.locks().lock(key, attempt), memory, bytes, copies));
     return true;
+  }
+
+  private static long lockBytes(Key key) {
+    return (long) LOCK_BYTES + key.bytes().length;
   }
 
   private Map<Key, Held> heldIn(RequestId attempt, int partition) {
@@ -93,7 +111,7 @@ final class Holders {
   Grant grant(RequestId attempt, int partition, Key key) {
     Held held = Objects.requireNonNull(heldIn(attempt, partition).get(key));
     if (held.grant == null) {
-      held.grant = new Grant(shard, key);
+      held.grant = new Grant(shard, key, bytes -> held.resize(lockBytes(key) + bytes));
     }
     return held.grant;
   }
@@ -185,7 +203,7 @@ final class Holders {
   private void free(List<Held> locks) {
     List<Key> keys = new ArrayList<>(locks.size());
     for (Held held : locks) {
-      budget.giveBack(held.bytes);
+      held.resize(0);
       keys.add(held.key);
     }
     shard.locks().unlock(keys);

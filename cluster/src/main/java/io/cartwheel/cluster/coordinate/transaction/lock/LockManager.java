@@ -4,7 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
-import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
@@ -32,6 +32,7 @@ public final class LockManager {
   private final ShardService replica;
   private final TransactionStorage storage;
   private final Holders holders;
+  private final OverdraftBudget<Attempt> budget;
   private final SliceMerger merger;
 
   /**
@@ -43,11 +44,12 @@ public final class LockManager {
       WritePipeline writes,
       ShardService replica,
       TransactionStorage storage,
-      ByteBudget budget) {
+      OverdraftBudget<Attempt> budget) {
     this.shard = shard;
     this.writes = writes;
     this.replica = replica;
     this.storage = storage;
+    this.budget = budget;
     this.holders = new Holders(shard, budget);
     this.merger = new SliceMerger(shard, storage, holders);
   }
@@ -92,7 +94,7 @@ public final class LockManager {
     } else if (lock == null
         && !holders.tryLock(
             attempt, asked.partition(), asked.key(), asked.copies(), !asked.isForReplica())) {
-      shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+      awaitMemory(from, asked);
     } else if (asked.isForReplica()) {
       replica.onMessage(
           from,
@@ -126,10 +128,37 @@ public final class LockManager {
     return refusal == null ? null : refusal.toRefusal(asked.id());
   }
 
-  private void await(NodeName from, Lock asked, Attempt holder, long arrivalNanos) {
+  /** The overdraft is one more lock under wound-wait, so waiting for it forms no cycle either. */
+  private void awaitMemory(NodeName from, Lock asked) {
+    Attempt debtor = budget.debtor();
+    if (asked.attempt().equals(debtor)) {
+      shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+      return;
+    }
+    // It keeps its rank until it has asked again, or the wounded attempt would be back first.
+    budget.startWaiting(asked.attempt());
+    shard
+        .loop()
+        .schedule(
+            shard.settings().attemptTimeoutMillis(), () -> budget.stopWaiting(asked.attempt()));
+    shard
+        .loop()
+        .schedule(
+            shard.settings().lockPollMillis(),
+            () -> shard.send(from, new Message.Locked(asked.id())));
+    if (debtor != null) {
+      woundIfYounger(debtor, asked);
+    }
+  }
+
+  private void woundIfYounger(Attempt holder, Lock asked) {
     if (asked.attempt().isOlderThan(holder) && !holders.hasEnded(holder.id())) {
       shard.calls().tell(holder.executor(), id -> new Wound(id, holder.id()));
     }
+  }
+
+  private void await(NodeName from, Lock asked, Attempt holder, long arrivalNanos) {
+    woundIfYounger(holder, asked);
     long leftMillis = shard.settings().lockPollMillis() - shard.time().waitedMillis(arrivalNanos);
     shard
         .locks()

@@ -36,6 +36,7 @@ public final class ForwardedWrites {
   private final RecentAttempts recentLarge;
 
   private boolean stopped;
+  private boolean isCleanupScheduled;
 
   public ForwardedWrites(RequestShard shard, WritePipeline pipeline, Update.Decoder decoder) {
     this.shard = shard;
@@ -178,5 +179,17 @@ public final class ForwardedWrites {
   public void forget() {
     recentSmall.forget(shard.time().nanos());
     recentLarge.forget(shard.time().nanos());
+    // Nobody else calls this on an idle shard, whose last answers would keep their memory.
+    if (!isCleanupScheduled && recentSmall.size() + recentLarge.size() > 0) {
+      isCleanupScheduled = true;
+      shard
+          .loop()
+          .schedule(
+              shard.settings().requestTimeoutMillis(),
+              () -> {
+                isCleanupScheduled = false;
+                forget();
+              });
+    }
   }
 }

@@ -1,10 +1,13 @@
 package io.cartwheel.cluster.replica.rows.cache;
 
+import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.EntryId;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * counter whether something was changed meanwhile, and the thread that changes rows never waits
  * (Boehm, "Can Seqlocks Get Along with Programming Language Memory Models?", 2012).
  */
-public final class RecordCache {
+public final class RecordCache implements CacheStats {
   /** Makes something of the bytes of a row, which may change afterwards. */
   public interface Reader<T> {
     @Nullable T read(byte[] bytes, int from, int length);
@@ -36,14 +39,11 @@ public final class RecordCache {
     void onDropped(byte[] page, int at);
   }
 
-  /** Where the first record of a page begins: so no place is 0, which means that there is none. */
-  private static final int FIRST = 8;
-
   /** There are no places for more. */
   private static final long MAX_BYTES = 16L << 30;
 
-  private static final int PAGES = 32;
-  private static final int MAX_PAGE_BYTES = 1 << 20;
+  /** The table is halved when it has so many slots for each row. */
+  private static final int SPARSE = 16;
 
   /**
    * One part in this many of the whole is for the table; with rows below 100 bytes it takes more.
@@ -66,17 +66,8 @@ public final class RecordCache {
   private static final int LEAST_SLOTS = 16 * BUCKET;
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
-  /** A power of two. */
-  private final int pageBytes;
-
-  private final int pageShift;
-  private final byte[][] pages;
-
-  /** Up to where each page is filled. */
-  private final int[] ends;
-
-  /** The page that is being filled. */
-  private int current;
+  private final RecordPages pages;
+  private LongSupplier limitBytes = () -> Long.MAX_VALUE;
 
   /** The upper half of the mixed hash, then the place of the record; 0 for none. */
   private long[] slots = new long[LEAST_SLOTS];
@@ -88,7 +79,11 @@ public final class RecordCache {
 
   private final Heir heir;
 
-  private int usedPages;
+  private long hits;
+  private long misses;
+
+  /** A miss on another thread is not counted: the owning thread looks again. */
+  private final LongAdder localReadHits = new LongAdder();
 
   /** Of no use, but without it the compiler would leave out the looking. */
   @SuppressWarnings("UnusedVariable")
@@ -104,12 +99,37 @@ public final class RecordCache {
   RecordCache(long maxBytes, Heir heir) {
     this.heir = heir;
     long bytes = Math.min(maxBytes, MAX_BYTES);
-    long forPages = bytes - bytes / TABLE_SHARE;
-    this.pageBytes = Integer.highestOneBit((int) Math.min(MAX_PAGE_BYTES, forPages / PAGES));
-    this.pageShift = Integer.numberOfTrailingZeros(pageBytes);
-    this.pages = new byte[pageBytes == 0 ? 0 : (int) (forPages / pageBytes)][];
-    this.ends = new int[pages.length];
-    Arrays.fill(ends, FIRST);
+    this.pages = new RecordPages(bytes - bytes / TABLE_SHARE);
+  }
+
+  /** Sets a further limit, which may change at any time. It is read once for each page filled. */
+  public void limitTo(LongSupplier bytes) {
+    limitBytes = bytes;
+  }
+
+  /** Releases the oldest page if the cache exceeds that limit; returns whether it did. */
+  public boolean shrink() {
+    if (pages.count() <= 1 || sizeBytes() <= limitBytes.getAsLong()) {
+      return false;
+    }
+    int before = beginChange();
+    evictOldest(0);
+    pages.releaseOldest();
+    if (slots.length > LEAST_SLOTS && count < slots.length / SPARSE) {
+      rehash(slots.length / 2);
+    }
+    changes.setRelease(before + 2);
+    return true;
+  }
+
+  @Override
+  public long hits() {
+    return hits + localReadHits.sum();
+  }
+
+  @Override
+  public long misses() {
+    return misses;
   }
 
   /** How many rows are here. */
@@ -117,9 +137,9 @@ public final class RecordCache {
     return count;
   }
 
-  /** How much of the heap it has taken so far. */
+  @Override
   public long sizeBytes() {
-    return (long) usedPages * pageBytes + (long) Long.BYTES * (slots.length - LEAST_SLOTS);
+    return pages.sizeBytes() + (long) Long.BYTES * (slots.length - LEAST_SLOTS);
   }
 
   /** Whether the row of this id is kept, if it is so long. */
@@ -129,7 +149,7 @@ public final class RecordCache {
 
   /** Whether a row of this many bytes is kept: a larger one would push out too many others. */
   boolean takes(long bytes) {
-    return CachedRecord.sizeBytes(bytes, 0) <= pageBytes / 2;
+    return CachedRecord.sizeBytes(bytes, 0) <= pages.pageBytes / 2;
   }
 
   /**
@@ -158,7 +178,7 @@ public final class RecordCache {
       byte[] page = place == 0 ? null : pageOf((int) place);
       if (page != null) {
         int at = offsetOf((int) place);
-        int last = pageBytes - 1;
+        int last = page.length - 1;
         sum +=
             page[at]
                 + page[Math.min(last, at + LINE_BYTES)]
@@ -187,8 +207,10 @@ public final class RecordCache {
   public <T> @Nullable T get(EntryId id, Reader<T> reader) {
     int slot = find(id, mix(id.hash()));
     if (slot < 0) {
+      misses++;
       return null;
     }
+    hits++;
 
     int place = (int) slots[slot];
     byte[] page = pageOf(place);
@@ -210,7 +232,11 @@ public final class RecordCache {
     }
     byte[] row = copy(id, shown);
     VarHandle.acquireFence();
-    return changes.getOpaque() == before ? row : null;
+    if (row == null || changes.getOpaque() != before) {
+      return null;
+    }
+    localReadHits.increment();
+    return row;
   }
 
   /** The bytes of a row; of no use if something was changed meanwhile. */
@@ -284,7 +310,7 @@ public final class RecordCache {
       slots[freeSlot(hash)] = slotOf(hash, place);
       count++;
       if (count > slots.length / 2) {
-        grow();
+        rehash(2 * slots.length);
       }
     }
   }
@@ -292,41 +318,39 @@ public final class RecordCache {
   private int write(EntryId id, long hash, long turn, byte[] from, int rowAt, int rowBytes) {
     int idBytes = id.key().length + id.element().length;
     int size = (int) CachedRecord.sizeBytes(idBytes, rowBytes);
-    if (pages[current] == null) {
-      beginPage();
-    } else if (ends[current] + size > pageBytes) {
+    if (!pages.fits(size)) {
       turnPage();
     }
-    int at = ends[current];
-    ends[current] += size;
-    CachedRecord.write(pages[current], at, id, hash, turn, from, rowAt, rowBytes);
-    return placeOf(current, at);
+    int place = pages.append(size);
+    CachedRecord.write(pageOf(place), offsetOf(place), id, hash, turn, from, rowAt, rowBytes);
+    return place;
   }
 
-  private void beginPage() {
-    pages[current] = new byte[pageBytes];
-    usedPages++;
-  }
-
-  /** Goes on to the next page, and makes at least half of it free. */
+  /** Goes on to a page of which at least half is free. */
   private void turnPage() {
-    current = (current + 1) % pages.length;
-    byte[] page = pages[current];
-    if (page == null) {
-      beginPage();
-      return;
+    if (pages.count() == 0
+        || (pages.canGrow() && sizeBytes() + pages.pageBytes <= limitBytes.getAsLong())) {
+      pages.grow();
+    } else {
+      pages.reuseOldest(evictOldest(pages.pageBytes / 2));
     }
-    int to = FIRST;
+  }
+
+  /** Drops the oldest page's rows, but for so many bytes of those read; returns where these end. */
+  private int evictOldest(int keptBytes) {
+    byte[] page = pageOf(pages.placeInOldest(0));
+    int end = pages.endOfOldest();
+    int to = RecordPages.FIRST;
     int size;
-    for (int at = FIRST; at < ends[current]; at += size) {
+    for (int at = RecordPages.FIRST; at < end; at += size) {
       size = CachedRecord.sizeBytes(page, at);
       if (!CachedRecord.isDropped(page, at)) {
         long hash = CachedRecord.hash(page, at);
-        int slot = slotAt(hash, placeOf(current, at));
-        if (CachedRecord.isRead(page, at) && to + size <= pageBytes / 2) {
+        int slot = slotAt(hash, pages.placeInOldest(at));
+        if (CachedRecord.isRead(page, at) && to + size <= keptBytes) {
           CachedRecord.setRead(page, at, false);
           System.arraycopy(page, at, page, to, size);
-          slots[slot] = slotOf(hash, placeOf(current, to));
+          slots[slot] = slotOf(hash, pages.placeInOldest(to));
           to += size;
         } else {
           heir.onDropped(page, at);
@@ -335,7 +359,7 @@ public final class RecordCache {
         }
       }
     }
-    ends[current] = to;
+    return to;
   }
 
   /** The slot of the row with this id, -1 if the row is not here. */
@@ -389,14 +413,13 @@ public final class RecordCache {
     count--;
   }
 
-  private void grow() {
+  private void rehash(int length) {
     long[] before = slots;
-    slots = new long[2 * before.length];
+    slots = new long[length];
     for (long slot : before) {
       int place = (int) slot;
       if (place != 0) {
         long hash = CachedRecord.hash(pageOf(place), offsetOf(place));
-        // The rows of a bucket spread over two, so there is room.
         slots[freeSlot(hash)] = slot;
       }
     }
@@ -414,16 +437,12 @@ public final class RecordCache {
     return (hash & 0xffffffff00000000L) | place;
   }
 
-  private int placeOf(int page, int at) {
-    return (int) ((((long) page << pageShift) + at) / Long.BYTES);
-  }
-
   private byte[] pageOf(int place) {
-    return pages[(int) (((long) place * Long.BYTES) >>> pageShift)];
+    return pages.pageOf(place);
   }
 
   private int offsetOf(int place) {
-    return (place * Long.BYTES) & (pageBytes - 1);
+    return pages.offsetOf(place);
   }
 
   /** Many ids of a shard share the upper bits of their hashes. */

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows.cache;
 
+import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RowCodec;
@@ -28,8 +29,23 @@ public final class RowCache {
    * @param moreVersionBytes that it may take besides, for versions alone
    */
   public RowCache(long maxBytes, long moreVersionBytes) {
+    this(maxBytes, moreVersionBytes, 0);
+  }
+
+  /** The same with so many bytes more for whole rows. */
+  public RowCache(long maxBytes, long moreVersionBytes, long moreRecordBytes) {
     this.versions = new VersionTable(maxBytes / VERSIONS_SHARE + moreVersionBytes);
-    this.records = new RecordCache(maxBytes - maxBytes / VERSIONS_SHARE, this::keepVersions);
+    this.records =
+        new RecordCache(maxBytes - maxBytes / VERSIONS_SHARE + moreRecordBytes, this::keepVersions);
+  }
+
+  /** The part for whole rows, for setting its size. */
+  public RecordCache records() {
+    return records;
+  }
+
+  public CacheStats versionStats() {
+    return versions;
   }
 
   /** How many whole rows are here. */

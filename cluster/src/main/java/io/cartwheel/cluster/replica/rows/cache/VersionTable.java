@@ -4,6 +4,7 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
+import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * record     the other bytes of the hash (7), versions as in {@link VersionFormat}
  * </pre>
  */
-final class VersionTable {
+final class VersionTable implements CacheStats {
   private static final int BUCKET_BYTES = 512;
   private static final int USED_AT = 1;
   private static final int DIRECTORY_AT = 3;
@@ -60,6 +61,9 @@ final class VersionTable {
   private final byte[][] parts;
   private final VersionFormat format = new VersionFormat();
   private final ByteWriter writer = new ByteWriter();
+  private long sizeBytes;
+  private long hits;
+  private long misses;
 
   /**
    * @param maxBytes that it may take; 0 to keep nothing
@@ -80,7 +84,28 @@ final class VersionTable {
     }
     long hash = hashOf(idHash, id);
     StoredRow row = get(indexOf(idHash), hash);
-    return row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
+    row = row != null ? row : get(indexOf(idHash >>> Integer.SIZE), hash);
+    if (row == null) {
+      misses++;
+    } else {
+      hits++;
+    }
+    return row;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public long hits() {
+    return hits;
+  }
+
+  @Override
+  public long misses() {
+    return misses;
   }
 
   private @Nullable StoredRow get(int bucket, long hash) {
@@ -169,6 +194,7 @@ final class VersionTable {
     if (parts[index] == null) {
       int held = Math.min(PART_BUCKETS, buckets - index * PART_BUCKETS);
       parts[index] = new byte[held * BUCKET_BYTES];
+      sizeBytes += parts[index].length;
     }
     return new Bucket(parts[index], bucket % PART_BUCKETS * BUCKET_BYTES);
   }

@@ -1,0 +1,40 @@
+package io.cartwheel.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.memory.CacheMemory;
+import io.cartwheel.cluster.memory.NodeMemory;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class HeapLayoutTest {
+  private static final long MIB = 1 << 20;
+
+  /** What the parallel collector reports for -Xmx4g. */
+  private static final long HEAP_BYTES = 3_641 * MIB;
+
+  private static NodeMemory memoryWith(Map<String, String> texts) {
+    return HeapLayout.memoryOf(new Settings(texts), HEAP_BYTES);
+  }
+
+  @Test
+  void rowsMayTakeOverAThirdOfTheHeap() {
+    CacheMemory caches = memoryWith(Map.of()).caches();
+
+    assertTrue(Math.min(caches.rowGrowthBytes(), caches.shardLimitBytes()) > 4_096 * MIB / 3);
+  }
+
+  @Test
+  void rowsKeepToTheirSetting_ifItIsLowered_orTheEngineNeedsTheHeap() {
+    assertEquals(0, memoryWith(Map.of("row-cache-size", "1mb")).caches().rowGrowthBytes());
+    assertEquals(0, memoryWith(Map.of("storage.engine", "memory-log")).caches().rowGrowthBytes());
+  }
+
+  @Test
+  void largerWriteBuffer_comesOutOfTheTotal() {
+    assertEquals(
+        memoryWith(Map.of()).totalBytes() - 256 * MIB,
+        memoryWith(Map.of("storage.rocksdb.log-buffer-size", "512MiB")).totalBytes());
+  }
+}

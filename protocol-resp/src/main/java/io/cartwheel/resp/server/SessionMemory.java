@@ -1,0 +1,121 @@
+package io.cartwheel.resp.server;
+
+import io.cartwheel.resp.server.dispatch.ClientState;
+import io.cartwheel.resp.server.dispatch.PausedCall;
+import io.cartwheel.resp.server.dispatch.SessionReplies;
+import io.cartwheel.resp.server.flow.ClientMemory;
+import io.cartwheel.resp.server.flow.SessionBudget;
+import io.cartwheel.resp.server.io.SessionInput;
+import io.cartwheel.resp.server.io.SessionOutput;
+
+/**
+ * Adds up what the parts of one session hold, and decides whether its requests may grow. On the
+ * session's loop, unless said otherwise.
+ */
+final class SessionMemory {
+  /** A debtor that has sent and taken nothing for this long passes the overdraft on. */
+  private static final int SILENT_MILLIS = 2_000;
+
+  /** The parts of a session that hold memory. */
+  record Parts(
+      ClientState client,
+      SessionInput input,
+      PausedCall paused,
+      SessionReplies replies,
+      SessionPushes pushes,
+      SessionOutput output) {}
+
+  private final SessionBudget budget;
+  private final Parts parts;
+  private volatile long executingBytes;
+
+  SessionMemory(SessionBudget budget, Parts parts) {
+    this.budget = budget;
+    this.parts = parts;
+  }
+
+  /** From any thread, each number as of some moment. */
+  ClientMemory figures() {
+    return new ClientMemory(
+        parts.input.queryBytes(),
+        parts.input.freeBytes(),
+        wordBytes(),
+        parts.output.waitingBytes(),
+        parts.replies.replyBytes());
+  }
+
+  private long wordBytes() {
+    return parts.input.wordBytes() + parts.replies.wordBytes() + parts.paused.bytes();
+  }
+
+  /** Of the command or MULTI that the client is still sending. */
+  long incompleteBytes() {
+    return parts.input.wordBytes() + parts.client.transaction().sizeBytes();
+  }
+
+  /** What comes free without its client's help, as of the last second. From any thread. */
+  long executingBytes() {
+    return executingBytes;
+  }
+
+  /** Reports what it holds now. */
+  void count() {
+    ClientState client = parts.client;
+    budget.count(
+        parts.input.queryBytes()
+            + parts.input.freeBytes()
+            + parts.input.undecryptedBytes()
+            + wordBytes()
+            + parts.pushes.waitingBytes()
+            + parts.replies.replyBytes()
+            + parts.output.ownBytes()
+            + client.subscriptions().sizeBytes()
+            + client.tracker().sizeBytes()
+            + client.ledger().extraBytes()
+            + client.transaction().watchedBytes()
+            + client.transaction().sizeBytes());
+    parts.pushes.count();
+    if (hasUsedOverdraft() && parts.replies.first() == null) {
+      budget.repay();
+    }
+  }
+
+  /** Whether the request is complete for which it has got the overdraft. */
+  private boolean hasUsedOverdraft() {
+    return budget.isDebtor() && incompleteBytes() == 0;
+  }
+
+  /** A debtor begins no further request before it has repaid. */
+  boolean mayParse() {
+    if (hasUsedOverdraft()) {
+      count();
+      return !budget.isDebtor();
+    }
+    return !parts.client.transaction().isOpen() || !budget.holdsLongRequest() || budget.mayExtend();
+  }
+
+  boolean mayRead() {
+    return budget.mayGrow(parts.input.smallBytes())
+        || (parts.input.isParsed() && budget.holdsLongRequest() && budget.mayExtend());
+  }
+
+  void onSecond(long silentMillis) {
+    executingBytes = parts.replies.isExecuting() ? parts.replies.wordBytes() : 0;
+    if (budget.isDebtor() && executingBytes == 0 && silentMillis >= SILENT_MILLIS) {
+      budget.repay();
+    }
+    // Part of a TLS record arrives without any other event.
+    if (parts.input.undecryptedBytes() > 0) {
+      count();
+    }
+  }
+
+  /** The connection is closed, and no further command will begin. Idempotent. */
+  void onEnded() {
+    parts.client.transaction().end();
+    parts.replies.send();
+    if (parts.replies.first() == null) {
+      budget.close();
+    }
+  }
+}
