@@ -29,6 +29,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 
 install_tools_for() { # the quick tier or a group
   install_common_packages
+  install_reference_redis
   install_node_clients
   case "$1" in
     compatibility)
@@ -72,6 +73,21 @@ install_common_packages() {
     /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   fi
   [ ${#missing[@]} = 0 ] || apt_install "tools for the tests are" "${missing[@]}"
+}
+
+# The differential tests compare with the version that INFO announces. Debian has an older one.
+install_reference_redis() {
+  local prefix="$home/.cartwheel/servers/redis-7.4.7"
+  if [ -x "$prefix/bin/redis-server" ]; then
+    return
+  elif has micromamba; then
+    echo "cartwheel: installing Redis 7.4.7 from conda-forge" >&2
+    micromamba create -y -q -p "$prefix" -c conda-forge redis-server=7.4.7 ||
+      die 3 "micromamba could not install Redis 7.4.7; put its redis-server in $prefix/bin"
+  else
+    echo "cartwheel: micromamba is not installed; the comparisons with Redis 7.4 are skipped." \
+      "Install micromamba, or put the redis-server of Redis 7.4.7 in $prefix/bin" >&2
+  fi
 }
 
 # ioredis and node-redis need Node 20. Where the system's is older, npm has one.
@@ -132,7 +148,7 @@ install_databases() {
 # Debian has one version of Redis, conda-forge has the others. The tests skip those that are missing.
 install_migration_servers() {
   local package prefix
-  for package in redis-server={6.2.6,7.2.11,7.4.7,8.8.0} valkey-server=9.1.0; do
+  for package in redis-server={6.2.6,7.2.11,8.8.0} valkey-server=9.1.0; do
     prefix="$home/.cartwheel/servers/${package/-server=/-}"
     if [ -x "$prefix/bin/${package%=*}" ]; then
       continue

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -107,8 +106,7 @@ class PushesTest {
 
   @Test
   void keyspaceNotifications_areThoseOfRedis(TestCluster cluster) throws Exception {
-    Assumptions.assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
-    try (RealRedis redis = RealRedis.start(directory)) {
+    try (RealRedis redis = RealRedis.reference(directory)) {
       assertEquals(
           notifications(redis.port(), redis.port()),
           notifications(cluster.node(0).port(), cluster.node(1).port()));

@@ -2,7 +2,6 @@ package io.cartwheel.conformance;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
@@ -58,13 +57,12 @@ class RandomCommandsTest {
   @Test
   @Timeout(3600)
   void replies_areThoseOfRedis(@TempDir Path directory) throws Exception {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     Grammar grammar = new Grammar(Script.lines("redis-grammar.txt"));
     long begunNanos = System.nanoTime();
     ExecutorService threads = Executors.newFixedThreadPool(ROUNDS_AT_ONCE);
     // Not the shared one: each KEYS would walk all that other tests have left there.
     try (TestCluster cluster = SharedCluster.start();
-        RealRedis redis = RealRedis.start(directory, "--rdbcompression", "no")) {
+        RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
       Callable<Void> rounds =
           () -> {
             while (failures.size() < MAX_FAILED_ROUNDS && !isEnough(begunNanos)) {

@@ -1,5 +1,7 @@
 package io.cartwheel.conformance;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,6 +43,13 @@ final class RealRedis implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  /** Starts the Redis whose version INFO announces, or skips the test if that is not installed. */
+  static RealRedis reference(Path directory, String... options) {
+    Path program = LocalCluster.CHECKOUT.resolve(".cartwheel/servers/redis-7.4.7/bin/redis-server");
+    assumeTrue(Files.isExecutable(program), "Redis 7.4 is missing; deploy/bin/test installs it");
+    return start(program.toString(), directory, options);
   }
 
   /** With further words for its command line. */

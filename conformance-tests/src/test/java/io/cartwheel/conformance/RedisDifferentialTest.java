@@ -2,7 +2,6 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,10 +29,9 @@ class RedisDifferentialTest {
   @ParameterizedTest
   @CsvSource({"2", "3"})
   void replies_areThoseOfRedisAtWhicheverNode(int protocol, TestCluster cluster) throws Exception {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     List<String> differences = new ArrayList<>();
     int compared = 0;
-    try (RealRedis redis = RealRedis.start(directory);
+    try (RealRedis redis = RealRedis.reference(directory);
         RawClient theirs = new RawClient(redis.port());
         RawClient a = new RawClient(cluster.node(0).port());
         RawClient b = new RawClient(cluster.node(1).port());

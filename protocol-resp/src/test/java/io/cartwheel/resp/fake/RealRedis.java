@@ -1,6 +1,7 @@
 package io.cartwheel.resp.fake;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,8 +19,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A real {@code redis-server} on a free loopback port, without persistence. */
+/** The Redis whose version INFO announces, on a free loopback port and without persistence. */
 public final class RealRedis implements AutoCloseable {
+  private static final Path PROGRAM =
+      Path.of("../.cartwheel/servers/redis-7.4.7/bin/redis-server").toAbsolutePath();
   private static final long START_SECONDS = 10;
 
   private final Process process;
@@ -34,23 +37,16 @@ public final class RealRedis implements AutoCloseable {
     this.out = socket.getOutputStream();
   }
 
-  public static boolean isInstalled() {
-    for (String directory : System.getenv("PATH").split(":", -1)) {
-      if (Files.isExecutable(Path.of(directory, "redis-server"))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
+  /** Skips the test if that Redis is not installed. */
   public static RealRedis start(Path directory) throws IOException {
+    assumeTrue(Files.isExecutable(PROGRAM), "Redis 7.4 is missing; deploy/bin/test installs it");
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     ProcessBuilder builder =
         new ProcessBuilder(
-                "redis-server",
+                PROGRAM.toString(),
                 "--port",
                 Integer.toString(port),
                 "--bind",

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,7 +112,6 @@ class ProtocolDifferentialTest {
 
   @Test
   void theSameBytesGetTheSameAnswer(@TempDir Path directory) throws Exception {
-    Assumptions.assumeTrue(RealRedis.isInstalled(), "no redis-server here");
     try (RealRedis redis = RealRedis.start(directory);
         TestServer server = new TestServer()) {
       server.config.protoMaxBulkLenBytes = 512L << 20;

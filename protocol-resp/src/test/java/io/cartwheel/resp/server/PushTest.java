@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +82,6 @@ class PushTest {
 
   @Test
   void randomCommands_areAnsweredAsByRedis(@TempDir Path directory) throws Exception {
-    Assumptions.assumeTrue(RealRedis.isInstalled(), "no redis-server here");
     long seed = Long.getLong("seed", 1);
     SplittableRandom random = new SplittableRandom(seed);
     try (RealRedis redis = RealRedis.start(directory);

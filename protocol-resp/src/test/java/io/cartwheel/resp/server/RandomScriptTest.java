@@ -2,7 +2,6 @@ package io.cartwheel.resp.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.resp.fake.RealRedis;
@@ -109,7 +108,6 @@ class RandomScriptTest {
 
   /** Returns how many replies contain the mark. */
   private int compare(int count, LongFunction<String[]> commands, String mark) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
 
     int marked = 0;
     try (RealRedis redis = RealRedis.start(directory);

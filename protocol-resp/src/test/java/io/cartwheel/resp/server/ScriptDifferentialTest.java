@@ -3,7 +3,6 @@ package io.cartwheel.resp.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.ScriptCache;
@@ -109,7 +108,6 @@ WATCH k; SET k 1; MULTI; FUNCTION LOAD ONE; EXEC; FUNCTION LIST; FLUSHALL
 
   @Test
   void dumpOfLibraries_goesToRedisAndBack() throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     // Redis compresses the comment.
     String code =
         "#!lua name=lib\nredis.register_function('f', function() end) --" + "x".repeat(99);
@@ -154,7 +152,6 @@ WATCH k; SET k 1; MULTI; FUNCTION LOAD ONE; EXEC; FUNCTION LIST; FLUSHALL
   }
 
   private void compare() throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     Set<String> differences = new LinkedHashSet<>();
     try (RealRedis redis = RealRedis.start(directory);
         TestServer server = new TestServer();

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.fake.Console;
@@ -73,7 +72,6 @@ class CommandsTest {
 
   @Test
   void everyCommandOfRedis_isDescribedAsThere(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     List<String> ours = new ArrayList<>();
     List<String> theirs = new ArrayList<>();
     try (RealRedis redis = RealRedis.start(directory)) {
@@ -97,7 +95,6 @@ class CommandsTest {
 
   @Test
   void keySpecifications_areThoseOfRedis(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     Console console = new Console(3);
     List<String> differences = new ArrayList<>();
     try (RealRedis redis = RealRedis.start(directory)) {

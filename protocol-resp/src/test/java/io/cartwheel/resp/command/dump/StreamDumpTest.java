@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.dump;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
@@ -60,7 +59,6 @@ class StreamDumpTest {
   @ValueSource(ints = {0, 250, 17_000})
   void streamOfRedis_isTheSameHere_andBackThere(int morePending, @TempDir Path directory)
       throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     try (RealRedis redis = RealRedis.start(directory)) {
       redis.run("CONFIG", "SET", "sanitize-dump-payload", "yes");
       for (String line : SAMPLE) {

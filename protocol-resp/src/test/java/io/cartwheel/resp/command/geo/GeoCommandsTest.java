@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.geo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.resp.fake.Console;
@@ -29,7 +28,6 @@ class GeoCommandsTest {
   /** Crowds from metres to the whole Earth across, also at the edges of the map. */
   @Test
   void searches_findWhatRedisFinds_inItsOrder(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     try (RealRedis redis = RealRedis.start(directory)) {
       for (int round = 0; round < ROUNDS; round++) {
         Position middle =

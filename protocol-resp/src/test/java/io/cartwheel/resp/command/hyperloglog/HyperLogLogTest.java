@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.hyperloglog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.RealRedis;
@@ -26,7 +25,6 @@ class HyperLogLogTest {
   /** Redis stores its estimate at a PFCOUNT of one key: here only PFCOUNTs of several are sent. */
   @Test
   void sameElements_leadToTheSameBytesAsInRedis(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     long seed = Long.getLong("seed", 1);
     SplittableRandom random = new SplittableRandom(seed);
     List<String> keys = List.of("{k}1", "{k}2", "{k}3");
@@ -67,7 +65,6 @@ class HyperLogLogTest {
 
   @Test
   void valuesMoveToRedisAndBack(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     console.maxValueBytes = 1 << 14;
     try (RealRedis redis = RealRedis.start(directory)) {
       for (int count : new int[] {0, 1, 10, 1000, 100_000}) {

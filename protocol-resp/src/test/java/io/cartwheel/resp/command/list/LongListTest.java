@@ -1,7 +1,6 @@
 package io.cartwheel.resp.command.list;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.resp.fake.Console;
 import io.cartwheel.resp.fake.RealRedis;
@@ -48,7 +47,6 @@ class LongListTest {
   }
 
   private void compare(String... lines) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     Console console = new Console();
     console.maxValueBytes = 1 << 20;
     String push =

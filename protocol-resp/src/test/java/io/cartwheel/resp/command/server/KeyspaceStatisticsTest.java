@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.request.Failure;
@@ -71,7 +70,6 @@ class KeyspaceStatisticsTest {
 
   @Test
   void hitsAndMisses_areThoseOfRedis(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     List<String> theirs = new ArrayList<>();
     List<String> ours = new ArrayList<>();
     try (RealRedis redis = RealRedis.start(directory)) {

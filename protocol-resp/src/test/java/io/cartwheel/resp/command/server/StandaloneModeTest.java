@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.fake.Console;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StandaloneModeTest {
   @Test
   void probes_areAnsweredAsByAStandaloneRedis(@TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     Console console = new Console();
     console.mode = ServerMode.STANDALONE;
     try (RealRedis redis = RealRedis.start(directory)) {

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
@@ -122,7 +121,6 @@ class StreamCommandsTest {
   @Test
   void approximateTrimming_removesTheNodesThatRedisDoes(@TempDir Path directory)
       throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     long seed = Long.getLong("seed", 1);
     SplittableRandom random = new SplittableRandom(seed);
     console.encodingLimits = EncodingLimits.of(name -> name.endsWith("entries") ? 4 : 0);

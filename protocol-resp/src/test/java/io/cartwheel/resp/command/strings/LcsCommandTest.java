@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.strings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.resp.fake.Console;
@@ -26,7 +25,6 @@ class LcsCommandTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void replies_areThoseOfRedis(int version, @TempDir Path directory) throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     long seed = Long.getLong("seed", 1);
     SplittableRandom random = new SplittableRandom(seed);
     Console ours = new Console(version);
