@@ -11,6 +11,8 @@ import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,16 +51,41 @@ final class HyperLogLog {
   }
 
   /**
-   * The one that a key holds, or null if it holds nothing.
+   * The one that a key holds, or null if it holds nothing. Concurrent ones are united.
    *
-   * @throws ReplyException if it holds something else, or several values
+   * @throws ReplyException if it holds something else
    */
   static @Nullable HyperLogLog of(Reading reading) throws ReplyException {
     if (reading.isConflict()) {
-      throw new ReplyException(KeyUpdate.conflict(reading.live().size()));
+      return unionOf(reading.live());
     }
     Sibling only = reading.single();
     return only == null ? null : of(only);
+  }
+
+  private static HyperLogLog unionOf(List<Sibling> siblings) throws ReplyException {
+    HyperLogLog union = empty();
+    try {
+      for (Sibling sibling : siblings) {
+        HyperLogLog log = of(sibling);
+        union.addAll(log.ranks(), log.isDense());
+      }
+    } catch (ReplyException otherValue) {
+      // Only the client can choose between a HyperLogLog and another string.
+      throw new ReplyException(KeyUpdate.conflict(siblings.size()));
+    }
+    return new HyperLogLog(union.toChangedBytes());
+  }
+
+  /**
+   * The expiry that a write keeps. Of siblings the latest counts, so that no element is lost early.
+   */
+  static long keptExpiry(Reading reading, long newExpiryMillis) {
+    List<Long> all = reading.live().stream().map(Sibling::expiryMillis).toList();
+    if (all.isEmpty()) {
+      return newExpiryMillis;
+    }
+    return all.contains(Sibling.NO_EXPIRY) ? Sibling.NO_EXPIRY : Collections.max(all);
   }
 
   /**
@@ -66,7 +93,7 @@ final class HyperLogLog {
    *
    * @throws ReplyException if there is none
    */
-  static HyperLogLog of(Sibling sibling) throws ReplyException {
+  private static HyperLogLog of(Sibling sibling) throws ReplyException {
     Reply wrongType = StringValue.wrongType(sibling);
     if (wrongType != null) {
       throw new ReplyException(wrongType);
@@ -81,6 +108,18 @@ final class HyperLogLog {
       throw new ReplyException(INVALID);
     }
     return new HyperLogLog(value.clone());
+  }
+
+  /** Raises the registers to these ranks. As in Redis, a dense source makes it dense. */
+  void addAll(byte[] ranks, boolean areDense) throws ReplyException {
+    if (areDense) {
+      makeDense();
+    }
+    for (int register = 0; register < ranks.length; register++) {
+      if (ranks[register] > 0) {
+        add(new Observation(register, ranks[register]));
+      }
+    }
   }
 
   boolean isDense() {
@@ -113,7 +152,7 @@ final class HyperLogLog {
   /**
    * @throws ReplyException if the registers are corrupted
    */
-  void makeDense() throws ReplyException {
+  private void makeDense() throws ReplyException {
     if (isDense()) {
       return;
     }

@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.hyperloglog;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Reading;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.Opcode;
@@ -12,6 +11,7 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * PFMERGE: the first key learns what the others know. Answers OK.
@@ -29,10 +29,10 @@ public record MergeUpdate(long newExpiryMillis) implements ValueUpdate {
       for (Reading reading : current) {
         union.add(reading);
       }
-      Sibling first = current.get(0).single();
-      HyperLogLog log = first == null ? HyperLogLog.empty() : HyperLogLog.of(first);
+      Reading first = current.get(0);
+      HyperLogLog log = Objects.requireNonNullElseGet(HyperLogLog.of(first), HyperLogLog::empty);
       union.addTo(log);
-      long expiry = StringValue.keptExpiry(first, newExpiryMillis);
+      long expiry = HyperLogLog.keptExpiry(first, newExpiryMillis);
       changes.set(0, StringValue.put(log.toChangedBytes(), expiry, nowMillis));
       return new Decision(changes, Reply.OK);
     } catch (ReplyException e) {

@@ -2,16 +2,16 @@ package io.cartwheel.resp.command.hyperloglog;
 
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.ValueUpdate;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * PFADD. Answers 1 if the HyperLogLog is new or has learnt something, else 0. The elements
@@ -20,24 +20,27 @@ import org.jspecify.annotations.Nullable;
  * @param newExpiryMillis of a key that does not exist yet
  */
 public record ObserveUpdate(List<Observation> observations, long newExpiryMillis)
-    implements KeyUpdate {
+    implements ValueUpdate {
   public static final Opcode OPCODE = new Opcode(32, ObserveUpdate::read);
 
   @Override
-  public Outcome decide(@Nullable Sibling current, long nowMillis) {
+  public Decision decide(List<Reading> current, long nowMillis) {
+    Reading key = current.get(0);
     try {
-      HyperLogLog log = current == null ? HyperLogLog.empty() : HyperLogLog.of(current);
-      boolean isNew = current == null;
+      HyperLogLog log = Objects.requireNonNullElseGet(HyperLogLog.of(key), HyperLogLog::empty);
+      boolean isNew = !key.exists();
       for (Observation observation : observations) {
         isNew |= log.add(observation);
       }
-      if (!isNew) {
-        return Outcome.reply(Reply.ZERO);
+      if (!isNew && !key.isConflict()) {
+        return ValueUpdate.unchanged(current, Reply.ZERO);
       }
-      long expiry = StringValue.keptExpiry(current, newExpiryMillis);
-      return new Outcome(StringValue.put(log.toChangedBytes(), expiry, nowMillis), Reply.ONE);
+      long expiry = HyperLogLog.keptExpiry(key, newExpiryMillis);
+      return new Decision(
+          List.of(StringValue.put(log.toChangedBytes(), expiry, nowMillis)),
+          isNew ? Reply.ONE : Reply.ZERO);
     } catch (ReplyException e) {
-      return Outcome.reply(e.reply());
+      return ValueUpdate.unchanged(current, e.reply());
     }
   }
 

@@ -14,7 +14,7 @@ final class Union {
   /**
    * Adds what a key holds, which may be nothing.
    *
-   * @throws ReplyException if it is no HyperLogLog, or one of several values
+   * @throws ReplyException if it is no HyperLogLog
    */
   void add(Reading reading) throws ReplyException {
     HyperLogLog log = HyperLogLog.of(reading);
@@ -33,13 +33,6 @@ final class Union {
 
   /** Adds all of it to one of them, which becomes dense if any of them is. */
   void addTo(HyperLogLog log) throws ReplyException {
-    if (anyDense) {
-      log.makeDense();
-    }
-    for (int register = 0; register < ranks.length; register++) {
-      if (ranks[register] > 0) {
-        log.add(new Observation(register, ranks[register]));
-      }
-    }
+    log.addAll(ranks, anyDense);
   }
 }
