@@ -194,9 +194,9 @@ class BlockingTest {
       assertEquals(entry, client.read());
     }
     writer.call("XGROUP", "DESTROY", "block:s", "g0");
-    assertTrue(left.get(0).read().startsWith("-NOGROUP the consumer group"));
+    assertTrue(left.get(0).read().startsWith("-NOGROUP No such key"));
     writer.call("DEL", "block:s");
-    assertEquals("-UNBLOCKED the stream key no longer exists\r\n", left.get(1).read());
+    assertTrue(left.get(1).read().startsWith("-NOGROUP No such key"));
   }
 
   @Test

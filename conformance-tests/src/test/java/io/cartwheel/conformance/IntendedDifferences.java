@@ -29,7 +29,7 @@ final class IntendedDifferences {
   private static final Pattern DOUBLE_OR_BULK = Pattern.compile("(?m)^(?:,|\\$\\d+\r\n)" + NUMBER);
 
   private static final Pattern STREAM_FIGURES =
-      Pattern.compile("(radix-tree-\\w+\r\n|idle\r\n|\n(?=:\\d{13}\r)):\\d+");
+      Pattern.compile("(radix-tree-\\w+\r\n|idle\r\n|inactive\r\n|\n(?=:\\d{13}\r)):\\d+");
   private static final Pattern IDLE_TIME = Pattern.compile(":\\d+(\r\n:)");
 
   private IntendedDifferences() {}
@@ -86,9 +86,9 @@ final class IntendedDifferences {
               && isPermuted(
                   theirs.substring(LAST_PAGE.length()),
                   ours.substring(LAST_PAGE.length()),
-                  name.equals("HSCAN") ? 2 : 1);
+                  name.equals("HSCAN") && !List.of(command).contains("NOVALUES") ? 2 : 1);
       case "KEYS" -> theirs.lines().sorted().toList().equals(ours.lines().sorted().toList());
-      // Redis 7.0 writes a score with 17 digits, 7.2 with no more than it takes; and -0 is 0 here.
+      // Redis does not always find the shortest digits of a score; and -0 is 0 here.
       default ->
           WITH_SCORES.matcher(name).matches() && isEqualAsNumbers(DOUBLE_OR_BULK, theirs, ours);
     };

@@ -32,10 +32,11 @@ final class TwinConnection implements AutoCloseable {
     List<String[]> words = commands.stream().map(Script::words).toList();
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     words.forEach(command -> frames.writeBytes(RawClient.encode(command)));
-    redis.sendRaw(frames.toByteArray());
+
     node.sendRaw(frames.toByteArray());
     for (int i = 0; i < words.size(); i++) {
-      String theirs = redis.read();
+      // One at a time: Redis 7.4 drops the error of a failed AUTH if earlier replies are unsent.
+      String theirs = redis.call(words.get(i));
       log.add(commands.get(i) + " => " + RawClient.shown(theirs));
       String ours = node.read();
       if (!agree(words.get(i), theirs, ours)) {

@@ -57,7 +57,7 @@ record HttpUsers(AccessControl acl, CommandTable commands) implements Authentica
       return null;
     }
     acl.onDenied(denial, Denial.Context.TOPLEVEL, account, new HttpClient(client));
-    return denial.error();
+    return denial.error(account.name());
   }
 
   @Override

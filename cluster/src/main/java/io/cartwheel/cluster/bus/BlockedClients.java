@@ -106,6 +106,7 @@ final class BlockedClients implements BlockingQueues {
   /** The queues in which a call may be due after this step. */
   private final Set<Queue> due = new LinkedHashSet<>();
 
+  private @Nullable RequestId quietWrite;
   private long freeBytes;
   private long sweeps;
   private int corrections;
@@ -184,10 +185,23 @@ final class BlockedClients implements BlockingQueues {
     setStirred(queue, outcome.finding() != Finding.EMPTY);
   }
 
+  @Override
+  public void onQuietWrite(RequestId request) {
+    quietWrite = request;
+  }
+
+  /** The same request may also have deleted the key, which its readers must learn. */
+  private boolean isQuiet(Row after) {
+    return quietWrite != null
+        && after.count() == 1
+        && after.holds(quietWrite)
+        && after.sibling(0).isCollection();
+  }
+
   /** The row of a key itself has changed. */
   void onStaged(EntryId key, Row after) {
     Map<Line, Queue> lines = byKey.isEmpty() ? null : byKey.get(key);
-    if (lines == null) {
+    if (lines == null || isQuiet(after)) {
       return;
     }
     for (Queue queue : lines.values()) {

@@ -36,6 +36,9 @@ public interface BlockingQueues {
   /** A request has run to its end; what it has changed is staged after this, in the same step. */
   default void onVisit(Visit visit, RequestId request) {}
 
+  /** The elements that this request is about to stage concern no waiting client. */
+  default void onQuietWrite(RequestId request) {}
+
   /**
    * A place in one line.
    *

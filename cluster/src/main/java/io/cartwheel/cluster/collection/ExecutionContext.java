@@ -32,8 +32,9 @@ public final class ExecutionContext {
    *
    * @param place in the preference list; 0 for the first owner
    * @param maxBytes that a step may read, and write
+   * @param clusterVersion the active one, whose formats are to be written
    */
-  public record Coordinator(DotAllocator dots, HybridClock clock, int place, long maxBytes) {}
+  public record Coordinator(DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {}
 
   private final Coordinator coordinator;
   private final RequestId request;
@@ -45,6 +46,7 @@ public final class ExecutionContext {
   private long readBytes;
   private long changed;
   private long changedBytes;
+  private long changedQuietly;
   private long shownBytes;
   private long instructions;
   private long maxRead = MAX_READ;
@@ -202,8 +204,21 @@ public final class ExecutionContext {
     visit = outcome;
   }
 
+  /** Makes changes that give no blocked client anything to take, and so need not wake any. */
+  public void changeQuietly(Runnable changes) {
+    long before = changed;
+    changes.run();
+    changedQuietly += changed - before;
+  }
+
+  /** Whether all its changes were made {@linkplain #changeQuietly quietly}. */
+  public boolean isQuiet() {
+    return changed > 0 && changed == changedQuietly;
+  }
+
   /** This run is the one that counts, and is about to be staged. */
   public void onAccepted() {
+
     if (visit != null) {
       lines.onVisit(visit, request);
     }

@@ -19,6 +19,12 @@ public enum DataFormat {
   ROW(1),
   PACKED_COLLECTION(2),
   HINT(1),
+  /** The value of a stream's consumer; 2 adds its active time. */
+  STREAM_CONSUMER(1, 2),
+
+  /** The note in the head of a set; 2 adds the encoding listpack. */
+  SET_NOTE(1, 2),
+
   /** The context token that clients hold. */
   TOKEN(1),
   /** The hash that places a key on the ring. */

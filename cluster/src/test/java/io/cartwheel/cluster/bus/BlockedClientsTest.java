@@ -64,6 +64,16 @@ class BlockedClientsTest {
   }
 
   @Test
+  void quietWrite_callsNobody() {
+    queue(2);
+    lines.onQuietWrite(OTHER);
+    change(Sibling.LIST, OTHER);
+    assertCalled();
+    change(Sibling.LIST, new RequestId(1, 3));
+    assertCalled(0L);
+  }
+
+  @Test
   void whoLeavesAfterItsCall_passesItOn() {
     queue(2);
     change(Sibling.LIST, OTHER);

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -149,7 +150,8 @@ final class CounterWorld implements Clock {
             new DotAllocator(random.split(), random.nextLong()),
             new HybridClock(this),
             at,
-            1 << 20);
+            1 << 20,
+            DataFormat.SUPPORTED.newest());
   }
 
   void deliver(int to, State message) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.ModelReplica.Tagged;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -102,7 +103,8 @@ final class ModelWorld implements Clock {
 
   private Draft draft(int node) {
     ExecutionContext.Coordinator at =
-        new ExecutionContext.Coordinator(minters[node], clock, node, Integer.MAX_VALUE);
+        new ExecutionContext.Coordinator(
+            minters[node], clock, node, Integer.MAX_VALUE, DataFormat.SUPPORTED.newest());
     return new Draft(
         replicas[node],
         keyspace,

@@ -56,7 +56,7 @@ record CommandRules(boolean allowsByDefault, List<Rule> rules) {
   }
 
   boolean isAll() {
-    return allowsByDefault && rules.isEmpty();
+    return allowsByDefault && rules.stream().allMatch(Rule::allows);
   }
 
   boolean allow(String command, Set<String> categories, byte @Nullable [] firstArgument) {
@@ -77,9 +77,7 @@ record CommandRules(boolean allowsByDefault, List<Rule> rules) {
     List<Rule> next = new ArrayList<>(rules);
     next.removeIf(rule::replaces);
     next.add(rule);
-    return new CommandRules(
-        allowsByDefault,
-        next.stream().dropWhile(first -> first.allows == allowsByDefault).toList());
+    return new CommandRules(allowsByDefault, List.copyOf(next));
   }
 
   /** Allows only what both allow. It keeps the rules of one, so that it stays readable. */

@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first right that a user lacks for a command. Its texts are those of Redis 7.0.
+ * The first right that a user lacks for a command. Its texts are those of Redis 7.4.
  *
  * @param object the name of the command, key or channel
  * @param ownError replaces the usual errors, for a command that needs all keys
@@ -33,13 +33,8 @@ public record Denial(Reason reason, String object, @Nullable String ownError) {
   }
 
   /** The error for a command that a client has sent. */
-  public String error() {
-    return ownError != null
-        ? ownError
-        : "NOPERM this user has no permissions to "
-            + (reason == Reason.COMMAND
-                ? "run the '" + object + "' command"
-                : "access one of the " + reason.word() + "s used as arguments");
+  public String error(String user) {
+    return ownError != null ? ownError : "NOPERM " + summary(user);
   }
 
   /** The error for a command that was still allowed when MULTI queued it. */
@@ -53,22 +48,22 @@ public record Denial(Reason reason, String object, @Nullable String ownError) {
         };
   }
 
-  public String errorInScript() {
-    return ownError != null
-        ? ownError
-        : "ERR The user executing the script can't "
-            + switch (reason) {
-              case COMMAND, AUTH -> "run this command or subcommand";
-              case KEY -> "access at least one of the keys mentioned in the command arguments";
-              case CHANNEL -> "publish to the channel mentioned in the command";
-            };
+  public String errorInScript(String user) {
+    return ownError != null ? ownError : "ERR ACL failure in script: " + summary(user);
+  }
+
+  /** Names no key or channel: errors end up in logs. */
+  private String summary(String user) {
+    return reason == Reason.COMMAND
+        ? explanation(user)
+        : "No permissions to access a " + reason.word();
   }
 
   /** What ACL DRYRUN answers. */
-  public String explanation() {
+  public String explanation(String user) {
     return ownError != null
         ? ownError.substring(ownError.indexOf(' ') + 1)
-        : "This user has no permissions to "
+        : ("User " + user + " has no permissions to ")
             + (reason == Reason.COMMAND ? "run" : "access")
             + (" the '" + object + "' " + reason.word());
   }

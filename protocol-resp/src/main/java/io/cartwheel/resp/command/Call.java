@@ -75,6 +75,16 @@ public interface Call {
    */
   Services services();
 
+  /** Whether a script has called it. */
+  default boolean isInScript() {
+    return false;
+  }
+
+  /** A cluster version whose formats may be sent to other nodes. */
+  default int clusterVersion() {
+    return services().ring().admin().upgrade().active();
+  }
+
   /** As {@link Services#databases}. */
   default Databases databases() {
     return services().databases();

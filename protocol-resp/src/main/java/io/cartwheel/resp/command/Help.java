@@ -21,7 +21,7 @@ public final class Help {
       lines.add((i % 2 == 0 ? "" : "    ") + syntaxesAndDescriptions[i]);
     }
     lines.add("HELP");
-    lines.add("    Prints this help.");
+    lines.add("    Print this help.");
     return lines(lines);
   }
 

@@ -9,9 +9,11 @@ import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.push.PushRouter;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,9 @@ public interface Services {
   /** All connections of this node. */
   Clients clients();
 
+  /** The clients of this node that run MONITOR. */
+  MonitorFeed monitors();
+
   /** The settings that CONFIG shows and sets. */
   ServerConfig config();
 
@@ -80,6 +85,16 @@ public interface Services {
   /** Which kind of Redis this port presents. */
   default ServerMode mode() {
     return facts().mode();
+  }
+
+  /** What MONITOR shows. */
+  interface MonitorFeed {
+    boolean isWatched();
+
+    /** The line for a command that begins now; null if nobody watches, or it is not shown. */
+    @Nullable String lineOf(CommandSpec command, Call call, String source);
+
+    void show(String line);
   }
 
   /** The connections of this node. */
@@ -104,8 +119,12 @@ public interface Services {
      */
     List<String> infoLines(ClientFilter filter);
 
-    /** Closes the connections that match, the caller's own after its reply; returns how many. */
-    int kill(ClientFilter filter);
+    /**
+     * Closes the connections that match, the caller's own after its reply.
+     *
+     * @param done gets their number on the caller's loop, once the others have ended
+     */
+    void kill(ClientFilter filter, Client caller, IntConsumer done);
 
     /**
      * Lets commands of clients wait for so long, or longer if a longer pause goes on.

@@ -70,8 +70,14 @@ public sealed interface Part {
     }
   }
 
-  /** A consumer of a group. */
-  record GroupConsumer(byte[] group, byte[] name, long seenMillis) implements Part {
+  /** A consumer of a group; its active time is -1 if it never got an entry. */
+  record GroupConsumer(byte[] group, byte[] name, long seenMillis, long activeMillis)
+      implements Part {
+    /** From a source without active times. */
+    public GroupConsumer(byte[] group, byte[] name, long seenMillis) {
+      this(group, name, seenMillis, seenMillis);
+    }
+
     @Override
     public long sizeBytes() {
       return (long) group.length + name.length + Long.BYTES;

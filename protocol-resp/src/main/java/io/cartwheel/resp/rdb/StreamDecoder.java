@@ -137,9 +137,9 @@ final class StreamDecoder {
     consumersLeft--;
     consumer = in.string();
     long seenMillis = in.signed(Long.BYTES);
-    in.skip(form >= 3 ? Long.BYTES : 0);
+    long activeMillis = form >= 3 ? in.signed(Long.BYTES) : seenMillis;
     idsLeft = in.count();
-    return new Part.GroupConsumer(group, consumer, seenMillis);
+    return new Part.GroupConsumer(group, consumer, seenMillis, activeMillis);
   }
 
   private @Nullable Part readPending() throws IOException {

@@ -2,6 +2,8 @@ package io.cartwheel.resp.server;
 
 import io.cartwheel.resp.command.Services.ClientFilter;
 import io.cartwheel.resp.command.Services.Clients;
+import io.cartwheel.resp.command.plan.Fanout;
+import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.server.control.Pause;
 import io.cartwheel.resp.server.dispatch.ClientState;
 import io.cartwheel.resp.server.flow.ClientBudget;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -155,10 +158,32 @@ final class SessionRegistry implements Clients {
   }
 
   @Override
-  public int kill(ClientFilter filter) {
+  public void kill(ClientFilter filter, Client caller, IntConsumer done) {
     List<Session> victims = matching(filter).toList();
-    victims.forEach(Session::kill);
-    return victims.size();
+    List<Session> others = victims.stream().filter(one -> one.client() != caller).toList();
+    Runnable answer =
+        () -> {
+          done.accept(victims.size());
+          victims.stream().filter(one -> one.client() == caller).forEach(Session::kill);
+        };
+    Fanout.run(
+        others.size(),
+        Math.max(1, others.size()),
+        (i, ended) -> kill(others.get(i), ended),
+        () -> caller.run(answer));
+  }
+
+  /** Does not wait for the socket, which stays open while a slow client takes its last replies. */
+  private void kill(Session victim, Runnable ended) {
+    victim.kill();
+    victim
+        .loop()
+        .execute(
+            () -> {
+              victim.client().subscriptions().end();
+              leave(victim);
+              ended.run();
+            });
   }
 
   private Stream<Session> matching(ClientFilter filter) {

@@ -49,11 +49,12 @@ class UserTest {
     "on nopass allkeys allchannels allcommands, on nopass ~* &* +@all",
     "%R~a %w~a %W~b, off ~a %W~b resetchannels -@all",
     "+config|get +CONFIG -config|set, off resetchannels -@all +config -config|set",
-    "+get -get +@all +set -migrate, off resetchannels +@all -migrate",
+    "+get -get +@all +set -migrate, off resetchannels +@all +set -migrate",
     "( ~a +get ) &c, off resetchannels &c -@all (~a resetchannels -@all +get)",
     "on nopass ~* (+get) reset, off resetchannels -@all"
   })
-  void rules_areShownInTheirShortestForm(String rules, String shown) throws RuleException {
+  void rules_areShownAsGiven_unlessALaterOneReplacesThem(String rules, String shown)
+      throws RuleException {
     assertEquals("user u " + shown, user(rules).line("u"));
   }
 

@@ -40,12 +40,14 @@ import io.cartwheel.resp.protocol.RespEncoder;
 import io.cartwheel.resp.push.MessageBudget;
 import io.cartwheel.resp.push.PushRouter;
 import io.cartwheel.resp.server.flow.ClientBudget;
+import io.cartwheel.resp.server.control.Monitors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -180,6 +182,11 @@ public final class Console implements Services {
     }
 
     @Override
+    public int clusterVersion() {
+      return coordinator.clusterVersion;
+    }
+
+    @Override
     public byte[][] argv() {
       return argv;
     }
@@ -311,6 +318,11 @@ public final class Console implements Services {
   }
 
   @Override
+  public MonitorFeed monitors() {
+    return new Monitors(clock);
+  }
+
+  @Override
   public Clients clients() {
     return new Clients() {
       @Override
@@ -359,8 +371,8 @@ public final class Console implements Services {
       }
 
       @Override
-      public int kill(ClientFilter filter) {
-        return 0;
+      public void kill(ClientFilter filter, Client caller, IntConsumer done) {
+        done.accept(0);
       }
     };
   }

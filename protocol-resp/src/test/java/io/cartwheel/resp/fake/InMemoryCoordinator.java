@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
@@ -57,6 +58,11 @@ public final class InMemoryCoordinator implements Coordinator {
 
   /** How often an update has been run on drafts. */
   public final AtomicLong runsOnDrafts = new AtomicLong();
+
+  /** The elements that completed runs have read or changed. */
+  public final AtomicLong work = new AtomicLong();
+
+  public volatile int clusterVersion = DataFormat.SUPPORTED.newest();
 
   /** Says whose turn it is. */
   public volatile BlockingQueues lines = BlockingQueues.NONE;
@@ -274,7 +280,10 @@ public final class InMemoryCoordinator implements Coordinator {
     for (int runs = 0; runs < MAX_RUNS; runs++) {
       ExecutionContext execution =
           new ExecutionContext(
-              new ExecutionContext.Coordinator(dots, clock, place, 64 << 20), id, nowMillis, lines);
+              new ExecutionContext.Coordinator(dots, clock, place, 64 << 20, clusterVersion),
+              id,
+              nowMillis,
+              lines);
       Function<Key, Draft> draftOf =
           key -> new Draft(stored.computeIfAbsent(key, this::withHead), keyspaceOf(key), execution);
       try {
@@ -290,6 +299,7 @@ public final class InMemoryCoordinator implements Coordinator {
                 : drafts.stream().flatMap(draft -> draft.finish().stream()).toList();
         made.forEach(this::store);
         made.forEach(onMade);
+        work.addAndGet(execution.work());
         return new Result<>(reply, null, made.isEmpty() ? Result.NOT_WRITTEN : 2);
       } catch (CacheMiss missing) {
         stored.values().forEach(InMemoryKey::fetch);

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Users at one node, as its clients see them. */
 class AclTest {
-  private static final String NO_KEY =
-      "-NOPERM this user has no permissions to access one of the keys used as arguments";
+  private static final String NO_KEY = "-NOPERM No permissions to access a key";
 
   private final List<RawClient> clients = new ArrayList<>();
   private TestServer server;
@@ -152,10 +151,10 @@ class AclTest {
       assertEquals(NO_KEY, ask(user, "TXN " + items), items);
     }
     assertTrue(ask(user, "TXN CALL 2 INCR w").contains("the 'incr' command"));
-    assertTrue(ask(user, "TXN SET w 1 CALL 3 PUBLISH c m").contains("channels"));
+    assertTrue(ask(user, "TXN SET w 1 CALL 3 PUBLISH c m").contains("a channel"));
     assertTrue(
         user.ask("TXN", "CALL", "3", "EVAL", "return redis.call('get', 'w')", "0")
-            .contains("The user executing the script can't access"));
+            .contains("ACL failure in script: No permissions to access a key"));
   }
 
   @Test
@@ -192,9 +191,10 @@ class AclTest {
         "LOAD",
         "#!lua name=l\nredis.register_function('f', function() return redis.call('set','x',1) end)");
 
-    assertStarts("-ERR The user executing the script can't access", ask(user, "FCALL f 1 mine"));
     assertStarts(
-        "-ERR The user executing the script can't publish",
+        "-ERR ACL failure in script: No permissions to access a key", ask(user, "FCALL f 1 mine"));
+    assertStarts(
+        "-ERR ACL failure in script: No permissions to access a channel",
         user.ask("EVAL", "return redis.call('publish', 'c', 'm')", "0"));
     assertEquals(
         "*2 :1 $-1",

@@ -51,6 +51,34 @@ class BlockedClientTest {
   }
 
   @Test
+  void killedClients_haveEndedWhenTheReplyComes() throws Exception {
+    block();
+    try (RawClient subscriber = server.client()) {
+      subscriber.ask("SUBSCRIBE", "news");
+      other.send(
+          "CLIENT KILL SKIPME yes\r\nCLIENT LIST ID "
+              + id
+              + "\r\nPUBSUB CHANNELS\r\nCLIENT KILL SKIPME yes\r\n");
+      other.expect(":2\r\n$0\r\n\r\n*0\r\n:0\r\n");
+    }
+  }
+
+  @Test
+  void consumerThatJoinsAnotherOnSeveralStreams_isCreatedInAll() throws Exception {
+    other
+        .send("XGROUP CREATE {s}1 g $ MKSTREAM\r\nXGROUP CREATE {s}2 g $ MKSTREAM\r\n")
+        .expect("+OK\r\n+OK\r\n");
+    client.send("XREADGROUP GROUP g first BLOCK 0 STREAMS {s}1 {s}2 > >\r\n");
+    awaitInfo("blocked_clients:1");
+    try (RawClient second = server.client()) {
+      held(() -> second.send("XREADGROUP GROUP g second BLOCK 0 STREAMS {s}1 {s}2 > >\r\n")).run();
+      other
+          .send("XGROUP CREATECONSUMER {s}1 g second\r\nXGROUP CREATECONSUMER {s}2 g second\r\n")
+          .expect(":0\r\n:0\r\n");
+    }
+  }
+
+  @Test
   void unblockDuringATryInVain_answersAfterIt() throws Exception {
     block();
     Runnable answer = held(this::call);

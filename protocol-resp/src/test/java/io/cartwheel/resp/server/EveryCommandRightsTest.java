@@ -85,7 +85,7 @@ class EveryCommandRightsTest {
     String reply = user.ask(callOf(spec));
     assertTrue(reply.matches(directly), spec.name() + " answers " + reply);
     assertEquals(
-        spec.has("noscript") ? NOT_IN_SCRIPTS : "-ERR The user executing the script " + inScript,
+        spec.has("noscript") ? NOT_IN_SCRIPTS : "-ERR ACL failure in script: " + inScript,
         fromScript(spec),
         spec.name());
   }
@@ -107,10 +107,10 @@ class EveryCommandRightsTest {
       grant("~* &* +@all -" + spec.name());
       assertRefused(
           spec,
-          "-(EXECABORT .*)?NOPERM this user has no permissions to run the '\\Q"
+          "-(EXECABORT .*)?NOPERM User \\w+ has no permissions to run the '\\Q"
               + spec.name()
               + "\\E' command",
-          "can't run this command or subcommand");
+          "User u has no permissions to run the '" + spec.name() + "' command");
     }
     assertEquals(List.of("auth", "hello", "quit", "reset"), open);
   }
@@ -120,9 +120,7 @@ class EveryCommandRightsTest {
     grant("~other &* +@all");
     for (CommandSpec spec : onKeys()) {
       assertRefused(
-          spec,
-          "-NOPERM .* one of the keys used as arguments",
-          "can't access at least one of the keys mentioned in the command arguments");
+          spec, "-NOPERM No permissions to access a key", "No permissions to access a key");
     }
   }
 

@@ -7,10 +7,13 @@ import io.cartwheel.resp.metrics.SlowLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients may see of each other's commands: MONITOR and SLOWLOG. */
 class MonitorTest {
@@ -57,6 +60,25 @@ class MonitorTest {
     assertEquals("\"GET\" \"a\"", line(client));
     assertEquals("\"GET\" \"b\"", line(client));
     assertEquals("\"MULTI\"", line(client));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commandsOfAScript_areShownOnce_withTheirDatabase(boolean isInMulti) throws IOException {
+    watcher.send("MONITOR\r\n").expect("+OK\r\n");
+    String eval =
+        "EVAL \"redis.call('incr', KEYS[1]) redis.call('select', 2) redis.call('get', 'b')\" 1 a\r\n";
+    client.send(isInMulti ? "MULTI\r\n" + eval + "EXEC\r\n" : eval);
+    client.expect(isInMulti ? "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n" : "$-1\r\n");
+    client.send("PING\r\n");
+
+    List<String> inner = new ArrayList<>();
+    for (String line = watcher.line(); !line.endsWith("\"PING\""); line = watcher.line()) {
+      if (line.contains(" lua] ")) {
+        inner.add(line.substring(line.indexOf('[')).replace("\"", ""));
+      }
+    }
+    assertEquals(List.of("[0 lua] incr a", "[0 lua] select 2", "[2 lua] get b"), inner);
   }
 
   @Test

@@ -57,8 +57,8 @@ class ProtocolDifferentialTest {
           "command getkeysandflags set k v\r\ncommand getkeysandflags set k v ex 5 GeT\r\n"
               + "command getkeysandflags set get get\r\ncommand getkeysandflags getex k\r\n",
           "hello 4\r\nhello x\r\nhello 2 foo\r\nhello 2 setname\r\nhello 2 auth default\r\n",
-          "hello 2 auth nobody x\r\nhello 2 setname \"a b\"\r\n",
-          "auth a\r\nauth a b\r\nauth default b\r\nauth a b c\r\nauth\r\n",
+          "hello 2 setname \"a b\"\r\n",
+          "auth a\r\nauth default b\r\nauth a b c\r\nauth\r\n",
           "select 0\r\nselect 99\r\nselect x\r\nselect 99999999999\r\nselect\r\n",
           "client getname\r\nclient setname foo\r\nclient getname\r\nclient setname \"\"\r\n"
               + "client getname\r\nclient setname \"a b\"\r\n",
@@ -96,6 +96,29 @@ class ProtocolDifferentialTest {
           "set {k}a 1\r\nwatch {k}a\r\nincrby {k}a 0\r\nmulti\r\nget {k}a\r\nexec\r\n",
           "multi\r\nsave\r\nexec\r\nmulti\r\nshutdown abort\r\nexec\r\n",
           "role\r\nrole x\r\ncommand info role\r\n",
+          """
+          del s l
+          sadd s 10 9 b a c
+          rpush l b a
+          object encoding s
+          object encoding l
+          eval "return redis.call('sort', 's', 'by', 'nosort')" 1 s
+          eval "return redis.call('sort_ro', 's', 'by', 'nosort', 'desc', 'limit', 1, 3)" 0
+          eval "return redis.call('sort', 'l', 'by', 'nosort')" 1 l
+          eval "return {redis.call('wait', 0, 0), redis.call('waitaof', 0, 0, 0), type(os.clock())}" 0
+          eval "return {redis.call('blpop', 'none', 'l', 0), redis.call('bzpopmin', 'none', 0)}" 0
+          """,
+          """
+          acl setuser u reset on nopass +@all -del ~a* &a*
+          acl dryrun u del a
+          acl dryrun u get b
+          auth u any
+          del a
+          get b
+          publish b c
+          eval "return redis.call('del', 'a')" 1 a
+          eval "return redis.pcall('get', 'b')" 0
+          """,
           "POST / HTTP/1.1\r\nHost: a\r\n\r\n",
           "ping\r\nhost: a\r\nping\r\n");
 
@@ -128,6 +151,10 @@ class ProtocolDifferentialTest {
         }
       }
       assertEquals(List.of(), differences);
+      // Not in a pipeline: Redis 7.4 drops this error if earlier replies are unsent.
+      for (String line : List.of("auth a b", "hello 2 auth nobody x")) {
+        assertEquals(redis.run(line.split(" ")), talk(server.address, line + "\r\n"));
+      }
     }
   }
 

@@ -61,7 +61,8 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     int place = replicas.get(0).owners().preferenceList().indexOf(shard.self());
     long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
     this.coordinator =
-        new ExecutionContext.Coordinator(shard.minter(), shard.hybrid(), place, maxBytes);
+        new ExecutionContext.Coordinator(
+            shard.minter(), shard.hybrid(), place, maxBytes, shard.ring().clusterVersion());
   }
 
   /**

@@ -124,4 +124,18 @@ public final class Arguments {
     }
     return millis.getAsLong();
   }
+
+  /** An integer whose sign can be changed: any but the lowest. */
+  public static long negatable(byte[] word) throws ReplyException {
+    long value = integer(word);
+    if (value == Long.MIN_VALUE) {
+      throw new ReplyException(
+          Reply.err(
+              "value is out of range, value must between "
+                  + -Long.MAX_VALUE
+                  + " and "
+                  + Long.MAX_VALUE));
+    }
+    return value;
+  }
 }

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** All commands on bits; here SETBIT, GETBIT, BITCOUNT, BITPOS, BITOP. */
 public final class BitmapCommands {
@@ -99,41 +100,24 @@ public final class BitmapCommands {
             value -> value == null ? Reply.ZERO : Reply.integer(Bits.get(value.value(), offset))));
   }
 
-  /** Makes a reply of a value and the further words of a command. */
-  private interface Inquiry {
-    Reply about(byte[] value) throws ReplyException;
-  }
-
-  /** As in Redis 7.2, a wrong range is an error only if there is a value. */
-  private static Plan inquire(Call call, Reply ifMissing, Inquiry inquiry) {
+  private static Plan inquire(Call call, Reply ifMissing, Function<byte[], Reply> ofValue) {
     return new Plan.Read(
         call.key(),
-        StringViews.ofOne(
-            value -> {
-              try {
-                return value == null ? ifMissing : inquiry.about(value.value());
-              } catch (ReplyException e) {
-                return e.reply();
-              }
-            }));
+        StringViews.ofOne(value -> value == null ? ifMissing : ofValue.apply(value.value())));
   }
 
-  private static Plan bitCount(Call call) {
-    byte[][] argv = call.argv();
-    return inquire(call, Reply.ZERO, value -> count(value, argv));
-  }
-
-  private static Reply count(byte[] value, byte[][] argv) throws ReplyException {
-    if (argv.length == 3 || argv.length > 5) {
+  private static Plan bitCount(Call call) throws ReplyException {
+    if (call.argc() == 3) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
-    } else if (argv.length > 3) {
-      long start = Arguments.integer(argv[2]);
-      if (Arguments.integer(argv[3]) < start && start < 0) {
-        return Reply.ZERO; // Whatever the unit, even a wrong one.
-      }
     }
-    BitRange range = BitRange.of(argv, 2, false);
-    return Reply.integer(Bits.count(value, range.fromBit(value.length), range.toBit(value.length)));
+    BitRange range = BitRange.of(call.argv(), 2, false);
+    return inquire(call, Reply.ZERO, value -> count(value, range));
+  }
+
+  private static Reply count(byte[] value, BitRange range) {
+    return range.start() < 0 && range.end() < range.start()
+        ? Reply.ZERO
+        : Reply.integer(Bits.count(value, range.fromBit(value.length), range.toBit(value.length)));
   }
 
   private static Plan bitPos(Call call) throws ReplyException {
@@ -141,11 +125,9 @@ public final class BitmapCommands {
     if (bit != 0 && bit != 1) {
       throw new ReplyException(Reply.err("The bit argument must be 1 or 0."));
     }
-    byte[][] argv = call.argv();
-    return inquire(
-        call,
-        Reply.integer(-bit),
-        value -> position(value, (int) bit, BitRange.of(argv, 3, true), argv.length > 4));
+    BitRange range = BitRange.of(call.argv(), 3, true);
+    boolean endGiven = call.argc() > 4;
+    return inquire(call, Reply.integer(-bit), value -> position(value, (int) bit, range, endGiven));
   }
 
   private static Reply position(byte[] value, int bit, BitRange range, boolean endGiven) {

@@ -102,6 +102,7 @@ public final class ClusterCommands {
     Function<Call, RingReplies> ring = call -> call.services().facts().usesTls() ? tls : plain;
     all.add(
         cluster("slots", 2, "3.0.0")
+            .flags("loading", "stale")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(
@@ -109,6 +110,7 @@ public final class ClusterCommands {
                 local(call -> ring.apply(call).slots(call.services().ring()))));
     all.add(
         cluster("shards", 2, "7.0.0")
+            .flags("loading", "stale")
             .tips(NONDETERMINISTIC)
             .complexity("O(N), N the number of partitions")
             .build(

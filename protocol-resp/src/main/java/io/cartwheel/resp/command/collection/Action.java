@@ -22,6 +22,19 @@ public interface Action {
     return null;
   }
 
+  /**
+   * For a blocking command that must leave a trace even in keys that have nothing for it: the words
+   * of a call of the same command that leaves only that trace. Otherwise null.
+   */
+  default byte @Nullable [][] checkIn() {
+    return null;
+  }
+
+  /** The action as a script runs it. A script's commands are never sent to another node. */
+  default Action inScript() {
+    return this;
+  }
+
   /** Whether it only sets elements, whatever they hold, so that repeating it does no harm. */
   default boolean isOverwrite() {
     return false;

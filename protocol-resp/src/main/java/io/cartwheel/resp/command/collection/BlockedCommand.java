@@ -51,6 +51,11 @@ final class BlockedCommand {
    */
   private static final long LEAST_QUEUED_MILLIS = 100;
 
+  /**
+   * A busy worker is served sooner than this, and so pays no request for the keys it has skipped.
+   */
+  private static final long CHECK_IN_MILLIS = LEAST_QUEUED_MILLIS / 2;
+
   private final Call call;
   private final List<Key> keys;
   private final Action.Parser parser;
@@ -141,10 +146,24 @@ final class BlockedCommand {
     boolean isQueued = timeoutMillis > 0 && (wasPassed || member.hasSkipped());
     long millis = isQueued ? Math.max(timeoutMillis, LEAST_QUEUED_MILLIS) : timeoutMillis;
     wait = call.client().blocking().begin(millis, () -> Reply.NULL_ARRAY, this::onWaitOver);
+    if (demand.isOfGroup() && member.hasSkipped() && !isAcrossSlots) {
+      wait.after(CHECK_IN_MILLIS, this::checkIn);
+    }
     if (demand != null && demand.pollMillis() > 0) {
       pollLater(wait, demand.pollMillis());
     } else {
       renewLater(wait);
+    }
+  }
+
+  /**
+   * Tells the keys that the first pass has skipped of this client. If that fails, its next call
+   * does.
+   */
+  private void checkIn() {
+    byte[][] words = command.action().checkIn();
+    if (words != null) {
+      command.withWords(words, parser).send(call.services().coordinator(), keys, 0, result -> {});
     }
   }
 

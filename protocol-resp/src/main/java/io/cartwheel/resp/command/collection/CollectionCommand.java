@@ -51,7 +51,8 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
 
   @Override
   public Plan plan(Call call) throws ReplyException {
-    Action action = parser.parse(call.argv());
+    Action parsed = parser.parse(call.argv());
+    Action action = call.isInScript() ? parsed.inScript() : parsed;
     for (byte[] word : call.argv()) {
       Arguments.value(call, word);
     }

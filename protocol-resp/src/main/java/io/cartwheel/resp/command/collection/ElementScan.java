@@ -36,8 +36,11 @@ public final class ElementScan {
   /** Of MATCH on one page: it can take the length of the pattern times that of the names. */
   private static final int MAX_MOVES = 1 << 26;
 
-  /** What C's strtoul takes, without leading space. */
-  private static final Pattern CURSOR = Pattern.compile("([-+]?)([0-9]+)");
+  /** What C's strtoul takes, but no negative number. */
+  private static final Pattern CURSOR = Pattern.compile("\\s*+(?:\\+|-(?=0++\\z))?([0-9]++)");
+
+  public static final Reply INVALID_CURSOR = Reply.err("invalid cursor");
+  public static final Reply ONLY_IN_HSCAN = Reply.err("NOVALUES option can only be used in HSCAN");
 
   /** What a type adds to a scan. */
   public record Type(ElementKind kind, Compact compact, BiConsumer<Element, List<Reply>> show) {}
@@ -73,7 +76,10 @@ public final class ElementScan {
         GlobPattern glob = new GlobPattern(pattern);
         // As a pattern, it would not match the empty name.
         matches = Args.is(pattern, "*") ? name -> true : name -> glob.matches(name, this::onMove);
-      } else if (Args.is(option, "NOVALUES") && type.kind == ElementKind.FIELD) {
+      } else if (Args.is(option, "NOVALUES")) {
+        if (type.kind != ElementKind.FIELD) {
+          throw new ReplyException(ONLY_IN_HSCAN);
+        }
         showsValues = false;
       } else {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
@@ -104,18 +110,17 @@ public final class ElementScan {
     return size <= MAX_COUNT && elements.byName().fitting(0, size, false, MAX_PAGE_BYTES) == size;
   }
 
-  private static long cursor(byte[] word) throws ReplyException {
-    String text = Args.quoted(word, word.length);
-    Matcher number = CURSOR.matcher(text.isEmpty() ? "0" : text);
+  /** The cursor of any scan, unsigned. */
+  public static long cursor(byte[] word) throws ReplyException {
+    Matcher number = CURSOR.matcher(Args.quoted(word, word.length));
     try {
       if (number.matches()) {
-        long magnitude = Long.parseUnsignedLong(number.group(2));
-        return number.group(1).equals("-") ? -magnitude : magnitude;
+        return Long.parseUnsignedLong(number.group(1));
       }
     } catch (NumberFormatException tooLarge) {
       // It is as wrong as any other word.
     }
-    throw new ReplyException(Reply.err("invalid cursor"));
+    throw new ReplyException(INVALID_CURSOR);
   }
 
   private Reply page(Draft key, long cursor) {

@@ -40,7 +40,7 @@ public final class RandomElements {
     return argv ->
         switch (argv.length) {
           case 2 -> step -> one(step, type.kind());
-          case 3 -> new RandomElements(type, count(argv[2]), null)::several;
+          case 3 -> new RandomElements(type, Arguments.negatable(argv[2]), null)::several;
           default -> throw new ReplyException(Arguments.SYNTAX_ERROR);
         };
   }
@@ -56,7 +56,7 @@ public final class RandomElements {
       if (argv.length < 4) {
         return parser(type).parse(argv);
       }
-      long count = count(argv[2]);
+      long count = Arguments.negatable(argv[2]);
       if (argv.length > 4 || !Args.is(argv[3], option)) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
@@ -98,19 +98,6 @@ public final class RandomElements {
       throw new StepTooLarge();
     }
     return (int) count;
-  }
-
-  private static long count(byte[] word) throws ReplyException {
-    long count = Arguments.integer(word);
-    if (count == Long.MIN_VALUE) {
-      throw new ReplyException(
-          Reply.err(
-              "value is out of range, value must between "
-                  + -Long.MAX_VALUE
-                  + " and "
-                  + Long.MAX_VALUE));
-    }
-    return count;
   }
 
   private static Reply one(Step step, ElementKind kind) throws ReplyException {

@@ -41,10 +41,12 @@ final class AclCommands {
     List<CommandSpec> subcommands =
         List.of(
             change("setuser", -3)
+                .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N), N the number of rules")
                 .arguments("username [rule [rule ...]]")
                 .build("Creates or changes a user, at all nodes.", AclCommands::setUser),
             change("deluser", -3)
+                .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N), N the number of users")
                 .arguments("username [username ...]")
                 .build(
@@ -56,6 +58,7 @@ final class AclCommands {
                     "Replaces the cluster's users with those of this node's ACL file.",
                     onFile((acl, file, done) -> acl.load(file, done))),
             change("save", 2)
+                .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N), N the number of users")
                 .build(
                     "Writes the cluster's users to this node's ACL file.",

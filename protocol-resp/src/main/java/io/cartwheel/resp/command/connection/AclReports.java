@@ -94,7 +94,7 @@ final class AclReports {
       return Arguments.wrongArity(spec.name());
     }
     Denial denial = Rights.check(account.permissions(), spec, words);
-    return denial == null ? Reply.OK : bulk(denial.explanation());
+    return denial == null ? Reply.OK : bulk(denial.explanation(account.name()));
   }
 
   static Reply log(Call call) throws ReplyException {

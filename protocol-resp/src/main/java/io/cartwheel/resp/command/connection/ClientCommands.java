@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.Services.ClientFilter;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.session.Client.ReplyMode;
 import io.cartwheel.resp.protocol.RedisNumbers;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +92,7 @@ final class ClientCommands {
           "NO-TOUCH (ON|OFF)",
           "    Shown, and of no effect: no read touches a key.",
           "HELP",
-          "    Prints this help.");
+          "    Print this help.");
 
   private ClientCommands() {}
 
@@ -129,7 +131,8 @@ final class ClientCommands {
                 "ip:port | [ID client-id] [TYPE type] [USER username]"
                     + " [ADDR ip:port] [LADDR ip:port] [SKIPME yes-or-no]")
             .complexity("O(N) where N is the number of connections")
-            .build("Closes connections.", local(ClientCommands::kill)),
+            .order(Order.WAITING)
+            .build("Closes connections.", ClientCommands::kill),
         admin("list", -2, "2.4.0", "[TYPE type | ID client-id [client-id ...]]")
             .complexity("O(N) where N is the number of connections")
             .tips("nondeterministic_output")
@@ -142,8 +145,10 @@ final class ClientCommands {
             .order(Order.READING)
             .build("Chooses which replies are sent.", local(ClientCommands::replyMode)),
         plain("setinfo", 4, "7.2.0", "LIB-NAME libname | LIB-VER libver")
+            .tips("request_policy:all_nodes", "response_policy:all_succeeded")
             .build("Names the library that the client uses.", local(ClientCommands::setInfo)),
         plain("setname", 3, "2.6.9", "connection-name")
+            .tips("request_policy:all_nodes", "response_policy:all_succeeded")
             .build(
                 "Names the connection.",
                 local(call -> ClientName.set(call.client(), call.arg(2)))));
@@ -226,12 +231,11 @@ final class ClientCommands {
     return Reply.err("Unknown client type '" + Args.text(word, 128) + "'");
   }
 
-  private static Reply kill(Call call) {
+  private static Plan kill(Call call) {
     if (call.argc() == 3) {
       ClientFilter byAddress =
           new ClientFilter(List.of(), Args.text(call.arg(2)), null, null, null, 0, -1);
-      boolean found = call.services().clients().kill(byAddress) > 0;
-      return found ? Reply.OK : Reply.err("No such client");
+      return kill(call, byAddress, count -> count > 0 ? Reply.OK : Reply.err("No such client"));
     }
     KillOptions options = new KillOptions();
     for (int i = 2; i < call.argc(); i += 2) {
@@ -240,10 +244,18 @@ final class ClientCommands {
               ? options.take(call.arg(i), call.arg(i + 1), call.services().acl().users())
               : Arguments.SYNTAX_ERROR;
       if (wrong != null) {
-        return wrong;
+        return Plan.answering(wrong);
       }
     }
-    return Reply.integer(call.services().clients().kill(options.filter(call.client().id())));
+    return kill(call, options.filter(call.client().id()), Reply::integer);
+  }
+
+  private static Plan kill(Call call, ClientFilter filter, IntFunction<Reply> reply) {
+    return new Plan.Task(
+        done ->
+            call.services()
+                .clients()
+                .kill(filter, call.client(), count -> done.accept(reply.apply(count))));
   }
 
   /** Builds the filter that the newer form of CLIENT KILL spells out word by word. */

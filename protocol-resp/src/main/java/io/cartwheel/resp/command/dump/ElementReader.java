@@ -42,8 +42,9 @@ final class ElementReader {
 
   /**
    * @param payload sealed, and with at least one element
+   * @param clusterVersion whose formats the elements get
    */
-  ElementReader(byte[] payload, int maxValueBytes) throws ReplyException {
+  ElementReader(byte[] payload, int maxValueBytes, int clusterVersion) throws ReplyException {
     this.in = Payload.body(payload, maxValueBytes);
     this.maxValueBytes = maxValueBytes;
     try {
@@ -56,7 +57,7 @@ final class ElementReader {
         this.kind = kindOf(value.type().kind());
         this.source =
             kind == ElementKind.ENTRY
-                ? new StreamReader(value)::next
+                ? new StreamReader(value, clusterVersion)::next
                 : () -> elementOf(value.next());
       }
     } catch (IOException e) {

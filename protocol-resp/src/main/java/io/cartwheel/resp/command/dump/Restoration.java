@@ -43,25 +43,25 @@ final class Restoration {
    * @param maxBytes that a step may write
    * @throws ReplyException if the payload is refused
    */
-  Plan plan(byte[] payload, long maxBytes) throws ReplyException {
+  Plan plan(byte[] payload, long maxBytes, int clusterVersion) throws ReplyException {
     Payload.requireSealed(payload);
     if (payload[0] == (byte) ElementWriter.STREAM_PIECES) {
       throw Payload.badFormat();
     }
-    ElementReader trial = new ElementReader(payload, terms.maxValueBytes());
+    ElementReader trial = new ElementReader(payload, terms.maxValueBytes(), clusterVersion);
     StepSize most = StepSize.atMost(maxBytes, List.of(key));
     trial.take(most);
     if (!trial.hasMore() && payload.length <= maxBytes) {
       return write(payload, 0, true);
     }
-    trial = new ElementReader(payload, terms.maxValueBytes());
+    trial = new ElementReader(payload, terms.maxValueBytes(), clusterVersion);
     for (int count = 0; trial.hasMore(); ) {
       count += trial.take(StepSize.ofSlice(key)).size();
       if (count > MAX_ELEMENTS || trial.takenBytes() > MAX_BYTES) {
         throw new ReplyException(TOO_MUCH);
       }
     }
-    return nextSlice(new ElementReader(payload, terms.maxValueBytes()), 0);
+    return nextSlice(new ElementReader(payload, terms.maxValueBytes(), clusterVersion), 0);
   }
 
   private Plan nextSlice(ElementReader rest, long bornMillis) throws ReplyException {

@@ -70,7 +70,9 @@ record RestoreElementsUpdate(Terms terms, byte[] payload, long bornMillis, boole
     } else if (payload.length == 0) {
       throw new StepTooLarge();
     }
-    ElementReader reader = new ElementReader(payload, terms.maxValueBytes);
+    ElementReader reader =
+        new ElementReader(
+            payload, terms.maxValueBytes, key.execution().coordinator().clusterVersion());
     List<Element> elements = reader.take(ALL);
     if (bornMillis != 0 && (key.bornMillis() != bornMillis || key.type() != reader.kind().type())) {
       throw new ReplyException(GONE);

@@ -30,7 +30,7 @@ public final class WaitCommands {
 
   private static CommandSpec.Builder waiting(String name, int arity, String since) {
     return CommandSpec.command(name, arity, "generic", since)
-        .flags("noscript")
+        .flags("blocking")
         .order(Order.WAITING)
         .acl("connection")
         .tips("request_policy:all_shards", "response_policy:agg_min");
@@ -38,8 +38,12 @@ public final class WaitCommands {
 
   private static Plan stored(Call call) throws ReplyException {
     long replicas = Arguments.integer(call.arg(1));
-    return new OwnerCount(call, withFirst(replicas), false)
-        .plan(timeoutMillis(call), WaitCommands::others);
+    long timeoutMillis = timeoutMillis(call);
+    // No owner has a script's writes before it has ended.
+    return call.isInScript()
+        ? new Plan.Local(() -> others(0))
+        : new OwnerCount(call, withFirst(replicas), false)
+            .plan(timeoutMillis, WaitCommands::others);
   }
 
   private static Plan synced(Call call) throws ReplyException {
@@ -52,6 +56,9 @@ public final class WaitCommands {
       throw refusal("value is out of range, must be positive");
     }
     long timeoutMillis = timeoutMillis(call);
+    if (call.isInScript()) {
+      return new Plan.Local(() -> firstAndOthers(0));
+    }
     if (!call.services().facts().storageEngine().equals("memory")) {
       return new OwnerCount(call, Math.max(local, withFirst(replicas)), true)
           .plan(timeoutMillis, WaitCommands::firstAndOthers);

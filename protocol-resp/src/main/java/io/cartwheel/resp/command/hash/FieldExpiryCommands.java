@@ -51,8 +51,8 @@ final class FieldExpiryCommands {
         setting("hpexpire", Expiry.Unit.PX, "milliseconds"),
         setting("hexpireat", Expiry.Unit.EXAT, "unix-time-seconds"),
         setting("hpexpireat", Expiry.Unit.PXAT, "unix-time-milliseconds"),
-        showing("httl", Expiry.Unit.EX, "seconds from now", "nondeterministic_output"),
-        showing("hpttl", Expiry.Unit.PX, "milliseconds from now", "nondeterministic_output"),
+        showing("httl", Expiry.Unit.EX, "seconds from now"),
+        showing("hpttl", Expiry.Unit.PX, "milliseconds from now"),
         showing("hexpiretime", Expiry.Unit.EXAT, "seconds since 1970"),
         showing("hpexpiretime", Expiry.Unit.PXAT, "milliseconds since 1970"),
         CollectionCommand.of(
@@ -91,7 +91,7 @@ final class FieldExpiryCommands {
   private static CommandSpec setting(String name, Expiry.Unit unit, String time) {
     return CollectionCommand.of(
         command(name, -6, "hash", "7.4.0")
-            .flags("write", "fast")
+            .flags("write", "denyoom", "fast")
             .key("RW", "update")
             .complexity(FOR_EACH)
             .arguments("key " + time + " [NX | XX | GT | LT] " + FIELDS),
@@ -99,12 +99,11 @@ final class FieldExpiryCommands {
         argv -> step -> new FieldExpiryCommands(step).expire(argv, unit));
   }
 
-  private static CommandSpec showing(String name, Expiry.Unit unit, String time, String... tips) {
+  private static CommandSpec showing(String name, Expiry.Unit unit, String time) {
     return CollectionCommand.of(
         command(name, -5, "hash", "7.4.0")
             .flags("readonly", "fast")
             .key("RO", "access")
-            .tips(tips)
             .complexity(FOR_EACH)
             .arguments("key " + FIELDS),
         "Tells when fields expire, in " + time + ".",

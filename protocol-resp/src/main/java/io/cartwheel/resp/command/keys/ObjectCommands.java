@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.collection.CollectionCommand;
@@ -60,7 +61,9 @@ final class ObjectCommands {
         List.of(
             ofKey("encoding", "2.2.3")
                 .build(
-                    ENCODING, new CollectionCommand(argv -> step -> encoding(step.key(0)), true)),
+                    ENCODING,
+                    new CollectionCommand(
+                        argv -> step -> encoding(step.key(0), step.limits()), true)),
             ofKey("freq", "4.0.0").build(FREQ, call -> read(call, value -> NO_FREQUENCY)),
             ofKey("idletime", "2.2.3")
                 .build(IDLETIME, call -> read(call, value -> idleSeconds(call, value))),
@@ -96,12 +99,12 @@ final class ObjectCommands {
         .orElse(Reply.NULL);
   }
 
-  private static Reply encoding(Draft key) {
+  private static Reply encoding(Draft key, EncodingLimits limits) {
     return switch (key.type()) {
       case Sibling.HASH -> Reply.bulk(Hashes.encoding(key));
       case Sibling.SET -> Reply.bulk(Sets.encoding(key));
       case Sibling.SORTED_SET -> Reply.bulk(SortedSets.encoding(key));
-      case Sibling.LIST -> Reply.bulk(Lists.encoding(key));
+      case Sibling.LIST -> Reply.bulk(Lists.encoding(key, limits));
       case Sibling.STREAM -> Reply.bulk(Streams.encoding(key));
       default -> ofLatest(key.reading(), ObjectCommands::stringEncoding);
     };

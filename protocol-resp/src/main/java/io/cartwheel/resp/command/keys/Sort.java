@@ -39,7 +39,9 @@ record Sort(
   enum Order {
     NUMBERS,
     BYTES,
-    NONE
+    NONE,
+    /** As NONE, but a set is ordered by bytes, so that a script is deterministic. */
+    ONLY_SETS
   }
 
   private record Weighted(byte[] element, byte @Nullable [] weight, double score) {}
@@ -47,6 +49,13 @@ record Sort(
   @Override
   public boolean usesUndeclaredKeys() {
     return by.namesKeys() || gets.stream().anyMatch(KeyPattern::namesKeys);
+  }
+
+  @Override
+  public Action inScript() {
+    return order == Order.NONE
+        ? new Sort(Order.ONLY_SETS, descends, offset, count, by, gets)
+        : this;
   }
 
   @Override
@@ -99,7 +108,7 @@ record Sort(
     Ranking all = kind == ElementKind.SCORE ? elements.byValue() : elements.byName();
     long from = Math.min(offset, all.size());
     long to = from + Math.min(count, all.size() - from);
-    if (order == Order.NONE && kind != ElementKind.MEMBER) {
+    if ((order == Order.NONE || order == Order.ONLY_SETS) && kind != ElementKind.MEMBER) {
       return directed(
           values(
               descends ? all.range(all.size() - to, all.size() - from) : all.range(from, to),

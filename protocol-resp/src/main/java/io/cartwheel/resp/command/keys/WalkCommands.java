@@ -13,6 +13,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.collection.ElementScan;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -32,8 +33,6 @@ final class WalkCommands {
   /** However large a COUNT: a page is held in memory, and fits into one message between nodes. */
   private static final int MAX_COUNT = 10_000;
 
-  private static final int MAX_CURSOR_DIGITS = 20;
-
   private WalkCommands() {}
 
   static List<CommandSpec> specs() {
@@ -50,7 +49,7 @@ final class WalkCommands {
             .flags("readonly")
             .acl("keyspace")
             .order(Order.ALL)
-            .tips("nondeterministic_output", "request_policy:special")
+            .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
             .complexity("O(1) for each call, O(N) for all keys")
             .arguments("cursor [MATCH pattern] [COUNT count] [TYPE type]")
             .build(
@@ -60,7 +59,7 @@ final class WalkCommands {
             .flags("readonly")
             .acl("keyspace")
             .order(Order.ALL)
-            .tips("request_policy:all_shards", "nondeterministic_output")
+            .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
             .build("Returns some key.", WalkCommands::randomKey));
   }
 
@@ -83,7 +82,9 @@ final class WalkCommands {
     IntPredicate types = type -> true;
     long count = DEFAULT_COUNT;
     for (int i = 2; i < call.argc(); i += 2) {
-      if (i + 1 == call.argc()) {
+      if (Args.is(call.arg(i), "NOVALUES")) {
+        throw new ReplyException(ElementScan.ONLY_IN_HSCAN);
+      } else if (i + 1 == call.argc()) {
         throw new ReplyException(Arguments.SYNTAX_ERROR);
       }
       byte[] value = call.arg(i + 1);
@@ -183,15 +184,9 @@ final class WalkCommands {
   }
 
   private static long cursor(byte[] word) throws ReplyException {
-    long value = 0;
-    boolean valid = word.length > 0 && word.length <= MAX_CURSOR_DIGITS;
-    for (int i = 0; valid && i < word.length; i++) {
-      int digit = word[i] - '0';
-      value = value * 10 + digit;
-      valid = digit >= 0 && digit <= 9 && value < 1L << KeyspaceScan.CURSOR_BITS;
-    }
-    if (!valid) {
-      throw new ReplyException(Reply.err("invalid cursor"));
+    long value = ElementScan.cursor(word);
+    if (value >>> KeyspaceScan.CURSOR_BITS != 0) {
+      throw new ReplyException(ElementScan.INVALID_CURSOR);
     }
     return value;
   }

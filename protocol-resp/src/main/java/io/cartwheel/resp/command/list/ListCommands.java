@@ -106,7 +106,7 @@ public final class ListCommands {
     return List.of(
         CollectionCommand.of(
             command("blpop", -3, "list", "2.0.0")
-                .flags("write", "noscript", "blocking")
+                .flags("write", "blocking")
                 .keys(1, -2, 1, "RW", "access", "delete")
                 .complexity("O(log N)")
                 .arguments("key [key ...] timeout"),
@@ -116,7 +116,7 @@ public final class ListCommands {
                     Demand.Mode.POP, EndActions.popFirst(End.LEFT), argv, argv.length - 1)),
         CollectionCommand.of(
             command("brpop", -3, "list", "2.0.0")
-                .flags("write", "noscript", "blocking")
+                .flags("write", "blocking")
                 .keys(1, -2, 1, "RW", "access", "delete")
                 .complexity("O(log N)")
                 .arguments("key [key ...] timeout"),
@@ -134,7 +134,7 @@ public final class ListCommands {
             argv -> EndActions.blocking(Demand.Mode.POP, EndActions.popSeveral(argv, 2), argv, 1)),
         CollectionCommand.of(
             command("blmove", 6, "list", "6.2.0")
-                .flags("write", "denyoom", "noscript", "blocking")
+                .flags("write", "denyoom", "blocking")
                 .key("RW", "access", "delete")
                 .thenKeys(2, "RW", "insert")
                 .complexity("O(log N)")
@@ -148,7 +148,7 @@ public final class ListCommands {
                     5)),
         CollectionCommand.of(
             command("brpoplpush", 4, "list", "2.2.0")
-                .flags("write", "denyoom", "noscript", "blocking")
+                .flags("write", "denyoom", "blocking")
                 .key("RW", "access", "delete")
                 .thenKeys(2, "RW", "insert")
                 .complexity("O(log N)")

@@ -5,6 +5,8 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.ListPosition;
+import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.resp.command.EncodingLimits;
 import java.util.List;
 
 /**
@@ -12,11 +14,33 @@ import java.util.List;
  * do.
  */
 public final class Lists {
+  /** The size of a longer list is estimated from so many items. */
+  private static final int SAMPLES = 128;
+
+  /** What a listpack takes besides a short value. */
+  private static final int ITEM_BYTES = 2;
+
+  /** The sizes that the settings -1 to -5 of {@code list-max-listpack-size} stand for. */
+  private static final List<Integer> LISTPACK_BYTES = List.of(4_096, 8_192, 16_384, 32_768, 65_536);
+
   private Lists() {}
 
-  /** For OBJECT ENCODING; Redis 7.0 has only one. */
-  public static String encoding(Draft list) {
-    return "quicklist";
+  /** For OBJECT ENCODING: that of a list with these items which has only grown. */
+  public static String encoding(Draft list, EncodingLimits limits) {
+    Ranking items = list.elements(ElementKind.ITEM).byName();
+    long setting = Math.max(-LISTPACK_BYTES.size(), limits.listSize());
+    // A limit on the count comes with the default limit on the bytes.
+    int maxBytes = LISTPACK_BYTES.get(setting < 0 ? (int) -setting - 1 : 1);
+    boolean fits =
+        items.size() <= (setting < 0 ? maxBytes / ITEM_BYTES : Math.max(1, setting))
+            && estimatedBytes(items, maxBytes) <= maxBytes;
+    return fits ? "listpack" : "quicklist";
+  }
+
+  private static double estimatedBytes(Ranking items, int maxBytes) {
+    List<Element> sample = items.range(0, items.fitting(0, SAMPLES, false, 2L * maxBytes));
+    return items.size()
+        * sample.stream().mapToInt(item -> ITEM_BYTES + item.value().length).average().orElse(0);
   }
 
   /** Adds values at the tail of a list, or of a key that does not exist. */

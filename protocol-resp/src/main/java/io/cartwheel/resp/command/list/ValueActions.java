@@ -41,8 +41,8 @@ final class ValueActions {
   }
 
   static Action remove(byte[][] argv) throws ReplyException {
-    long count = Arguments.integer(argv[2]);
-    long wanted = count == 0 || count == Long.MIN_VALUE ? ALL : Math.abs(count);
+    long count = Arguments.negatable(argv[2]);
+    long wanted = count == 0 ? ALL : Math.abs(count);
     return step -> {
       Search search = new Search(step, argv[0], count < 0 ? End.RIGHT : End.LEFT, ALL);
       List<byte[]> names = new ArrayList<>();
@@ -85,17 +85,14 @@ final class ValueActions {
   }
 
   private static long rank(byte[] word) throws ReplyException {
-    long rank = Arguments.integer(word);
+    long rank = Arguments.negatable(word);
     if (rank == 0) {
       throw new ReplyException(
           Reply.err(
               "RANK can't be zero: use 1 to start from the first match, 2 from the second ..."
                   + " or use negative to start from the end of the list"));
     }
-    if (rank == Long.MIN_VALUE) {
-      throw new ReplyException(
-          Reply.err("value is out of range, value must between " + -ALL + " and " + ALL));
-    }
+
     return rank;
   }
 

@@ -14,12 +14,13 @@ import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.Databases;
 import io.cartwheel.resp.command.EncodingLimits;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.push.Channels;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param database in which the script begins, and to which its declared keys belong
  * @param seed of {@code math.random}: the same however often it is run
  * @param permissions of the client's user when the script began
- * @param denials logs a denial; null away from the client's node
+ * @param denials logs a denial and returns its error; null away from the client's node
+ * @param trace null unless a client of that node runs MONITOR
  * @param subscribers at that node, of those of the script's keys that name a channel with any
  */
 record Caller(
@@ -41,7 +43,8 @@ record Caller(
     long maxStringBytes,
     EncodingLimits limits,
     Permissions permissions,
-    @Nullable Consumer<Denial> denials,
+    @Nullable Function<Denial, String> denials,
+    @Nullable ScriptTrace trace,
     Map<Channel, Integer> subscribers) {
   record Channel(String name, boolean isSharded) {}
 
@@ -58,6 +61,7 @@ record Caller(
       }
     }
     Account account = call.account();
+    Services.MonitorFeed monitors = call.services().monitors();
     return new Caller(
         call.protocolVersion(),
         call.database(),
@@ -67,16 +71,20 @@ record Caller(
         call.maxStringBytes(),
         call.encodingLimits(),
         account.permissions(),
-        denial -> call.services().acl().onDenied(denial, Context.LUA, account, call.client()),
+        denial -> {
+          call.services().acl().onDenied(denial, Context.LUA, account, call.client());
+          return denial.errorInScript(account.name());
+        },
+        monitors.isWatched() ? new ScriptTrace(monitors) : null,
         subscribers);
   }
 
   /** At another node the script ends here, and runs again at the client's, which has the log. */
-  void onDenied(Denial denial) {
+  String onDenied(Denial denial) {
     if (denials == null) {
       throw new ShortPath.Exceeded();
     }
-    denials.accept(denial);
+    return denials.apply(denial);
   }
 
   long sizeBytes() {
@@ -120,6 +128,7 @@ record Caller(
         in.readLong(),
         EncodingLimits.of(setting -> in.readLong()),
         in.readBoolean() ? Permissions.ALL : Permissions.read(in),
+        null,
         null,
         subscribers);
   }

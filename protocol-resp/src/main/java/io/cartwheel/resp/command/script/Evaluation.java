@@ -106,7 +106,8 @@ final class Evaluation {
    * @param then run afterwards, on any thread
    */
   void end(UpdateResult outcome, Runnable then) {
-    Effects.ending(outcome, call)
+    update
+        .ending(outcome, call)
         .begin()
         .accept(
             reply -> {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Call;
@@ -62,5 +63,16 @@ record InnerCall(
   @Override
   public int copiesOf(Key key) {
     return keyspaceOf(key).n();
+  }
+
+  @Override
+  public boolean isInScript() {
+    return true;
+  }
+
+  /** A script sends none of its commands, so the version that is always safe will do. */
+  @Override
+  public int clusterVersion() {
+    return DataFormat.FIRST_VERSION;
   }
 }

@@ -82,14 +82,10 @@ final class InnerCommands {
       return Reply.err("Wrong number of args calling Redis command from script");
     } else if (spec.has("noscript")) {
       return NOT_ALLOWED;
-    } else if (spec.name().startsWith("xread") && spec.orderOf(argv) == CommandSpec.Order.WAITING) {
-      return Reply.err(
-          Args.text(argv[0]) + " command is not allowed with BLOCK option from scripts");
     }
     Denial denial = Rights.check(script.caller().permissions(), spec, argv);
     if (denial != null) {
-      script.caller().onDenied(denial);
-      return new Reply.Error(denial.errorInScript());
+      return new Reply.Error(script.caller().onDenied(denial));
     }
     for (byte[] word : argv) {
       if (word.length > script.caller().maxValueSizeBytes()) {
@@ -109,6 +105,10 @@ final class InnerCommands {
             protocolVersion,
             script.caller(),
             keys);
+    ScriptTrace trace = script.caller().trace();
+    if (trace != null) {
+      trace.add(spec, call);
+    }
     boolean isAtNode = AT_NODE.contains(spec.name());
     if (isAtNode || (spec.hasKeys() && !isMessage)) {
       keys.beginCommand(call.keys());
@@ -123,7 +123,7 @@ final class InnerCommands {
           argv.length > 2
               ? Arguments.wrongArity("ping")
               : argv.length == 2 ? Reply.bulk(argv[1]) : Reply.PONG;
-      case "echo" -> ScriptExecutor.run(spec.plan(call), keys);
+      case "echo", "wait", "waitaof" -> ScriptExecutor.run(spec.plan(call), keys);
       case "select" -> select(call);
       case "time" ->
           new Reply.Array(

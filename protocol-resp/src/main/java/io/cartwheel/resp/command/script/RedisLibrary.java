@@ -146,7 +146,7 @@ final class RedisLibrary {
     require(in, in.count() >= 2, "redis.log() requires two arguments or more.");
     require(in, !Coercion.number(in.at(1)).isNil(), "First argument must be a number (log level).");
     int level = in.integer(1);
-    require(in, level >= 0 && level <= LOG_WARNING, "Invalid debug level.");
+    require(in, level >= 0 && level <= LOG_WARNING, "Invalid log level.");
     if (level >= LOG_NOTICE) {
       StringJoiner line = new StringJoiner(" ");
       for (int i = 2; i <= in.count() && line.length() < Effects.MAX_LINE_BYTES; i++) {

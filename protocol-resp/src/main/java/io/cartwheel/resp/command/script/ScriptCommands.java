@@ -223,7 +223,7 @@ public final class ScriptCommands {
         new Plan.Task(
             done -> pipelineOf(call.client()).add(new Evaluation(call, update, write, done))),
         write,
-        outcome -> Effects.ending(outcome, call),
+        outcome -> update.ending(outcome, call),
         (steps, w, done) -> new ScriptTransaction(resources, call, steps).start(w, done));
   }
 

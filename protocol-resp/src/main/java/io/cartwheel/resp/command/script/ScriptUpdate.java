@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.script;
 
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.command.update.UpdateResult;
@@ -29,7 +31,26 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
 
   /** As {@link Interpreter#run}. */
   UpdateResult run(ScriptKeys keys, Meter meter) {
+    ScriptTrace trace = call.caller().trace();
+    if (trace != null) {
+      trace.discard();
+    }
     return new Interpreter(engine, call, keys, meter).run();
+  }
+
+  /** As {@link Effects#ending}, after showing the commands of the last run to monitors. */
+  Plan.Task ending(UpdateResult outcome, Call client) {
+    ScriptTrace trace = call.caller().trace();
+    if (trace != null) {
+      trace.flush();
+    }
+    return Effects.ending(outcome, client);
+  }
+
+  /** Keeps a traced script off the short path: its monitors are at the client's node. */
+  @Override
+  public boolean usesUndeclaredKeys() {
+    return call.caller().trace() != null;
   }
 
   /** A script without keys needs no coordinator. */

@@ -50,10 +50,12 @@ final class ConfigCommands {
                             "Changes settings of this node until it stops, all of them or none.",
                             ConfigCommands::planSet),
                     config("resetstat", 2)
+                        .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                         .build(
                             "Resets the statistics of INFO.",
                             local(ConfigCommands::resetStatistics)),
                     config("rewrite", 2)
+                        .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                         .since("2.8.0")
                         .build(
                             "Writes what CONFIG SET has changed to the settings file.",

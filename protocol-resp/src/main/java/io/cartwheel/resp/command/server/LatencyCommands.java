@@ -43,7 +43,7 @@ final class LatencyCommands {
             .complexity("O(N), N the number of commands")
             .build("Returns how often commands took how long.", local(LatencyCommands::histogram)),
         part("reset", -2)
-            .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+            .tips("request_policy:all_nodes", "response_policy:agg_sum")
             .arguments("[event [event ...]]")
             .build("Forgets the samples of events.", local(LatencyCommands::reset)),
         part("help", 2)
@@ -69,7 +69,7 @@ final class LatencyCommands {
                             + " histogram for the specified command names.",
                         "    If no commands are specified then all histograms are replied.",
                         "HELP",
-                        "    Prints this help."))));
+                        "    Print this help."))));
   }
 
   private static CommandSpec.Builder part(String name, int arity) {

@@ -83,7 +83,7 @@ final class MemoryCommands {
                                     "    sampled up to <count> times (default: 5, 0 means sample"
                                         + " all).",
                                     "HELP",
-                                    "    Prints this help.")))))
+                                    "    Print this help.")))))
             .build("Tells what memory is used for.", null));
   }
 

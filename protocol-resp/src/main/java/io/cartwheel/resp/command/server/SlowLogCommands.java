@@ -61,7 +61,7 @@ final class SlowLogCommands {
                                     "RESET",
                                     "    Reset the slowlog.",
                                     "HELP",
-                                    "    Prints this help.")))))
+                                    "    Print this help.")))))
             .build("Tells of commands that took long.", null));
   }
 

@@ -155,6 +155,11 @@ public final class Transaction {
     return maxBytes;
   }
 
+  /** How many keys are watched. From any thread, as of some moment. */
+  public int watchedCount() {
+    return watched.keys().size();
+  }
+
   /** About how many bytes the watched keys take. */
   public long watchedBytes() {
     return watched.sizeBytes();

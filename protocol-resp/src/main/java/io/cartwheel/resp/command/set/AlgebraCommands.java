@@ -74,7 +74,7 @@ final class AlgebraCommands {
           CollectionCommand.of(
               command(operation.name() + "STORE", -3, "set", "1.0.0")
                   .flags("write", "denyoom")
-                  .key(operation == Operation.SINTER ? "RW" : "OW", "update")
+                  .key("OW", "update")
                   .thenKeys(-1, "RO", "access")
                   .complexity(operation.complexity)
                   .arguments("destination key [key ...]"),

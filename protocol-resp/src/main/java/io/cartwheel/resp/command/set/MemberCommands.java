@@ -30,7 +30,7 @@ public final class MemberCommands {
   private static final ElementScan.Type TYPE =
       new ElementScan.Type(
           ElementKind.MEMBER,
-          Sets::compact,
+          Sets::onePage,
           (member, items) -> items.add(Reply.bulk(member.name())));
 
   private MemberCommands() {}

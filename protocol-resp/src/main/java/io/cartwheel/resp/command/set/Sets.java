@@ -6,10 +6,12 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.collection.ElementScan;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sets {
   private static final byte[] HASHTABLE = {1};
+  private static final byte[] LISTPACK = {2};
+
+  /** Redis's defaults of {@code set-max-listpack-entries} and {@code set-max-listpack-value}. */
+  private static final int LISTPACK_ENTRIES = 128;
+
+  private static final int LISTPACK_VALUE_BYTES = 64;
 
   private Sets() {}
 
   /** For OBJECT ENCODING. */
   public static String encoding(Draft key) {
+    if (isListpack(key)) {
+      return "listpack";
+    }
     return compact(key) == null ? "hashtable" : "intset";
   }
 
@@ -38,12 +49,39 @@ public final class Sets {
     for (byte[] name : names) {
       members.put(new Element(name, Element.NO_VALUE));
     }
-    if (members.size() > before
-        && isNotedCompact(key)
-        && (members.size() > limits.intsetEntries() || !areIntegers(names))) {
-      key.note(HASHTABLE);
+    if (members.size() > before) {
+      noteEncoding(key, names, limits);
     }
     return members.size() - before;
+  }
+
+  /** As in Redis, a set goes from intset over listpack to hashtable, and never back. */
+  private static void noteEncoding(Draft key, List<byte[]> added, EncodingLimits limits) {
+    long size = key.elements(ElementKind.MEMBER).size();
+    if (isNotedCompact(key) && areIntegers(added)) {
+      if (size > limits.intsetEntries()) {
+        key.note(HASHTABLE);
+      }
+    } else if (!Arrays.equals(key.note(), HASHTABLE)) {
+      boolean fits =
+          size <= LISTPACK_ENTRIES
+              && added.stream().allMatch(name -> name.length <= LISTPACK_VALUE_BYTES)
+              && DataFormat.SET_NOTE.at(key.execution().coordinator().clusterVersion()) > 1;
+      key.note(fits ? LISTPACK : HASHTABLE);
+    }
+  }
+
+  private static boolean isListpack(Draft key) {
+    return Arrays.equals(key.note(), LISTPACK)
+        && key.elements(ElementKind.MEMBER).size() <= LISTPACK_ENTRIES;
+  }
+
+  /** All members if Redis would return them in one page of a scan; otherwise null. */
+  static @Nullable List<Element> onePage(Draft key) {
+    Elements members = key.elements(ElementKind.MEMBER);
+    return isListpack(key) && ElementScan.isOnePage(members)
+        ? members.byName().range(0, members.size())
+        : compact(key);
   }
 
   /** All members in ascending order; null unless it is a small set of integers. */

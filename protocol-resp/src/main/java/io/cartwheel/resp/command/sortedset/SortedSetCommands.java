@@ -186,7 +186,7 @@ public final class SortedSetCommands {
             Pop.MAX::ofOneKey),
         CollectionCommand.of(
             command("bzpopmin", -3, "5.0.0")
-                .flags("write", "noscript", "fast", "blocking")
+                .flags("write", "fast", "blocking")
                 .keys(1, -2, 1, "RW", "access", "delete")
                 .complexity(ONE)
                 .arguments("key [key ...] timeout"),
@@ -194,7 +194,7 @@ public final class SortedSetCommands {
             Pop.MIN::blocking),
         CollectionCommand.of(
             command("bzpopmax", -3, "5.0.0")
-                .flags("write", "noscript", "fast", "blocking")
+                .flags("write", "fast", "blocking")
                 .keys(1, -2, 1, "RW", "access", "delete")
                 .complexity(ONE)
                 .arguments("key [key ...] timeout"),

@@ -125,7 +125,10 @@ final class Backlog {
     StreamId lastId = progress.lastId();
     long read = progress.entriesRead();
     for (Entry entry : given) {
-      boolean isCounted = read != Totals.UNKNOWN && !totals.hasHolesFrom(entry.id());
+      boolean isCounted =
+          read != Totals.UNKNOWN
+              && !totals.firstId().isAfter(lastId)
+              && !totals.hasHolesFrom(lastId);
       read = isCounted ? read + 1 : totals.addedUpTo(entry.id());
       lastId = lastId.max(entry.id());
     }

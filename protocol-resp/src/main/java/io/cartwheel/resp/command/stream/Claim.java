@@ -158,8 +158,10 @@ final class Claim {
   /** Returns what has been claimed. */
   private Reply finish() {
     group.pending().remove(deleted);
-    if (!claimed.isEmpty()) {
+    if (claimed.isEmpty()) {
       group.onSeen(consumer, step, 0);
+    } else {
+      group.onActive(consumer, step, 0);
     }
     if (showsIdsOnly) {
       return Replies.each(claimed, StreamId::reply);

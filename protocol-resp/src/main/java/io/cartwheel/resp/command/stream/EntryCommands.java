@@ -145,17 +145,16 @@ final class EntryCommands {
         return Replies.NO_SUCH_KEY;
       }
       Replies.require(
+          !stream.maxDeletedId().isAfter(id),
+          "The ID specified in XSETID is smaller than current max_deleted_entry_id");
+      Replies.require(
           !stream.topId().isAfter(id),
           "The ID specified in XSETID is smaller than the target stream top item");
       Replies.require(
           added == Totals.UNKNOWN || added >= stream.length(),
           "The entries_added specified in XSETID is smaller than the target stream length");
-      for (Group group : Group.allOf(stream)) {
-        // IDs that the group has passed may now be used again; such entries have not come late.
-        Progress progress = group.progress();
-        if (progress.lastId().isAfter(id)) {
-          group.store(progress.skippingTo(progress.lastId()));
-        }
+      if (stream.lastId().isAfter(id)) {
+        onLastIdLowered(stream, id);
       }
       stream.reset(
           id,
@@ -164,5 +163,15 @@ final class EntryCommands {
       step.tell(0, KeyEvent.XSETID);
       return Reply.OK;
     };
+  }
+
+  /** IDs that a group has passed may be used again; such entries have not come late. */
+  private static void onLastIdLowered(StreamKey stream, StreamId id) {
+    for (Group group : Group.allOf(stream)) {
+      Progress progress = group.progress();
+      if (progress.lastId().isAfter(id)) {
+        group.store(progress.skippingTo(progress.lastId()));
+      }
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.stream;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
-import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.command.collection.Step;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -11,6 +10,7 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A consumer group of a stream, which need not exist. Its consumers and pending entries may have
@@ -19,6 +19,9 @@ import java.util.SortedMap;
 final class Group {
   private static final byte[] GROUPS = {'g'};
   private static final int CONSUMERS = 'c';
+
+  /** A consumer that polls in a tight loop causes a replicated write at most this often. */
+  private static final long SEEN_PRECISION_MILLIS = 10;
 
   private final StreamKey stream;
   private final byte[] name;
@@ -49,11 +52,17 @@ final class Group {
 
   /** Those that exist, in order of their names. */
   static List<Group> allOf(StreamKey stream) {
-    return Ranks.of(stream.draft().elements(ElementKind.STREAM_STATE).byName(), GROUPS)
-        .elements()
-        .stream()
+    return ranksOfAll(stream).elements().stream()
         .map(group -> new Group(stream, nameAfter(GROUPS, group)))
         .toList();
+  }
+
+  static long countIn(StreamKey stream) {
+    return ranksOfAll(stream).size();
+  }
+
+  private static Ranks ranksOfAll(StreamKey stream) {
+    return Ranks.of(stream.draft().elements(ElementKind.STREAM_STATE).byName(), GROUPS);
   }
 
   private static byte[] consumerPrefix(byte[] group) {
@@ -117,32 +126,54 @@ final class Group {
     return true;
   }
 
-  /** When each was last seen, in order of names; 0 for one known only by its pending entries. */
-  SortedMap<byte[], Long> consumers() {
-    SortedMap<byte[], Long> seenMillis = pending.counts();
-    seenMillis.replaceAll((consumer, count) -> 0L);
+  /** In order of their names. One that is known only by its pending entries has the times 0. */
+  SortedMap<byte[], ConsumerTimes> consumers() {
+    SortedMap<byte[], ConsumerTimes> all = new TreeMap<>(Arrays::compareUnsigned);
+    pending.counts().keySet().forEach(consumer -> all.put(consumer, new ConsumerTimes(0, 0)));
     for (Element consumer : Ranks.of(state.byName(), consumerPrefix).elements()) {
-      seenMillis.put(
-          nameAfter(consumerPrefix, consumer), new ByteReader(consumer.value()).readLong());
+      all.put(nameAfter(consumerPrefix, consumer), ConsumerTimes.of(consumer.value()));
     }
-    return seenMillis;
+    return all;
+  }
+
+  /** O(log n), and therefore without those that are known only by their pending entries. */
+  long consumerCount() {
+    return Ranks.of(state.byName(), consumerPrefix).size();
   }
 
   boolean has(byte[] consumer) {
     return state.get(Ranks.joined(consumerPrefix, consumer)) != null;
   }
 
-  /** A consumer is seen now, and created if need be; this is a group of that key of the step. */
+  /**
+   * A consumer has asked for entries, and is created if need be. {@code key} is the stream's in the
+   * step.
+   */
   void onSeen(byte[] consumer, Step step, int key) {
-    if (state.put(consumerElement(name, consumer, step.nowMillis()))) {
+    Element stored = state.get(Ranks.joined(consumerPrefix, consumer));
+    ConsumerTimes old = stored == null ? null : ConsumerTimes.of(stored.value());
+    if (old == null || Math.abs(step.nowMillis() - old.seenMillis()) >= SEEN_PRECISION_MILLIS) {
+      long activeMillis = old == null ? ConsumerTimes.NEVER : old.activeMillis();
+      step.execution().changeQuietly(() -> putConsumer(consumer, activeMillis, step, key));
+    }
+  }
+
+  /** The same for one that has got pending entries. */
+  void onActive(byte[] consumer, Step step, int key) {
+    putConsumer(consumer, step.nowMillis(), step, key);
+  }
+
+  private void putConsumer(byte[] consumer, long activeMillis, Step step, int key) {
+    ConsumerTimes times = new ConsumerTimes(step.nowMillis(), activeMillis);
+    if (state.put(
+        consumerElement(name, consumer, times, step.execution().coordinator().clusterVersion()))) {
       step.tell(key, KeyEvent.XGROUP_CREATECONSUMER);
     }
   }
 
-  static Element consumerElement(byte[] group, byte[] consumer, long seenMillis) {
-    return new Element(
-        Ranks.joined(consumerPrefix(group), consumer),
-        new ByteWriter().writeLong(seenMillis).toByteArray());
+  static Element consumerElement(
+      byte[] group, byte[] consumer, ConsumerTimes times, int clusterVersion) {
+    return new Element(Ranks.joined(consumerPrefix(group), consumer), times.bytes(clusterVersion));
   }
 
   /** Leaves its pending entries; returns whether it was there. */

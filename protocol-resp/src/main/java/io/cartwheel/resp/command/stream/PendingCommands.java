@@ -1,5 +1,7 @@
 package io.cartwheel.resp.command.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
@@ -10,6 +12,9 @@ import java.util.List;
 
 /** XACK and XPENDING. */
 final class PendingCommands {
+  /** Each chunk that is not in memory runs the command again, so there should be few. */
+  private static final int CHUNK_GROWTH = 8;
+
   private PendingCommands() {}
 
   static Action acknowledge(byte[][] argv) {
@@ -36,17 +41,40 @@ final class PendingCommands {
     Interval ids = Interval.parse(argv[at], argv[at + 1]);
     return step -> {
       PendingList pending = Group.of(step, argv).pending();
-      Ranks rest = at + 3 < argv.length ? pending.of(argv[at + 3], ids) : pending.within(ids);
-      List<Reply> found = new ArrayList<>();
-      for (long chunk = count; found.size() < count && rest.size() > 0; chunk *= 2) {
-        pending.read(rest.first(chunk)).stream()
-            .filter(one -> one.idleMillis(step.nowMillis()) >= minIdleMillis)
-            .limit(count - found.size())
-            .forEach(one -> found.add(line(one, step.nowMillis())));
-        rest = rest.withoutFirst(chunk);
+      Ranks all = at + 3 < argv.length ? pending.of(argv[at + 3], ids) : pending.within(ids);
+      Ranks slice = all.first(step.slice());
+      List<Reply> found = idleAmong(pending, slice, minIdleMillis, count, step.nowMillis());
+      if (found.size() >= count || slice.size() == all.size()) {
+        return new Reply.Array(found);
       }
-      return new Reply.Array(found);
+      byte[][] rest = argv.clone();
+      rest[at] =
+          pending
+              .ids(all.withoutFirst(slice.size()).first(1))
+              .get(0)
+              .toString()
+              .getBytes(ISO_8859_1);
+      rest[at + 2] = Args.of(count - found.size());
+      return step.goOn(new Reply.Array(found), rest);
     };
+  }
+
+  /**
+   * Reads growing chunks, so that an early match costs little. As in Redis, no index has the idle
+   * times.
+   */
+  private static List<Reply> idleAmong(
+      PendingList pending, Ranks examined, long minIdleMillis, long count, long nowMillis) {
+    List<Reply> found = new ArrayList<>();
+    Ranks rest = examined;
+    for (long chunk = count; found.size() < count && rest.size() > 0; chunk *= CHUNK_GROWTH) {
+      pending.read(rest.first(chunk)).stream()
+          .filter(one -> one.idleMillis(nowMillis) >= minIdleMillis)
+          .limit(count - found.size())
+          .forEach(one -> found.add(line(one, nowMillis)));
+      rest = rest.withoutFirst(chunk);
+    }
+    return found;
   }
 
   private static Reply line(Pending one, long nowMillis) {

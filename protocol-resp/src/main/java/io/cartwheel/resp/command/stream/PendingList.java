@@ -5,6 +5,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.Ranking;
 import io.cartwheel.cluster.collection.StepTooLarge;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -46,13 +47,31 @@ final class PendingList {
   /** The consumers that have any, in order, and how many; O(log n) for each. */
   SortedMap<byte[], Long> counts() {
     SortedMap<byte[], Long> counts = new TreeMap<>(Arrays::compareUnsigned);
-    for (Ranks rest = Ranks.of(elements.byValue(), prefix); rest.size() > 0; ) {
-      byte[] consumer = afterPrefix(rest.order().at(rest.from()).value()).readBytes();
-      long count = of(consumer, Interval.ALL).size();
-      counts.put(consumer, count);
-      rest = rest.withoutFirst(count);
+    List<Ranks> open = List.of(Ranks.of(elements.byValue(), prefix));
+    // Bisects level by level: a walk in order would run the command again for each page on the
+    // disk.
+    while (!open.isEmpty()) {
+      open =
+          Together.map(open, range -> countMiddle(range, counts)).stream()
+              .flatMap(List::stream)
+              .toList();
     }
     return counts;
+  }
+
+  /**
+   * Counts the entries of the consumer in the middle of a range; returns the ranges on both sides.
+   */
+  private List<Ranks> countMiddle(Ranks range, SortedMap<byte[], Long> counts) {
+    if (range.size() == 0) {
+      return List.of();
+    }
+    Ranking order = range.order();
+    byte[] consumer = afterPrefix(order.at(range.from() + range.size() / 2).value()).readBytes();
+    Ranks owned = of(consumer, Interval.ALL);
+    counts.put(consumer, owned.size());
+    return List.of(
+        new Ranks(order, range.from(), owned.from()), new Ranks(order, owned.to(), range.to()));
   }
 
   /** Reads no rows. */

@@ -5,6 +5,7 @@ import io.cartwheel.resp.command.EncodingLimits;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
 import io.cartwheel.resp.command.collection.Step;
+import io.cartwheel.resp.command.collection.Together;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -58,19 +59,20 @@ final class StreamInfo {
           seen ->
               named(seen.getKey())
                   .with("pending", group.pending().of(seen.getKey(), Interval.ALL).size())
-                  .with("idle", Math.max(0, step.nowMillis() - seen.getValue()))
+                  .with("idle", seen.getValue().idleMillis(step.nowMillis()))
+                  .with("inactive", seen.getValue().inactiveMillis(step.nowMillis()))
                   .reply());
     };
   }
 
   static Reply groups(Step step) throws ReplyException {
-    return Replies.each(Group.allOf(existing(step)), StreamInfo::brief);
+    return new Reply.Array(Together.map(Group.allOf(existing(step)), StreamInfo::brief));
   }
 
   private static Reply brief(Group group) {
     Facts facts =
         named(group.name())
-            .with("consumers", group.consumers().size())
+            .with("consumers", group.consumerCount())
             .with("pending", group.pending().within(Interval.ALL).size());
     return withProgress(facts, group).reply();
   }
@@ -88,8 +90,11 @@ final class StreamInfo {
   private static Reply lag(Group group, Progress progress) {
     Backlog backlog = group.backlog();
     Totals totals = group.stream().totals();
-    if (totals.added() == 0 || !backlog.completeUpTo().equals(progress.lastId())) {
+    if (totals.length() == 0 || !backlog.completeUpTo().equals(progress.lastId())) {
       return Reply.integer(backlog.size());
+    }
+    if (totals.firstId().isAfter(progress.lastId().max(totals.maxDeletedId()))) {
+      return Reply.integer(totals.length());
     }
     boolean isCounted =
         progress.entriesRead() != Totals.UNKNOWN && !totals.hasHolesFrom(progress.lastId());
@@ -103,7 +108,7 @@ final class StreamInfo {
       Facts facts = totals(stream.totals(), step.limits());
       if (argv.length == 3) {
         return facts
-            .with("groups", Group.allOf(stream).size())
+            .with("groups", Group.countIn(stream))
             .with("first-entry", entry(stream.all().first(1)))
             .with("last-entry", entry(stream.all().last(1)))
             .reply();
@@ -158,10 +163,11 @@ final class StreamInfo {
         .reply();
   }
 
-  private static Reply full(PendingList pending, byte[] consumer, long seenMillis, long count) {
+  private static Reply full(PendingList pending, byte[] consumer, ConsumerTimes times, long count) {
     Ranks owned = pending.of(consumer, Interval.ALL);
     return named(consumer)
-        .with("seen-time", seenMillis)
+        .with("seen-time", times.seenMillis())
+        .with("active-time", times.activeMillis())
         .with("pel-count", owned.size())
         .with("pending", Replies.each(pending.read(owned.first(count)), one -> line(one, false)))
         .reply();

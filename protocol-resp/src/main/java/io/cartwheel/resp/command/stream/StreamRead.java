@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.collection.ElementKind;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.collection.Action;
@@ -15,6 +14,8 @@ import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -63,7 +64,9 @@ final class StreamRead implements Action {
       } else if (more >= 1 && Args.is(argv[i], "streams")) {
         Replies.require(
             more % 2 == 0,
-            "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+            isForGroup
+                ? "Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."
+                : "Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.");
         keysAt = i + 1;
       } else if (more >= 2 && Args.is(argv[i], "group")) {
         Replies.require(
@@ -141,6 +144,22 @@ final class StreamRead implements Action {
         claims ? Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, minIdleMillis / 10)) : 0);
   }
 
+  /** Reads the consumer's history after the last possible ID, which only marks it as seen. */
+  @Override
+  public byte @Nullable [][] checkIn() {
+    if (!isForGroup) {
+      return null;
+    }
+    int keys = (argv.length - keysAt) / 2;
+    List<byte[]> given = Arrays.asList(argv);
+    List<byte[]> words = new ArrayList<>(given.subList(0, 1));
+    words.addAll(given.subList(groupAt - 1, groupAt + 2));
+    words.addAll(given.subList(keysAt - 1, keysAt + keys));
+    words.addAll(
+        Collections.nCopies(keys, StreamId.MAX.previous().toString().getBytes(ISO_8859_1)));
+    return words.toArray(byte[][]::new);
+  }
+
   private static StreamId id(Step step, int key, byte[] word) throws ReplyException {
     StreamKey stream = StreamKey.of(step, key);
     Replies.require(
@@ -154,13 +173,6 @@ final class StreamRead implements Action {
 
   /** As in Redis, the greatest ID is the same as {@code >}. */
   private StreamId idForGroup(Step step, int key, byte[] word) throws ReplyException {
-    if (step.hasWaited() && !group(step, key).exists()) {
-      throw new ReplyException(
-          new Reply.Error(
-              step.key(key).type() == Sibling.STREAM
-                  ? "NOGROUP the consumer group this client was blocked on no longer exists"
-                  : "UNBLOCKED the stream key no longer exists"));
-    }
     if (!new Group(StreamKey.of(step, key), argv[groupAt]).exists()) {
       throw new ReplyException(
           new Reply.Error(
@@ -206,14 +218,13 @@ final class StreamRead implements Action {
     byte[] consumer = argv[groupAt + 1];
     List<Reply> replies = IdleEntries.claim(step, group, consumer, minIdleMillis, portion);
     if (!replies.isEmpty()) {
-      group.onSeen(consumer, step, key);
+      group.onActive(consumer, step, key);
     }
     Portion rest = new Portion(Math.max(0, portion.entries() - replies.size()), portion.bytes());
     deliver(step, key, rest).forEach(entry -> replies.add(IdleEntries.shown(step, entry, 0, 0)));
     return replies;
   }
 
-  /** Writes nothing if there is nothing new, so that those who wait do not wake each other. */
   private List<Entry> deliver(Step step, int key, Portion portion) {
     Group group = group(step, key);
     Backlog backlog = group.backlog();
@@ -221,13 +232,19 @@ final class StreamRead implements Action {
     if (backlog.size() > entries.size()) {
       step.onBacklog(key);
     }
+    byte[] consumer = argv[groupAt + 1];
     if (entries.isEmpty()) {
+      // A blocked client stays idle, as in Redis, however often its node tries again.
+      if (!step.hasWaited()) {
+        group.onSeen(consumer, step, key);
+      }
       return List.of();
     }
-    byte[] consumer = argv[groupAt + 1];
     group.store(backlog.after(entries));
-    group.onSeen(consumer, step, key);
-    if (awaitsAck) {
+    if (!awaitsAck) {
+      group.onSeen(consumer, step, key);
+    } else {
+      group.onActive(consumer, step, key);
       List<StreamId> ids = entries.stream().map(Entry::id).toList();
       group.pending().expect(ids);
       ids.forEach(id -> group.pending().put(new Pending(id, consumer, step.nowMillis(), 1)));

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns the parts of a stream in Redis's format into pieces for {@link Streams#add}. */
 public final class StreamReader {
   private final ValueReader parts;
+  private final int clusterVersion;
   private Iterator<Part.StreamEntry> node = Collections.emptyIterator();
   private long length;
   private StreamId firstId = StreamId.MIN;
@@ -22,7 +23,8 @@ public final class StreamReader {
   /** Those of an empty stream until all entries have been read. */
   private Totals totals = new Totals(0, StreamId.MIN, StreamId.MIN, StreamId.MIN, 0);
 
-  public StreamReader(ValueReader parts) {
+  public StreamReader(ValueReader parts, int clusterVersion) {
+    this.clusterVersion = clusterVersion;
     this.parts = parts;
   }
 
@@ -41,7 +43,11 @@ public final class StreamReader {
     } else if (part instanceof Part.GroupConsumer one) {
       return Streams.piece(
           ElementKind.STREAM_STATE,
-          Group.consumerElement(one.group(), one.name(), one.seenMillis()));
+          Group.consumerElement(
+              one.group(),
+              one.name(),
+              new ConsumerTimes(one.seenMillis(), one.activeMillis()),
+              clusterVersion));
     } else if (part instanceof Part.Pending one) {
       Pending pending =
           new Pending(

@@ -56,8 +56,10 @@ public final class StreamWriter {
     group
         .consumers()
         .forEach(
-            (consumer, seenMillis) ->
-                parts.add(new Part.GroupConsumer(name, consumer, seenMillis)));
+            (consumer, times) ->
+                parts.add(
+                    new Part.GroupConsumer(
+                        name, consumer, times.seenMillis(), times.activeMillis())));
     return parts;
   }
 }

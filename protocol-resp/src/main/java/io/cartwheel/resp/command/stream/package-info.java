@@ -7,7 +7,7 @@
  * ENTRY         ID, distinction          span, node, fields          Entry
  * STREAM_STATE  's'                      what removed entries told   Past
  * STREAM_STATE  'g', group               what it has been given      Progress
- * STREAM_STATE  'c', group, consumer     when it was seen            Group
+ * STREAM_STATE  'c', group, consumer     when it was seen, active    ConsumerTimes
  * PENDING       group, ID                consumer, time, deliveries  Pending
  * GAP           span                                                 Gaps
  * </pre>

@@ -71,7 +71,6 @@ final class SetCommands {
         command("msetnx", -3, "string", "1.0.1")
             .flags("write", "denyoom")
             .keys(1, -1, 2, "OW", "insert")
-            .tips("request_policy:multi_shard", "response_policy:agg_min")
             .complexity("O(N), N the number of keys")
             .arguments("key value [key value ...]")
             .build(

@@ -1,11 +1,13 @@
 package io.cartwheel.resp.lua.library;
 
+import io.cartwheel.resp.lua.LuaValue;
 import io.cartwheel.resp.lua.Passed;
 import io.cartwheel.resp.lua.ReadOnlyTable;
 import io.cartwheel.resp.lua.Varargs;
 
 /** The global names of scripts. */
 public final class Libraries {
+  private static final long LOADED_NANOS = System.nanoTime();
   private static final ReadOnlyTable STRING = StringLibrary.table();
   private static final ReadOnlyTable SHARED =
       BaseLibrary.table()
@@ -13,6 +15,7 @@ public final class Libraries {
           .with("coroutine", CoroutineLibrary.table())
           .with("table", TableLibrary.table())
           .with("math", MathLibrary.table())
+          .with("os", new ReadOnlyTable().function("clock", in -> LuaValue.valueOf(clockSeconds())))
           .with("bit", BitLibrary.table())
           .with("struct", Struct.table())
           .with("cjson", JsonLibrary.table())
@@ -46,5 +49,10 @@ public final class Libraries {
   private static Varargs refuse(Passed in) {
     throw in.sandbox()
         .error("Script attempted to access nonexistent global variable '" + in.text(2) + "'");
+  }
+
+  /** Scripts time themselves by differences of it, so it advances, unlike TIME. */
+  private static double clockSeconds() {
+    return (System.nanoTime() - LOADED_NANOS) / 1e9;
   }
 }

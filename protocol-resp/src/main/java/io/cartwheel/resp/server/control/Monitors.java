@@ -3,17 +3,19 @@ package io.cartwheel.resp.server.control;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.protocol.QuotedWords;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that watch what this node is asked (MONITOR), and the lines that they get. Safe for
  * use by all threads.
  */
-public final class Monitors {
+public final class Monitors implements Services.MonitorFeed {
   /** Of a longer word the rest is only counted: watching must not take more than serving does. */
   private static final int MAX_WORD_BYTES = 64 * 1024;
 
@@ -41,12 +43,31 @@ public final class Monitors {
    * @param address of the client
    */
   public void onCommand(CommandSpec command, Call call, String address) {
-    if (!watching.isEmpty()
-        && !command.has("admin")
-        && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT)) {
-      String line = line(RedactedArgs.of(command.name(), call.argv()), call.database(), address);
-      watching.forEach(one -> one.accept(line));
+    String line = lineOf(command, call, address);
+    if (line != null) {
+      show(line);
     }
+  }
+
+  @Override
+  public boolean isWatched() {
+    return !watching.isEmpty();
+  }
+
+  @Override
+  public @Nullable String lineOf(CommandSpec command, Call call, String source) {
+    boolean isShown =
+        isWatched()
+            && !command.has("admin")
+            && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT);
+    return isShown
+        ? line(RedactedArgs.of(command.name(), call.argv()), call.database(), source)
+        : null;
+  }
+
+  @Override
+  public void show(String line) {
+    watching.forEach(one -> one.accept(line));
   }
 
   private String line(byte[][] words, int database, String address) {

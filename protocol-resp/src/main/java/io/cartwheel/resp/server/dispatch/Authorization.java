@@ -76,7 +76,8 @@ final class Authorization {
     if (isAudited(call, spec)) {
       acl.audit().onDenied(call.account(), call.client(), shownWords(call));
     }
-    return new Reply.Error(stage == Stage.EXECUTING ? denial.errorInExec() : denial.error());
+    return new Reply.Error(
+        stage == Stage.EXECUTING ? denial.errorInExec() : denial.error(call.account().name()));
   }
 
   /**

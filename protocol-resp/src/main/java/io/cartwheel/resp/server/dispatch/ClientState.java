@@ -331,6 +331,8 @@ public final class ClientState implements Client, Receiver {
         + subscriptions.count(Channels.Kind.SHARD)
         + " multi="
         + transaction.count()
+        + " watch="
+        + transaction.watchedCount()
         + " qbuf="
         + memory.query()
         + " qbuf-free="

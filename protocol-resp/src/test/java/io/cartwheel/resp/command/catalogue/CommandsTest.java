@@ -2,7 +2,6 @@ package io.cartwheel.resp.command.catalogue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.resp.command.CommandSpec;
@@ -24,30 +23,10 @@ class CommandsTest {
   /** Not Redis's. */
   private static final Set<String> OURS = Set.of("importer", "restorer", "ring", "snapshot", "txn");
 
-  /** Redis's, but not in every version that may be installed. */
-  private static final Set<String> NEWER_THAN_7_0 =
+  /** From later versions of Redis, or from Valkey. */
+  private static final Set<String> NEWER =
       Set.of(
-          "client|setinfo",
-          "client|no-touch",
-          "cluster|myshardid",
-          "delex",
-          "delifeq",
-          "digest",
-          "hexpire",
-          "hexpireat",
-          "hexpiretime",
-          "hgetdel",
-          "hgetex",
-          "hpersist",
-          "hpexpire",
-          "hpexpireat",
-          "hpexpiretime",
-          "hpttl",
-          "hsetex",
-          "httl",
-          "msetex",
-          "waitaof",
-          "xackdel",
+          "delex", "delifeq", "digest", "hgetdel", "hgetex", "hsetex", "msetex", "xackdel",
           "xdelex");
 
   /** PFCOUNT stores nothing here, and the flags of BITFIELD do not vary. */
@@ -56,9 +35,8 @@ class CommandsTest {
   /** Refused in MULTI here, so that a Sentinel cannot start an import. */
   private static final Set<String> NOT_IN_MULTI = Set.of("replicaof", "slaveof");
 
-  /** Have another arity here; the last four have that of Redis 7.2, not of 7.0. */
-  private static final Set<String> OTHER_ARITY =
-      Set.of("get", "hget", "zrank", "zrevrank", "command|getkeys", "command|getkeysandflags");
+  /** They take options here. */
+  private static final Set<String> OTHER_ARITY = Set.of("get", "hget");
 
   @Test
   void everyCommand_hasDocsAndAHandler() {
@@ -83,14 +61,16 @@ class CommandsTest {
         String raw = redis.run("COMMAND", "INFO", spec.name());
         Reply info = items(ReplyReader.read(raw.getBytes(ISO_8859_1))).get(0);
         if (info instanceof Reply.Null || info instanceof Reply.NullArray) {
-          assertTrue(NEWER_THAN_7_0.contains(spec.name()), "not of Redis: " + spec.name());
+          assertTrue(NEWER.contains(spec.name()), "not of Redis: " + spec.name());
         } else {
           theirs.add(theirs(items(info), spec));
           ours.add(ours(spec));
         }
       }
     }
-    assertIterableEquals(theirs, ours);
+    assertEquals(
+        theirs.stream().filter(line -> !ours.contains(line)).toList(),
+        ours.stream().filter(line -> !theirs.contains(line)).toList());
   }
 
   @Test

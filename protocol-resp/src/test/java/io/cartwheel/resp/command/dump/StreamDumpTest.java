@@ -77,7 +77,11 @@ class StreamDumpTest {
       assertEquals(OK, redis.run("RESTORE", "s", "0", content(console.line("DUMP s")), "REPLACE"));
 
       assertEquals(original, withoutTree(console.run(info)));
-      assertEquals(original, withoutTree(redis.run(info)));
+      // DUMP writes the format of Redis 7.0, for which Redis takes the seen time as the active
+      // time.
+      assertEquals(
+          original.replaceAll("(:\\d+)(\r\n\\$11\r\nactive-time\r\n):-?\\d+", "$1$2$1"),
+          withoutTree(redis.run(info)));
       for (String line : List.of("XREVRANGE s + -", "XREADGROUP GROUP g c COUNT 9 STREAMS s >")) {
         assertEquals(redis.run(line.split(" ")), console.line(line));
       }
@@ -99,7 +103,11 @@ class StreamDumpTest {
 
     assertEquals(OK, restore(body));
 
-    assertTrue(console.line("XINFO CONSUMERS s g").endsWith("idle\r\n:5\r\n"));
+    long inactive = isNew ? Console.START_MILLIS : 5;
+    assertTrue(
+        console
+            .line("XINFO CONSUMERS s g")
+            .endsWith("idle\r\n:5\r\n$8\r\ninactive\r\n:" + inactive + "\r\n"));
     assertEquals("$3\r\n7-4\r\n", console.line("XADD s 7-* f v"));
   }
 

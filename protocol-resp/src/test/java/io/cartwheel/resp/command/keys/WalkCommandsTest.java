@@ -87,7 +87,7 @@ class WalkCommandsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"x", "-1", "1.5", "+1", "9007199254740992", "99999999999999999999999", "1x"})
+      strings = {"x", "-1", "1.5", "+", "9007199254740992", "99999999999999999999999", "1x"})
   void scan_refusesStrangeCursors(String cursor) {
     assertEquals("-ERR invalid cursor\r\n", console.line("SCAN " + cursor));
   }

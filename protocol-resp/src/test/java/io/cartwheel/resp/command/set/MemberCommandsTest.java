@@ -116,4 +116,13 @@ class MemberCommandsTest {
 
     assertEquals(Set.of("1", "3", "word"), Set.copyOf(console.bulks("SMEMBERS s")));
   }
+
+  @Test
+  void smallSetOfTexts_isScannedAtOnce_fromClusterVersion2On() {
+    console.line("SADD new a b c");
+    assertEquals(4, console.bulks("SSCAN new 0 COUNT 1").size());
+    console.coordinator.clusterVersion = 1;
+    console.line("SADD old a b c");
+    assertEquals(List.of("hashtable"), console.bulks("OBJECT ENCODING old"));
+  }
 }

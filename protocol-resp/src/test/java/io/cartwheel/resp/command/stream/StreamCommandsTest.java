@@ -20,8 +20,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the random commands of the conformance tests do not reach: clocks, nodes, sizes, costs. */
 class StreamCommandsTest {
@@ -69,10 +72,48 @@ class StreamCommandsTest {
     assertTrue(console.line("XINFO CONSUMERS s g").contains("idle\r\n:100\r\n"));
   }
 
+  private void assertTimes(long idle, long inactive) {
+    String reply = console.line("XINFO CONSUMERS s g").replace("\r\n", " ");
+    assertTrue(reply.endsWith("idle :" + idle + " $8 inactive :" + inactive + " "), reply);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "XREADGROUP GROUP g c STREAMS s >",
+        "XREADGROUP GROUP g c STREAMS s 0",
+        "XCLAIM s g c 9999 1",
+        "XAUTOCLAIM s g c 9999 0"
+      })
+  void attemptInVain_createsTheConsumer_andResetsOnlyItsIdleTime(String attempt) {
+    console.line("XGROUP CREATE s g 0 MKSTREAM");
+    console.line(attempt);
+    assertTimes(0, -1);
+    fill(1);
+    console.line("XREADGROUP GROUP g c STREAMS s >");
+    console.clock.advance(70);
+    assertTimes(70, 70);
+    console.line(attempt);
+    assertTimes(0, 70);
+  }
+
   @Test
-  void add_writesTheHeadAndOneElement_andAnEmptyReadNothing() {
+  void activeTime_isTheSeenTime_inRowsOfClusterVersion1() {
+    console.coordinator.clusterVersion = 1;
+    console.line("XGROUP CREATE s g 0 MKSTREAM");
+    console.coordinator.onMade = made::add;
+    console.line("XREADGROUP GROUP g c STREAMS s >");
+    assertEquals(Long.BYTES, made.get(1).after().row().sibling(0).value().length);
+    console.coordinator.clusterVersion = 2;
+    console.clock.advance(70);
+    assertTimes(70, 70);
+  }
+
+  @Test
+  void add_writesTheHeadAndOneElement_andARepeatedEmptyReadNothing() {
     fill(3);
     console.line("XGROUP CREATE s g $");
+    console.line("XREADGROUP GROUP g c STREAMS s >");
     console.coordinator.onMade = made::add;
 
     console.line("XREADGROUP GROUP g c STREAMS s >");
@@ -141,5 +182,37 @@ class StreamCommandsTest {
         assertEquals(redis.run(line.split(" ")), console.line(line), line + ", -Dseed=" + seed);
       }
     }
+  }
+
+  @Test
+  void entriesReadAndLag_areThoseOfRedis(@TempDir Path directory) throws IOException {
+    long seed = Long.getLong("seed", 1);
+    SplittableRandom random = new SplittableRandom(seed);
+    try (RealRedis redis = RealRedis.start(directory)) {
+      for (int round = 0; round < 80; round++) {
+        List<String> lines = new ArrayList<>(List.of("DEL s", "XGROUP CREATE s g 0 MKSTREAM"));
+        Stream.generate(() -> changeOfProgress(random)).limit(25).forEach(lines::add);
+        for (int i = 0; i < lines.size(); i++) {
+          for (String line : List.of(lines.get(i), "XINFO GROUPS s")) {
+            assertEquals(
+                redis.run(line.split(" ")),
+                console.line(line),
+                lines.subList(0, i + 1) + ", -Dseed=" + seed);
+          }
+        }
+      }
+    }
+  }
+
+  private static String changeOfProgress(SplittableRandom random) {
+    String id = "0-" + random.nextInt(10);
+    return switch (random.nextInt(12)) {
+      case 0 -> "XTRIM s MAXLEN " + random.nextInt(4);
+      case 1, 2 -> "XDEL s " + id;
+      case 3 -> "XGROUP SETID s g " + id + " ENTRIESREAD " + random.nextInt(-1, 5);
+      case 4 -> "XSETID s " + id + " MAXDELETEDID 0-" + random.nextInt(10);
+      case 5, 6, 7 -> "XREADGROUP GROUP g c COUNT " + random.nextInt(1, 3) + " STREAMS s >";
+      default -> "XADD s 0-* f v";
+    };
   }
 }

@@ -78,7 +78,9 @@ final class BatchAttempt implements Run.Host {
             shard.self(),
             plan.age,
             peers.isEmpty() ? List.of(shard.self()) : peers);
-    this.workspace = new Workspace(shard.hybrid(), memory, shard.events().areWanted());
+    this.workspace =
+        new Workspace(
+            shard.hybrid(), shard.ring().clusterVersion(), memory, shard.events().areWanted());
     this.scope =
         new KeyRequests.Scope(
             attempt,

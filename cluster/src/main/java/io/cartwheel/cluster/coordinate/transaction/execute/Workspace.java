@@ -40,6 +40,7 @@ final class Workspace {
   private static final int EVENT_BYTES = 32;
 
   private final HybridClock clock;
+  private final int clusterVersion;
   private final ExecutorMemory.Account memory;
   private final boolean wantsEvents;
   private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
@@ -55,8 +56,10 @@ final class Workspace {
   private long changes;
   private long work;
 
-  Workspace(HybridClock clock, ExecutorMemory.Account memory, boolean wantsEvents) {
+  Workspace(
+      HybridClock clock, int clusterVersion, ExecutorMemory.Account memory, boolean wantsEvents) {
     this.clock = clock;
+    this.clusterVersion = clusterVersion;
     this.memory = memory;
     this.wantsEvents = wantsEvents;
   }
@@ -144,7 +147,7 @@ final class Workspace {
     int place =
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     return new ExecutionContext(
-        new ExecutionContext.Coordinator(RemoteKey.DOTS, clock, place, maxBytes),
+        new ExecutionContext.Coordinator(RemoteKey.DOTS, clock, place, maxBytes, clusterVersion),
         request,
         nowMillis);
   }

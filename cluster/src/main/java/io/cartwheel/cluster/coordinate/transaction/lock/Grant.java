@@ -179,7 +179,8 @@ final class Grant {
   private void takeSnapshot(Lock asked, KeyReplicas replicas) {
     ExecutionContext context =
         new ExecutionContext(
-            new ExecutionContext.Coordinator(shard.minter(), shard.hybrid(), 0, Long.MAX_VALUE),
+            new ExecutionContext.Coordinator(
+                shard.minter(), shard.hybrid(), 0, Long.MAX_VALUE, shard.ring().clusterVersion()),
             asked.attempt().id(),
             shard.hybrid().expiry().nowMillis());
     StoredRow.Mint mint = new Draft(pin(), replicas.keyspace(), context).mint();

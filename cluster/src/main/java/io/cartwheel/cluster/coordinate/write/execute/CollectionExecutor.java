@@ -84,6 +84,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     drafts.forEach(draft -> made.add(draft.finish()));
     refusal = refusalOfRows(write, made);
     if (refusal == null) {
+      if (execution.isQuiet()) {
+        shard.events().lines().onQuietWrite(execution.request());
+      }
       write.onExecuted(stage(made));
       write.publishAtEnd(shard.events(), execution.isAbandoned() ? null : workingSet.events());
     }
