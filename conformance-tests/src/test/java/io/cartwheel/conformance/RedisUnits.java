@@ -58,6 +58,19 @@ final class RedisUnits {
     for (String unit : List.of("acl", "acl-v2", "auth")) {
       allowExternalServer(directory.resolve("tests/unit/" + unit + ".tcl"));
     }
+    for (String file :
+        List.of("support/test", "unit/acl", "unit/acl-v2", "unit/type/stream-cgroups")) {
+      expectRedis74(directory.resolve("tests/" + file + ".tcl"));
+    }
+  }
+
+  private static void expectRedis74(Path file) throws IOException {
+    String text = Files.readString(file, ISO_8859_1);
+    for (String update : Script.lines("redis-units-updates.txt")) {
+      String[] sides = update.split(" => ", 2);
+      text = text.replaceAll(sides[0], sides[1]);
+    }
+    Files.writeString(file, text, ISO_8859_1);
   }
 
   /**

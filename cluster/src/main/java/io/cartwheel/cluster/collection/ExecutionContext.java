@@ -34,7 +34,8 @@ public final class ExecutionContext {
    * @param maxBytes that a step may read, and write
    * @param clusterVersion the active one, whose formats are to be written
    */
-  public record Coordinator(DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {}
+  public record Coordinator(
+      DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {}
 
   private final Coordinator coordinator;
   private final RequestId request;

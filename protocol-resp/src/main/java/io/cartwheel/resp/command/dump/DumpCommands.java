@@ -94,7 +94,8 @@ public final class DumpCommands {
             call.key(),
             new RestoreElementsUpdate.Terms(
                 replaces, expiryMillis, maxBytes, call.encodingLimits()))
-        .plan(call.arg(3), SingleStep.maxValueBytes(call.maxValueSizeBytes()), call.clusterVersion());
+        .plan(
+            call.arg(3), SingleStep.maxValueBytes(call.maxValueSizeBytes()), call.clusterVersion());
   }
 
   private static long expiryMillis(Call call, Expiry.Unit unit) throws ReplyException {
