@@ -37,6 +37,10 @@ final class RingCommand implements Callable<Integer> {
   /** The last line of {@code RING TRANSFERS} once all has moved. */
   private static final String ENDED = "partitions-to-move=0 nodes-to-leave=0";
 
+  /** A refusal of OKTOSTOP that only a change of the cluster ends, when none is under way. */
+  private static final Pattern NEVER_SAFE =
+      Pattern.compile("UNSAFE ([^;]*( has no second copy| need every node)(; |$))+");
+
   @Mixin private NodeOptions node = new NodeOptions();
 
   @Option(
@@ -179,7 +183,7 @@ final class RingCommand implements Callable<Integer> {
     return lastLine(client.text("RING", "TRANSFERS"));
   }
 
-  /** Asks again while the answer is UNSAFE, and shows each new reason. */
+  /** Asks again while waiting can help, and shows each new reason. */
   private String awaitSafety(NodeClient client) throws IOException {
     String before = "";
     while (true) {
@@ -187,7 +191,7 @@ final class RingCommand implements Callable<Integer> {
         return answer(client);
       } catch (ErrorReplyException refusal) {
         String reason = String.valueOf(refusal.getMessage());
-        if (!reason.startsWith("UNSAFE ")) {
+        if (!reason.startsWith("UNSAFE ") || NEVER_SAFE.matcher(reason).matches()) {
           throw refusal;
         }
         if (!reason.equals(before)) {

@@ -165,6 +165,15 @@ class CliTest {
     assertTrue(ended.err.contains("no password was given; set REDISCLI_AUTH"), ended.err);
   }
 
+  @Test
+  void waitForASafeStop_failsIfNoWaitingCanHelp() throws Exception {
+    String error =
+        "UNSAFE keyspace a has no second copy; the quorums of keyspace b need every node";
+    assertEquals(
+        new Ended(1, "", "cartwheel: the node answers: " + error + "\n"),
+        runAgainstRefusal("ring oktostop --wait -p PORT", "RING oktostop", error));
+  }
+
   /** Runs a tool against a node that expects one command, and answers it with an error. */
   private Ended runAgainstRefusal(String words, String command, String error) throws Exception {
     String[] expected = command.split(" ", -1);
