@@ -55,22 +55,22 @@ class S3StoreTest {
 
   @Test
   void listing_goesBeyondOnePage_whileFilesAreDeleted() throws IOException {
-    try (Store store = open(Use.PRUNE)) {
+    try (Bucket bucket = Bucket.connect(location(SeaweedFs.BUCKET + "/" + prefix), notes::add)) {
       Set<String> written = new HashSet<>();
-      for (int i = 0; i < 1_010; i++) {
-        store.write("chunks/" + i % 7 + "/" + i, new byte[0]);
-        written.add("chunks/" + i % 7 + "/" + i);
+      for (int i = 0; i < 20; i++) {
+        String name = "chunks/" + i % 4 + "/" + i;
+        bucket.put(name, new byte[0]);
+        written.add(name);
       }
-      store.forEachFile(
+      bucket.list(
           "chunks",
-          (name, bytes) -> {
-            assertTrue(written.remove(name), name);
-            if (written.size() < 20) {
-              store.delete(name);
-            }
+          3,
+          entry -> {
+            assertTrue(written.remove(entry.name()), entry.name());
+            bucket.delete(entry.name(), Bucket.Guard.NONE);
           });
       assertEquals(Set.of(), written);
-      assertEquals(990, server.keys(prefix + "/chunks/").size());
+      assertEquals(List.of(), server.keys(prefix + "/chunks/"));
     }
   }
 

@@ -49,6 +49,9 @@ import software.amazon.awssdk.utils.Md5Utils;
  * for long enough to outlast a restart of the server. Thread-safe.
  */
 final class Bucket implements Closeable {
+  /** The most that AWS lists at once. */
+  private static final int PAGE_OBJECTS = 1_000;
+
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -207,8 +210,15 @@ final class Bucket implements Closeable {
 
   /** Visits the objects below a folder, with one page of the listing in memory. */
   void list(String folder, Visitor visitor) throws IOException {
+    list(folder, PAGE_OBJECTS, visitor);
+  }
+
+  void list(String folder, int pageObjects, Visitor visitor) throws IOException {
     ListObjectsV2Request.Builder request =
-        ListObjectsV2Request.builder().bucket(location.bucket()).prefix(key(folder + "/"));
+        ListObjectsV2Request.builder()
+            .bucket(location.bucket())
+            .prefix(key(folder + "/"))
+            .maxKeys(pageObjects);
     ListObjectsV2Response page;
     do {
       page = send(folder, () -> client.listObjectsV2(request.build()));

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock on a bucket's prefix that a dead process loses. It needs only consistent listings: each
@@ -34,7 +35,8 @@ final class Lease {
   private final Use use;
   private final Duration duration;
   private final String ownPrefix;
-  private long renewals;
+  private @Nullable String current;
+  private long attempts;
   private long renewedNanos;
   private boolean isOver;
 
@@ -90,11 +92,14 @@ final class Lease {
   synchronized List<Entry> renew() throws IOException {
     requireNotOver();
     long begunNanos = System.nanoTime();
-    String previous = ownPrefix + renewals;
-    bucket.put(ownPrefix + (renewals + 1), new byte[0]);
+    String previous = current;
+    // Never the name of a failed renewal, whose object a contender may be about to delete.
+    String next = ownPrefix + attempts++;
+    bucket.put(next, new byte[0]);
     List<Entry> all = new ArrayList<>();
     bucket.list(FOLDER, all::add);
-    if (renewals++ > 0) {
+    current = next;
+    if (previous != null) {
       isOver = all.stream().noneMatch(lock -> lock.name().equals(previous));
       requireNotOver();
       bucket.delete(previous, Guard.NONE);
@@ -120,8 +125,8 @@ final class Lease {
   synchronized void release() {
     isOver = true;
     try {
-      if (renewals > 0) {
-        bucket.delete(ownPrefix + renewals, Guard.NONE);
+      if (current != null) {
+        bucket.delete(current, Guard.NONE);
       }
     } catch (IOException expiresByItself) {
       // The next command waits for that.
