@@ -41,7 +41,10 @@ public final class NodeMemory {
 
   /** A registered budget with this ceiling. */
   public ByteBudget newBudget(MemoryUse use, long maxBytes) {
-    ByteBudget budget = new ByteBudget(Math.max(1, maxBytes), () -> spareBytes(use) >= 0);
+    // A command needs all its elements at once, so one piece at a time would not let it finish.
+    boolean isGuaranteed = use == MemoryUse.ELEMENTS;
+    ByteBudget budget =
+        new ByteBudget(Math.max(1, maxBytes), () -> spareBytes(use) >= 0 || isGuaranteed);
     register(use, budget::bytes);
     return budget;
   }

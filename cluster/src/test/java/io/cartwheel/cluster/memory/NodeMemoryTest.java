@@ -47,6 +47,13 @@ class NodeMemoryTest {
   }
 
   @Test
+  void exhaustedTotal_stillLetsACommandReadAllItsElements() {
+    memory.register(MemoryUse.CLIENTS, () -> 100 * MB);
+
+    assertEquals(7, fill(memory.newBudget(MemoryUse.ELEMENTS, 8 * MB), MB));
+  }
+
+  @Test
   void smallPieces_seldomAddUpTheTotal() {
     AtomicInteger sums = new AtomicInteger();
     memory.register(
