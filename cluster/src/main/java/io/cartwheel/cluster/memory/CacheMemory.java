@@ -9,9 +9,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Gives the caches the part of a node's total that the budgets do not use. Requests never wait for
- * a cache: they take from a headroom, which the caches then restore on their event loops. Safe for
- * use by all threads.
+ * Gives the caches the part of a node's total that the budgets do not use. Requests take from a
+ * headroom, which the caches then restore on their event loops. Safe for use by all threads.
  */
 public final class CacheMemory {
   /** The caches, of which each shard has one. */
@@ -89,6 +88,11 @@ public final class CacheMemory {
     long headroomBytes = totalBytes / HEADROOM_SHARE;
     long requestBytes = headroomBytes + Math.max(headroomBytes, budgetBytes.getAsLong());
     return Math.max(totalBytes / MIN_SHARE, totalBytes - fixedBytes() - requestBytes);
+  }
+
+  /** Whether a burst has used up the headroom, and the row caches are yet to shrink. */
+  boolean isOverdue() {
+    return sum(Kind.ROWS, CacheStats::sizeBytes) > limitBytes() + totalBytes / HEADROOM_SHARE;
   }
 
   /** What cannot be reclaimed. */

@@ -56,13 +56,14 @@ public final class NodeMemory {
   }
 
   /**
-   * Whether the total is exceeded by work that is past admission. Such work ends without any
-   * further admission, so it is safe to wait for that.
+   * Whether the total is exceeded by caches, or by work that is past admission. Both shrink without
+   * any further admission, so it is safe to wait for that.
    */
   public boolean isDraining() {
     long reserveBytes = totalBytes - MemoryUse.Stage.ADMISSION.watermarkBytes(totalBytes);
-    return spareBytes(MemoryUse.WRITES) < 0
-        && sum(use -> use.stage != MemoryUse.Stage.ADMISSION) > reserveBytes;
+    boolean isExceeded = spareBytes(MemoryUse.WRITES) < 0;
+    return caches.isOverdue()
+        || (isExceeded && sum(use -> use.stage != MemoryUse.Stage.ADMISSION) > reserveBytes);
   }
 
   public long totalBytes() {

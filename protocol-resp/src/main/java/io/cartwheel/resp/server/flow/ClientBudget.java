@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For long things, a word or a reply, room is asked for first ({@link #take}). Those who find
  * none get it in the order in which they asked, so that each can be completed once it has begun;
  * meanwhile an eighth is left for small things. What is larger than there will ever be room for
- * gets it once the others take no more than half. Beyond half of the room, long things also wait
- * for the node's total.
+ * gets it once the others take no more than half. Beyond a quarter of the room, long things also
+ * wait for the node's total.
  *
  * <p>A connection in a long MULTI releases nothing before it gets more, so several could wait for
  * each other. They ask with {@link #takeMore}: one at a time gets the <em>overdraft</em>, with
@@ -42,7 +42,15 @@ public final class ClientBudget implements MessageBudget.Parent {
   /** One part in this many is left for small things. */
   private static final int SMALL_SHARE = 8;
 
-  /** A request that holds more than one part in this many grows only within half of the room. */
+  /** One part in this many is the clients' whatever the node's other budgets hold. */
+  private static final int GUARANTEED_SHARE = 4;
+
+  /**
+   * A long value is copied about so often on its way to peers and disk; the total must allow it.
+   */
+  private static final int COPIES = 4;
+
+  /** A request that holds more than one part in this many grows only within the guarantee. */
   private static final int LARGE_SHARE = 32;
 
   /** Someone who asks for room. */
@@ -152,8 +160,9 @@ public final class ClientBudget implements MessageBudget.Parent {
   private boolean admit(Growing request) {
     Waiting asked = request.asked;
     boolean isLarge = asked.ownBytes > maxBytes() / LARGE_SHARE;
-    // Large requests could keep their half full for good, and starve those that hold nothing yet.
-    if (isLarge ? (waiting.isEmpty() && fitsHalf(asked.bytes)) : fits(asked)) {
+    // Large requests could keep the guarantee full for good, and starve those that hold nothing
+    // yet.
+    if (isLarge ? (waiting.isEmpty() && fitsGuarantee(asked.bytes)) : fits(asked)) {
       return true;
     }
     // Debtors that fall silent pass the overdraft on, and must not pile up.
@@ -176,9 +185,13 @@ public final class ClientBudget implements MessageBudget.Parent {
     }
   }
 
-  /** Whether so many more bytes stay within the half of the room that needs no asking. */
-  boolean fitsHalf(long bytes) {
-    return takenBytes.get() + bytes <= maxBytes() / 2;
+  /** Whether so many more bytes stay within the part that needs no asking. */
+  boolean fitsGuarantee(long bytes) {
+    return takenBytes.get() + bytes <= maxBytes() / GUARANTEED_SHARE;
+  }
+
+  private boolean fitsTotal(long bytes) {
+    return COPIES * bytes <= total.spareBytes(MemoryUse.CLIENTS);
   }
 
   /** Serves those who wait, if it can. Other budgets do not report what they release. */
@@ -193,7 +206,10 @@ public final class ClientBudget implements MessageBudget.Parent {
    * things.
    */
   public boolean takeAhead(long bytes) {
-    boolean fits = !anyWaits && fitsHalf(bytes);
+    boolean fits =
+        !anyWaits
+            && takenBytes.get() + bytes <= maxBytes() / 2
+            && (fitsGuarantee(bytes) || fitsTotal(bytes));
     if (fits) {
       takenBytes.addAndGet(bytes);
     }
@@ -239,8 +255,8 @@ public final class ClientBudget implements MessageBudget.Parent {
   private boolean fits(Waiting asked) {
     long most = maxBytes() - maxBytes() / SMALL_SHARE;
     long taken = takenBytes.get();
-    return (taken + asked.bytes <= most && asked.bytes <= total.spareBytes(MemoryUse.CLIENTS))
-        || taken - asked.ownBytes <= most / 2;
+    return (taken + asked.bytes <= most || taken - asked.ownBytes <= most / 2)
+        && (fitsTotal(asked.bytes) || fitsGuarantee(-asked.ownBytes));
   }
 
   /** Changes whenever somebody who was waiting has been given room. */

@@ -76,7 +76,7 @@ public final class SessionBudget {
 
   /** Whether that request may grow by short words; if not, it queues for its turn. */
   public boolean mayExtend() {
-    if (isDebtor() || scheduler.budget.fitsHalf(0)) {
+    if (isDebtor() || scheduler.budget.fitsGuarantee(0)) {
       return true;
     }
     awaitsTurn = awaitsTurn || !take(0, 0, onTurn);

@@ -114,7 +114,7 @@ class ClientBudgetTest {
   }
 
   @Test
-  void longWord_waitsForTheTotal_butOnlyBeyondHalfOfTheRoom() {
+  void longWord_waitsForTheTotal_butOnlyBeyondAQuarterOfTheRoom() {
     AtomicLong others = new AtomicLong(total.totalBytes());
     total.register(MemoryUse.RECORDS, others::get);
 

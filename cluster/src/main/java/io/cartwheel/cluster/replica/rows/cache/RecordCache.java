@@ -42,6 +42,9 @@ public final class RecordCache implements CacheStats {
   /** There are no places for more. */
   private static final long MAX_BYTES = 16L << 30;
 
+  /** Shrinking pauses after so many rows, for the other work of the event loop. */
+  private static final int EVICTED_AT_ONCE = 16_384;
+
   /** The table is halved when it has so many slots for each row. */
   private static final int SPARSE = 16;
 
@@ -107,14 +110,20 @@ public final class RecordCache implements CacheStats {
     limitBytes = bytes;
   }
 
-  /** Releases the oldest page if the cache exceeds that limit; returns whether it did. */
+  private boolean exceedsLimit() {
+    return pages.count() > 1 && sizeBytes() > limitBytes.getAsLong();
+  }
+
+  /** Releases some of the oldest pages if the cache exceeds that limit; returns whether it did. */
   public boolean shrink() {
-    if (pages.count() <= 1 || sizeBytes() <= limitBytes.getAsLong()) {
+    if (!exceedsLimit()) {
       return false;
     }
     int before = beginChange();
-    evictOldest(0);
-    pages.releaseOldest();
+    for (int least = count - EVICTED_AT_ONCE; count > least && exceedsLimit(); ) {
+      evictOldest(0);
+      pages.releaseOldest();
+    }
     if (slots.length > LEAST_SLOTS && count < slots.length / SPARSE) {
       rehash(slots.length / 2);
     }
