@@ -102,6 +102,15 @@ class MixedLoadTest {
               .map(rounds -> () -> System.out.println("rounds: " + rounds.get())));
     } finally {
       threads.shutdownNow();
+      // They tell a lack of memory from a node that was taken for dead.
+      cluster
+          .nodes()
+          .forEach(
+              node ->
+                  node.log()
+                      .lines()
+                      .filter(line -> !line.contains(" INFO "))
+                      .forEach(System.out::println));
     }
   }
 
