@@ -55,7 +55,7 @@ public final class DumpPayload {
     int code = body.u8();
     RdbType type = RdbType.of(code, version(payload));
     if (type == null) {
-      throw new RdbException(0, "the unknown type " + code);
+      throw new RdbException(0, RdbType.describeUnknown(code, version(payload)));
     }
     return new ValueReader(body, type);
   }

@@ -2,6 +2,9 @@ package io.cartwheel.resp.rdb;
 
 /** The bytes that announce something other than a key in an RDB file. */
 final class Opcodes {
+  /** Field names that the hashes of Redis 8.10 can share. */
+  static final int HASH_TEMPLATES = 242;
+
   /** In a file of Redis, modules' metadata of the next key; of Valkey, a slot migration. */
   static final int KEY_METADATA_OR_SLOT_IMPORT = 243;
 

@@ -42,7 +42,7 @@ public final class RdbReader {
     this.version = Integer.parseInt(header.group(header.group(1) != null ? 1 : 2));
     if (!RdbVersion.isKnown(version)) {
       throw new RdbException(
-          0, "RDB version " + version + ", which is later than Redis 8.8's and Valkey 9.1's,");
+          0, "RDB version " + version + ", which is later than Redis 8.10's and Valkey 9.1's,");
     }
   }
 
@@ -126,7 +126,7 @@ public final class RdbReader {
   private RdbRecord readKey(int code) throws IOException {
     RdbType type = RdbType.of(code, version);
     if (type == null) {
-      throw new RdbException(in.offset() - 1, "the unknown type or opcode " + code);
+      throw new RdbException(in.offset() - 1, RdbType.describeUnknown(code, version));
     }
     byte[] name = in.string();
     value = new ValueReader(in, type);

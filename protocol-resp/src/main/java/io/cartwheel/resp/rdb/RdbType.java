@@ -7,9 +7,11 @@ public enum RdbType {
   STRING(0, ValueKind.STRING),
   LIST(1, ValueKind.LIST),
   SET(2, ValueKind.SET),
+  ZSET_TEXT_SCORES(3, ValueKind.ZSET),
   HASH(4, ValueKind.HASH),
   ZSET(5, ValueKind.ZSET),
   MODULE(7, ValueKind.OTHER),
+  HASH_ZIPMAP(9, ValueKind.HASH),
   LIST_ZIPLIST(10, ValueKind.LIST),
   SET_INTSET(11, ValueKind.SET),
   ZSET_ZIPLIST(12, ValueKind.ZSET),
@@ -30,6 +32,9 @@ public enum RdbType {
   ARRAY(28, ValueKind.OTHER);
 
   private static final RdbType[] ALL = values();
+
+  private static final int FIRST_TEMPLATE_HASH = 29;
+  private static final int LAST_TEMPLATE_HASH = 32;
 
   private final int code;
   private final ValueKind kind;
@@ -56,6 +61,23 @@ public enum RdbType {
       }
     }
     return null;
+  }
+
+  /** Whether a hash in this encoding can have fields that expire. */
+  public boolean hasFieldExpiries() {
+    return this == EXPIRING_HASH || this == EXPIRING_HASH_LISTPACK || this == VALKEY_EXPIRING_HASH;
+  }
+
+  /** Names, for an error message, a code for which {@link #of} has no type. */
+  static String describeUnknown(int code, int version) {
+    boolean isTemplate =
+        code == Opcodes.HASH_TEMPLATES
+            || (code >= FIRST_TEMPLATE_HASH && code <= LAST_TEMPLATE_HASH);
+    return isTemplate && version == RdbVersion.REDIS_8_10
+        ? "a hash template of Redis 8.10 (code "
+            + code
+            + "), which only a scan of the running server can import,"
+        : "the unknown type or opcode " + code;
   }
 
   /** The version to announce for a value that {@link ValueWriter} has encoded like this. */

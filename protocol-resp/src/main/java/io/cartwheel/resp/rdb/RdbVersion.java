@@ -5,7 +5,7 @@ public final class RdbVersion {
   public static final int REDIS_5 = 9;
   public static final int REDIS_7_0 = 10;
   public static final int REDIS_7_4 = 12;
-  public static final int REDIS_8_8 = 14;
+  public static final int REDIS_8_10 = 15;
 
   /** Valkey shares the versions up to 11, and continues from here. */
   public static final int VALKEY_9 = 80;
@@ -13,6 +13,6 @@ public final class RdbVersion {
   private RdbVersion() {}
 
   static boolean isKnown(int version) {
-    return version <= REDIS_8_8 || version == VALKEY_9;
+    return version <= REDIS_8_10 || version == VALKEY_9;
   }
 }

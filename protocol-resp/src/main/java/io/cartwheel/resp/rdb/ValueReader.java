@@ -22,6 +22,12 @@ public final class ValueReader implements Parts {
 
   private static final int ARRAY_DOUBLE = 2;
 
+  /** These stand in place of the length of a score in decimal. */
+  private static final int SCORE_NAN = 253;
+
+  private static final int SCORE_INFINITY = 254;
+  private static final int SCORE_NEGATIVE_INFINITY = 255;
+
   /** Redis has so many bits for the expiry of a field. */
   private static final int EXPIRY_BITS = 48;
 
@@ -46,7 +52,7 @@ public final class ValueReader implements Parts {
             : 0;
     this.unitsLeft =
         switch (type) {
-          case LIST, SET, HASH, ZSET, LIST_ZIPLISTS, LIST_LISTPACKS -> in.count();
+          case LIST, SET, HASH, ZSET, ZSET_TEXT_SCORES, LIST_ZIPLISTS, LIST_LISTPACKS -> in.count();
           case EXPIRING_HASH, VALKEY_EXPIRING_HASH -> in.count();
           default -> 1;
         };
@@ -90,6 +96,8 @@ public final class ValueReader implements Parts {
     switch (type) {
       case STRING, LIST, SET -> ahead.add(new Part.Text(in.string()));
       case ZSET -> addScored(in.string(), Double.longBitsToDouble(in.signed(Long.BYTES)));
+      case ZSET_TEXT_SCORES -> addScored(in.string(), readTextScore());
+      case HASH_ZIPMAP -> unpack(in.packed(Zipmap::decode));
       case HASH -> addField(in.string(), in.string(), Part.NO_EXPIRY);
       case EXPIRING_HASH -> {
         long later = in.length();
@@ -111,6 +119,17 @@ public final class ValueReader implements Parts {
       default -> throw new AssertionError(type);
     }
     return true;
+  }
+
+  /** Before RDB version 8, a score is a length byte and decimal digits. */
+  private double readTextScore() throws IOException {
+    int length = in.u8();
+    return switch (length) {
+      case SCORE_NAN -> Double.NaN;
+      case SCORE_INFINITY -> Double.POSITIVE_INFINITY;
+      case SCORE_NEGATIVE_INFINITY -> Double.NEGATIVE_INFINITY;
+      default -> RedisNumbers.parseDouble(in.raw(length)).orElse(Double.NaN);
+    };
   }
 
   /** Valkey writes -1 for none, so its 0 is a time that has passed. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads files that real servers have written; {@code rdb/record.sh} has their commands. */
 class RdbReaderTest {
@@ -123,7 +124,7 @@ class RdbReaderTest {
         failure(with(file, type + 2, 'S')));
     assertEquals("unexpected end at offset 200", failure(Arrays.copyOf(file, 200)));
     assertEquals("no RDB header at offset 0", failure(with(file, 0, '*')));
-    assertTrue(failure(with(file, 8, '5')).startsWith("RDB version 15, which is later"));
+    assertTrue(failure(with(file, 8, '6')).startsWith("RDB version 16, which is later"));
   }
 
   /** Opcodes of clusters and of modules, which the recorded files lack. */
@@ -137,14 +138,44 @@ class RdbReaderTest {
     "VALKEY080, f3 036a6f62 01 00 05, string v"
   })
   void opcodeBeforeAKey_isUnderstood(String header, String opcode, String key) throws IOException {
-    String hex = opcode.replace(" ", "") + "00016b0176ff0000000000000000";
-    byte[] file =
-        new RdbOutput()
-            .raw(header.getBytes(ISO_8859_1))
-            .raw(HexFormat.of().parseHex(hex))
-            .toBytes();
+    byte[] file = file(header, opcode + "00016b0176ff0000000000000000");
 
     assertEquals(Map.of("0/k", key), RdbText.of(file, MAX_BYTES));
+  }
+
+  /** Before version 5, a file has no checksum. */
+  @ParameterizedTest
+  @CsvSource({
+    "REDIS0002, 09016b 0f 02 0161 010231 0000 0162 02007879 ff ff, hash a=1 b=xy",
+    "REDIS0003, 09016b 07 fe 0161 010031 ff ff, hash a=1",
+    "REDIS0004, 03016b 01 0161 03312e35 ff, zset a=1.5",
+    "REDIS0006, 03016b 02 0161 fe 0162 ff ff0000000000000000, zset a=Infinity b=-Infinity",
+    "REDIS0015, 00016b 0176 ff0000000000000000, string v"
+  })
+  void oldestAndNewestVersions_areRead(String header, String body, String key) throws IOException {
+    assertEquals(Map.of("0/k", key), RdbText.of(file(header, body), MAX_BYTES));
+  }
+
+  @Test
+  void zipmap_takesLengthsOfFourBytes() throws IOException {
+    byte[] file =
+        file("REDIS0002", "09016b 4108 01 0161 fefe000000 00" + "78".repeat(254) + "ff ff");
+
+    assertEquals(Map.of("0/k", "hash a=" + "x".repeat(254)), RdbText.of(file, MAX_BYTES));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1d", "1e", "1f", "20", "f2"})
+  void hashTemplates_areRefusedByName(String code) {
+    assertTrue(failure(file("REDIS0015", code)).startsWith("a hash template of Redis 8.10"));
+    assertTrue(failure(file("REDIS0014", code)).startsWith("the unknown type"));
+  }
+
+  private static byte[] file(String header, String hex) {
+    return new RdbOutput()
+        .raw(header.getBytes(ISO_8859_1))
+        .raw(HexFormat.of().parseHex(hex.replace(" ", "")))
+        .toBytes();
   }
 
   /** The check value of CRC-64/REDIS in Greg Cook's catalogue of CRC algorithms. */

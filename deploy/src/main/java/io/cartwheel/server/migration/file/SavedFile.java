@@ -1,5 +1,7 @@
 package io.cartwheel.server.migration.file;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
  */
 record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes) {
   private static final int MAGIC_BYTES = 6;
+  private static final int END_MARK_BYTES = 40;
 
   /** Takes the records of a snapshot. */
   @FunctionalInterface
@@ -45,6 +48,9 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
     long snapshotBytes = 0;
     if (startsWithSnapshot(path)) {
       snapshotBytes = readSnapshot(path, maxValueBytes, report, SavedFile::decode);
+      if (isEndMark(path, snapshotBytes)) {
+        return new SavedFile(path, snapshotBytes, snapshotBytes, snapshotBytes);
+      }
     }
     long soundBytes = snapshotBytes;
     try (CommandLog log = new CommandLog(path, snapshotBytes, maxValueBytes)) {
@@ -77,6 +83,18 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
   private static boolean startsWithSnapshot(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       return RdbReader.isRdb(in.readNBytes(MAGIC_BYTES));
+    }
+  }
+
+  /**
+   * Whether the rest of the file is the mark that ends a diskless transfer. {@code redis-cli --rdb
+   * -} cannot truncate its output, and so leaves the mark there.
+   */
+  private static boolean isEndMark(Path path, long offset) throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(offset);
+      String rest = new String(in.readNBytes(END_MARK_BYTES + 1), ISO_8859_1);
+      return rest.length() == END_MARK_BYTES && rest.matches("[0-9a-f]+");
     }
   }
 

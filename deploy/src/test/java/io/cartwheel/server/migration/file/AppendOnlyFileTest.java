@@ -1,7 +1,9 @@
 package io.cartwheel.server.migration.file;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +27,7 @@ class AppendOnlyFileTest {
   @TempDir Path directory;
 
   private SavedFile check(String content, boolean mayBeCut) throws IOException {
-    Path path = Files.writeString(directory.resolve("log"), content);
+    Path path = Files.writeString(directory.resolve("log"), content, ISO_8859_1);
     return SavedFile.check(path, mayBeCut, 100, new Report(problem -> {}, warning -> {}));
   }
 
@@ -90,5 +92,16 @@ class AppendOnlyFileTest {
         assertThrows(IOException.class, () -> check(SET + damage + SET, true)).getMessage();
 
     assertTrue(message.endsWith("not a command at offset " + SET.length()), message);
+  }
+
+  @Test
+  void endMarkOfADisklessTransfer_isIgnored_butNoOtherTrailer() throws IOException {
+    String marked = "REDIS0009\377" + "\0".repeat(8) + "0f".repeat(20);
+
+    SavedFile file = check(marked, true);
+
+    assertFalse(file.hasCommands());
+    assertEquals(file.sizeBytes(), file.soundBytes());
+    assertThrows(IOException.class, () -> check(marked + SET, true));
   }
 }

@@ -38,7 +38,7 @@ class PayloadTest {
       assertEquals(error, decoded(damaged));
       assertEquals(error, decoded(Arrays.copyOf(whole, bit / 8)));
     }
-    assertEquals(error, decoded(DumpPayload.seal(HEX.parseHex(COMPRESSED), 15)));
+    assertEquals(error, decoded(DumpPayload.seal(HEX.parseHex(COMPRESSED), 16)));
   }
 
   @ParameterizedTest
