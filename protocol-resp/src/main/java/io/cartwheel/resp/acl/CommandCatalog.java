@@ -15,15 +15,6 @@ public final class CommandCatalog {
                   + " admin fast slow blocking dangerous connection transaction scripting")
               .split(" "));
 
-  /**
-   * Redis 7 has these and Cartwheel does not. Rules may name them, so that ACL files carry over.
-   */
-  private static final Set<String> ONLY_IN_REDIS =
-      Set.of(
-          ("bgrewriteaof migrate module module|help module|list module|load module|loadex"
-                  + " module|unload pfdebug pfselftest psync script|debug")
-              .split(" "));
-
   private final Map<String, Command> byName = new TreeMap<>();
 
   /**
@@ -51,8 +42,8 @@ public final class CommandCatalog {
     boolean isKnown =
         target.startsWith("@")
             ? CATEGORIES.contains(target.substring(1))
-            : byName.containsKey(target) || ONLY_IN_REDIS.contains(target);
-    if (isKnown) {
+            : byName.containsKey(target);
+    if (isKnown || ForeignNames.contain(target)) {
       return;
     }
     int bar = target.lastIndexOf('|');

@@ -73,7 +73,12 @@ public final class Selector {
       throw RuleException.syntax();
     }
     String lowerCase = rule.toLowerCase(Locale.ROOT);
+    if (lowerCase.equals("resetdbs") || lowerCase.startsWith("db=")) {
+      // Ignoring these rules of Valkey would widen the user's rights.
+      throw new RuleException("Users cannot be limited to databases; use key patterns, or alldbs");
+    }
     return switch (lowerCase) {
+      case "alldbs" -> this;
       case "allcommands", "+@all" -> new Selector(CommandRules.ALL, keys, channels);
       case "nocommands", "-@all" -> new Selector(CommandRules.NONE, keys, channels);
       case "allkeys", "~*" -> new Selector(commands, Patterns.ALL, channels);

@@ -47,6 +47,9 @@ class UserTest {
   @ParameterizedTest
   @CsvSource({
     "on nopass allkeys allchannels allcommands, on nopass ~* &* +@all",
+    "alldbs +get (alldbs +set), off resetchannels -@all +get (resetchannels -@all +set)",
+    "+@all -@array -host: -JSON.SET, off resetchannels +@all -@array -host: -json.set",
+    "+stralgo|lcs +client|capa, off resetchannels -@all +stralgo|lcs +client|capa",
     "%R~a %w~a %W~b, off ~a %W~b resetchannels -@all",
     "+config|get +CONFIG -config|set, off resetchannels -@all +config -config|set",
     "+get -get +@all +set -migrate, off resetchannels +@all +set -migrate",
@@ -61,6 +64,9 @@ class UserTest {
   @ParameterizedTest
   @CsvSource({
     "%~a, Syntax error",
+    "db=0, Users cannot be limited to databases",
+    "(resetdbs), Users cannot be limited to databases",
+    "-config.set, Unknown command",
     "%RX~a, Syntax error",
     "%R, Syntax error",
     "(on), Syntax error",
