@@ -50,6 +50,7 @@ class SentinelPortTest {
       assertTrue(sentinel.text("HELLO").contains("mode\nsentinel"));
       assertTrue(sentinel.text("INFO", "server").contains("redis_mode:sentinel"));
       assertEquals(List.of("sentinel", "shop"), sentinel.items("ROLE"));
+      assertEquals("OK", sentinel.text("CLIENT", "TRACKING", "ON", "OPTIN"));
       assertEquals(
           List.of("127.0.0.1", Integer.toString(port)),
           sentinel.items("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop"));

@@ -27,11 +27,15 @@ final class SentinelCommands {
   private static final Set<String> SHARED =
       Set.of(
           "auth",
+          "client|caching",
           "client|getname",
+          "client|getredir",
           "client|id",
           "client|info",
           "client|setinfo",
           "client|setname",
+          "client|tracking",
+          "client|trackinginfo",
           "command",
           "echo",
           "hello",
