@@ -67,6 +67,8 @@ class NodeSecurityTest {
     "rsa.crt, pkcs1.key, 30",
     "rsa.crt, pkcs1-encrypted.key, 30",
     "edwards.crt, edwards.key, 30",
+    "node.crt, dh.key, 30",
+    "unordered.crt, leaf.key, 10",
     "chain.crt, leaf.key, 10"
   })
   void everyFormOfKey_loads_andTheEarliestExpiryIsShown(String certificate, String key, int days) {
@@ -84,6 +86,9 @@ class NodeSecurityTest {
           node.key      | node.key      | '' | tls-cert-file 'node.key' holds no certificate
           der.crt       | node.key      | '' | tls-cert-file 'der.crt' holds no certificate
           cut.crt       | node.key      | '' | tls-cert-file 'cut.crt' is damaged or cut off
+          nameless.crt  | node.key      | '' | tls-cert-file 'nameless.crt' holds a certificate that Java refuses (number 1): Empty issuer
+          node.crt      | explicit.key  | '' | tls-key-file 'explicit.key' holds a key whose algorithm or curve parameters
+          koblitz.crt   | koblitz.key   | '' | tls-key-file 'koblitz.key' holds a key that Java cannot sign with
           node.crt      | node.crt      | '' | tls-key-file 'node.crt' holds no private key
           node.crt      | renewed.key   | '' | tls-key-file 'renewed.key' is not the key of tls-cert-file 'node.crt'
           node.crt      | rsa.key       | '' | tls-key-file 'rsa.key' is not the key of

@@ -32,6 +32,12 @@ record OpenSsl(Path directory) {
       cat leaf.crt middle.crt >chain.crt
       cat middle.crt leaf.crt >reversed.crt
       cat leaf.crt self.crt >broken.crt
+      cat leaf.crt ca.crt self.crt middle.crt >unordered.crt
+      { cat self.crt; printf '\\357\\273\\277'; cat middle.crt ca.crt; } >joined.crt
+      { openssl genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048; cat node.key; } >dh.key
+      openssl req -x509 -key node.key -subj / -addext $here -out nameless.crt
+      openssl ec -in node.key -param_enc explicit -out explicit.key
+      issue koblitz ca 30 $here "-newkey ec -pkeyopt ec_paramgen_curve:secp256k1"
       head -n 3 node.crt >cut.crt
       openssl x509 -in node.crt -outform DER -out der.crt
       openssl rsa -in rsa.key -traditional -out pkcs1.key

@@ -254,4 +254,16 @@ class TlsPortTest {
       assertTrue(log.contains("cluster.secret") && !log.contains("hunter"), log);
     }
   }
+
+  @Test
+  void intermediateInTheCaFile_isSentToClients_alsoAfterAByteOrderMark() throws IOException {
+    assertEquals(
+        "+OK",
+        admin.line(
+            "CONFIG SET tls-cert-file %s tls-key-file %s tls-ca-cert-file %s"
+                .formatted(
+                    files.path("leaf.crt"), files.path("leaf.key"), files.path("joined.crt"))));
+
+    assertEquals("PONG", ping("node"));
+  }
 }

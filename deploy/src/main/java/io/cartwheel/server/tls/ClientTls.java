@@ -23,11 +23,13 @@ public final class ClientTls {
   public static SSLSocketFactory of(
       @Nullable PemFile authorities, @Nullable PemFile certificates, @Nullable PemFile key)
       throws TlsFileException {
+    List<X509Certificate> trusted =
+        authorities == null ? systemAuthorities() : authorities.certificates();
     return factory(
         certificates == null
             ? null
-            : Identities.of(certificates, key == null ? certificates : key, ""),
-        authorities == null ? systemAuthorities() : authorities.certificates());
+            : Identities.of(certificates, key == null ? certificates : key, "", trusted),
+        trusted);
   }
 
   /** Trusts the CAs of the JVM, and those in this PEM text. */

@@ -12,12 +12,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
@@ -38,8 +41,19 @@ import org.bouncycastle.util.io.pem.PemReader;
  * @param label how messages call it: its setting or option, and its path
  */
 public record PemFile(String label, String text) {
+  static final String USABLE_KEYS =
+      "allowed: RSA, Ed25519, Ed448, and the named curves P-256, P-384 and P-521";
+
   /** Several times a system's bundle of all public CAs. */
   private static final int MAX_BYTES = 2 << 20;
+
+  private static final Pattern KEY_START =
+      Pattern.compile("(?m)^-----BEGIN [A-Z ]*PRIVATE KEY-----");
+
+  /** Drops byte order marks, which hide a BEGIN line. Each of several joined files can have one. */
+  public PemFile {
+    text = text.replace("\u00ef\u00bb\u00bf", "").replace("\ufeff", "");
+  }
 
   /**
    * @param name of the setting or option that gives the path
@@ -53,9 +67,7 @@ public record PemFile(String label, String text) {
         try (InputStream in = Files.newInputStream(Path.of(path))) {
           byte[] bytes = in.readNBytes(MAX_BYTES);
           if (bytes.length < MAX_BYTES) {
-            // An editor's byte order mark would hide the first BEGIN line.
-            return new PemFile(
-                label, new String(bytes, ISO_8859_1).replaceFirst("^\u00ef\u00bb\u00bf", ""));
+            return new PemFile(label, new String(bytes, ISO_8859_1));
           }
           problem = "is too large for a PEM file";
         }
@@ -82,7 +94,11 @@ public record PemFile(String label, String text) {
                   factory.generateCertificate(new ByteArrayInputStream(item.getContent())));
         }
       }
-    } catch (IOException | CertificateException | RuntimeException e) {
+    } catch (CertificateException e) {
+      throw problem(
+          "holds a certificate that Java refuses (number %d): %s"
+              .formatted(found.size() + 1, reasonOf(e)));
+    } catch (IOException | RuntimeException e) {
       throw damaged();
     }
     if (found.isEmpty()) {
@@ -97,22 +113,39 @@ public record PemFile(String label, String text) {
    * @param password empty for none
    */
   PrivateKey key(String password) throws TlsFileException {
-    try (PEMParser parser = new PEMParser(new StringReader(text))) {
-      for (Object item = parser.readObject(); item != null; item = parser.readObject()) {
-        boolean isEncrypted =
-            item instanceof PEMEncryptedKeyPair || item instanceof PKCS8EncryptedPrivateKeyInfo;
-        Object plain = isEncrypted ? decrypted(item, password) : item;
-        if ((plain instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : plain)
-            instanceof PrivateKeyInfo key) {
-          return new JcaPEMKeyConverter().getPrivateKey(key);
-        }
-      }
+    PrivateKeyInfo key = keyInfo(password);
+    try {
+      return new JcaPEMKeyConverter().getPrivateKey(key);
+    } catch (IOException e) {
+      throw problem(
+          "holds a key whose algorithm or curve parameters Java does not support; " + USABLE_KEYS);
+    }
+  }
+
+  private PrivateKeyInfo keyInfo(String password) throws TlsFileException {
+    // The parser fails on sections that it does not know, such as DH parameters.
+    Matcher start = KEY_START.matcher(text);
+    if (!start.find()) {
+      throw problem("holds no private key; allowed: PEM, with the line BEGIN PRIVATE KEY");
+    }
+    try (PEMParser parser = new PEMParser(new StringReader(text.substring(start.start())))) {
+      Object item = parser.readObject();
+      boolean isEncrypted =
+          item instanceof PEMEncryptedKeyPair || item instanceof PKCS8EncryptedPrivateKeyInfo;
+      Object plain = isEncrypted ? decrypted(item, password) : item;
+      return plain instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) plain;
     } catch (TlsFileException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
       throw damaged();
     }
-    throw problem("holds no private key; allowed: PEM, with the line BEGIN PRIVATE KEY");
+  }
+
+  /** The JDK's message on one line, without the names of nested exceptions. */
+  static String reasonOf(GeneralSecurityException failure) {
+    return String.valueOf(failure.getMessage())
+        .replaceAll("[\\w.]+Exception: ", "")
+        .replaceAll("\\p{Cntrl}", "?");
   }
 
   private Object decrypted(Object key, String password) throws TlsFileException {

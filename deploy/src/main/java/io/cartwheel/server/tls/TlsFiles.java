@@ -23,8 +23,9 @@ public record TlsFiles(PemFile certificates, PemFile key, @Nullable PemFile auth
    * @param password of the key; empty for none
    */
   public Loaded load(String password, List<String> protocols) throws TlsFileException {
-    Identity identity = Identities.of(certificates, key, password);
+
     List<X509Certificate> trusted = authorities == null ? List.of() : authorities.certificates();
+    Identity identity = Identities.of(certificates, key, password, trusted);
     X509Certificate last = identity.chain().get(identity.chain().size() - 1);
     // A CA that is renewed keeps its key, so the file may hold it twice.
     long rootExpiry =
