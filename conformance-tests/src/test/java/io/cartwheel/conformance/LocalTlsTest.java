@@ -201,7 +201,7 @@ class LocalTlsTest {
             URI.create("https://" + HOST + ":" + (port + 2_000) + "/api/key?key=shown")
                 .toURL()
                 .openConnection();
-    request.setSSLSocketFactory(ClientTls.trustingAlso(Files.readString(files.authority())));
+    request.setSSLSocketFactory(ClientTls.trustingAlso(Files.readString(files.authority()), ""));
     try (InputStream body = request.getInputStream()) {
       assertTrue(
           new String(body.readAllBytes(), UTF_8)

@@ -42,6 +42,9 @@ public enum DataFormat {
   USER(1),
   FUNCTION_LIBRARY(1),
   IMPORT_STATE(1),
+
+  /** The record of an import. Format 2 adds a client certificate, COMPARE, and the job's health. */
+  IMPORT_JOB(1, 2),
   /** The manifest and the files of a backup. */
   BACKUP(1, 2);
 

@@ -3,6 +3,7 @@ package io.cartwheel.server.cli;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
@@ -99,7 +100,7 @@ final class ExportCommand implements Callable<Integer> {
   }
 
   private int toRedis() throws IOException {
-    MigrationOptions.allowOnly(
+    MigrationOptions.allowConnectionAnd(
         spec,
         "the export to a URL",
         "--match",
@@ -108,10 +109,7 @@ final class ExportCommand implements Callable<Integer> {
         "--newest",
         "--on-conflict",
         "--delete-extra",
-        "--follow",
-        "--password-file",
-        "--askpass",
-        "--redis-cacert");
+        "--follow");
     ServerUrl redis = options.redis(target);
     if (redis.database() != null && redis.database() != 0) {
       throw UserError.usage(
@@ -119,6 +117,7 @@ final class ExportCommand implements Callable<Integer> {
     }
     LiveCopy.Options what =
         what(options.selection(Selection.ALL), options.deletesExtra() ? redis : null);
+    RedisProbe.requireAnswer(redis);
     LiveCopy.requireDistinct(what.source(), redis);
     Foreground foreground = new Foreground(output, report);
     LiveCopy copy = new LiveCopy(what, report, foreground::isSignalled);

@@ -8,6 +8,7 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.file.ScratchNode;
+import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Verification;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
@@ -196,15 +197,13 @@ final class ImportCommand implements Callable<Integer> {
     if (!mode.equals("psync") && !mode.equals("scan")) {
       throw UserError.usage("option --mode is '" + mode + "'; allowed: psync, scan");
     }
-    List<String> allowed =
-        new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate", "--password-file"));
-    Collections.addAll(
-        allowed, "--askpass", "--dry-run", "--mode", "--once", "--detach", "--redis-cacert");
+    List<String> allowed = new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate"));
+    Collections.addAll(allowed, "--dry-run", "--mode", "--once", "--detach");
     allowed.addAll(
         mode.equals("scan")
             ? List.of("--delete-extra")
             : List.of("--psync-command", "--spool-size"));
-    MigrationOptions.allowOnly(
+    MigrationOptions.allowConnectionAnd(
         spec, "an import with --mode " + mode, allowed.toArray(String[]::new));
     ServerUrl source = options.redis(url);
     ImportWatch watch = new ImportWatch(node, output);
@@ -226,6 +225,8 @@ final class ImportCommand implements Callable<Integer> {
     List<String> start = new ArrayList<>(List.of("START", source.toString(), "MODE", mode));
     Collections.addAll(start, "MATCH", new String(selection.match(), UTF_8));
     Collections.addAll(start, "CACERT", options.authorities());
+    String identity = options.identity();
+    start.addAll(identity.isEmpty() ? List.of() : List.of("CERT", identity));
     Collections.addAll(start, "RATE", Long.toString(options.keysPerSecond(0)));
     selection.databases().forEach(database -> Collections.addAll(start, "DB", database.toString()));
     start.addAll(source.password() == null ? List.of() : List.of("AUTH", source.password()));
@@ -283,15 +284,7 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   private int verify() throws IOException {
-    MigrationOptions.allowOnly(
-        spec,
-        "import verify",
-        "--match",
-        "--db",
-        "--rate",
-        "--password-file",
-        "--askpass",
-        "--redis-cacert");
+    MigrationOptions.allowConnectionAnd(spec, "import verify", "--match", "--db", "--rate");
     Status.Line latest =
         words.size() == 2 ? null : new ImportWatch(node, output).status().summary();
     if (latest != null && !latest.has("source")) {
@@ -302,6 +295,7 @@ final class ImportCommand implements Callable<Integer> {
     Selection selection =
         options.selection(latest == null ? Selection.of(source) : Selection.of(latest));
     node.requireAnswer();
+    RedisProbe.requireAnswer(source);
     Report report = output.newReport();
     Verification verification =
         new Verification(

@@ -7,6 +7,7 @@ import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.ClientTls;
+import io.cartwheel.server.tls.PemFile;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +32,10 @@ final class MigrationOptions {
           + " --password-file, --askpass or "
           + PASSWORD_VARIABLE
           + ".";
+
+  /** The options that say how to connect to a running Redis. */
+  private static final List<String> CONNECTION =
+      List.of("--password-file", "--askpass", "--redis-cacert", "--redis-cert", "--redis-key");
 
   @Option(
       names = "--match",
@@ -80,6 +86,18 @@ final class MigrationOptions {
       description = "CA certificates to trust for a rediss:// URL, beside those of the JVM.")
   private @Nullable Path authoritiesFile;
 
+  @Option(
+      names = "--redis-cert",
+      paramLabel = "FILE",
+      description = "Client certificate for a rediss:// URL.")
+  private @Nullable String certificateFile;
+
+  @Option(
+      names = "--redis-key",
+      paramLabel = "FILE",
+      description = "That certificate's key. Default: the same file.")
+  private @Nullable String keyFile;
+
   static final class Natural extends WholeNumber {
     Natural() {
       super(0, 999_999_999);
@@ -124,6 +142,17 @@ final class MigrationOptions {
     return authoritiesFile == null ? "" : new String(Files.readAllBytes(authoritiesFile), UTF_8);
   }
 
+  /** The PEM text of the client certificate and its key; empty if there is none. */
+  String identity() throws IOException {
+    if (certificateFile == null && keyFile != null) {
+      throw UserError.usage("option --redis-key needs --redis-cert");
+    }
+    return (certificateFile == null
+            ? ""
+            : PemFile.read("--redis-cert", certificateFile).text() + "\n")
+        + (keyFile == null ? "" : PemFile.read("--redis-key", keyFile).text());
+  }
+
   /** The Redis that a URL names, with its password from wherever the user has put it. */
   ServerUrl redis(String text) throws IOException {
     ServerUrl url;
@@ -132,10 +161,14 @@ final class MigrationOptions {
     } catch (IllegalArgumentException e) {
       throw UserError.usage(String.valueOf(e.getMessage()));
     }
-    if (authoritiesFile != null && !url.usesTls()) {
-      throw UserError.usage("option --redis-cacert needs a rediss:// URL");
-    } else if (authoritiesFile != null) {
-      url = url.withTls(ClientTls.trustingAlso(authorities()));
+    String identity = identity();
+    if (authoritiesFile != null || !identity.isEmpty()) {
+      if (!url.usesTls()) {
+        throw UserError.usage(
+            "option %s needs a rediss:// URL"
+                .formatted(identity.isEmpty() ? "--redis-cacert" : "--redis-cert"));
+      }
+      url = url.withTls(ClientTls.trustingAlso(authorities(), identity));
     }
     if (passwordFile != null) {
       return url.withPassword(Files.readString(passwordFile).replaceFirst("\\R\\z", ""));
@@ -156,6 +189,14 @@ final class MigrationOptions {
       throw UserError.usage("option --askpass needs a terminal; allowed: --password-file");
     }
     return new String(typed);
+  }
+
+  /** As {@link #allowOnly}, for a usage that connects to a running Redis. */
+  static void allowConnectionAnd(CommandSpec command, String usage, String... allowed) {
+    allowOnly(
+        command,
+        usage,
+        Stream.concat(CONNECTION.stream(), Stream.of(allowed)).toArray(String[]::new));
   }
 
   /** Refuses an option that was given but would have no effect. */

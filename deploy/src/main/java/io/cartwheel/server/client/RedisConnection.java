@@ -17,9 +17,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection, for one thread. Commands are buffered until a reply is asked for. A broken
@@ -53,6 +55,7 @@ public final class RedisConnection implements Closeable {
   private final OutputStream out;
   private final Map<Integer, ErrorReplyException> refusedDatabases = new HashMap<>();
   private int database;
+  private volatile @Nullable KeepAlive keepAlive;
 
   private RedisConnection(ServerUrl url, InputStream in, OutputStream out, Closeable link) {
     this.url = url;
@@ -79,6 +82,15 @@ public final class RedisConnection implements Closeable {
     }
   }
 
+  /** As {@link #open(ServerUrl)}, for a connection that may be idle beyond the server's timeout. */
+  public static RedisConnection openKeptAlive(ServerUrl url) throws IOException {
+    RedisConnection connection = open(url);
+    KeepAlive started = new KeepAlive(connection);
+    connection.keepAlive = started;
+    started.start();
+    return connection;
+  }
+
   /** Connects, and logs in if the URL has a password. */
   public static RedisConnection connect(ServerUrl url, int replyMillis) throws IOException {
     if (url.inProcess() == null) {
@@ -102,13 +114,28 @@ public final class RedisConnection implements Closeable {
     }
   }
 
+  /** The JDK checks one name in a handshake, so a second name takes a second connection. */
   private static RedisConnection dial(ServerUrl url, int replyMillis) throws IOException {
+    if (url.tlsAlias() != null) {
+      try {
+        return dial(url, url.tlsAlias(), replyMillis);
+      } catch (LinkException e) {
+        if (!(e.reason() instanceof SSLException)) {
+          throw e;
+        }
+      }
+    }
+    return dial(url, url.host(), replyMillis);
+  }
+
+  private static RedisConnection dial(ServerUrl url, String tlsName, int replyMillis)
+      throws IOException {
     Socket socket = new Socket();
     try {
       socket.connect(new InetSocketAddress(url.host(), url.port()), CONNECT_MILLIS);
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(CONNECT_MILLIS);
-      Socket ready = url.usesTls() ? withTls(socket, url) : socket;
+      Socket ready = url.usesTls() ? withTls(socket, url, tlsName) : socket;
       ready.setSoTimeout(replyMillis);
       return new RedisConnection(url, ready.getInputStream(), ready.getOutputStream(), ready);
     } catch (IOException e) {
@@ -117,11 +144,11 @@ public final class RedisConnection implements Closeable {
     }
   }
 
-  /** Checks the host's name. */
-  private static Socket withTls(Socket plain, ServerUrl url) throws IOException {
+  /** Checks that the server's certificate is for this name. */
+  private static Socket withTls(Socket plain, ServerUrl url, String name) throws IOException {
     SSLSocketFactory factory =
         url.tls() != null ? url.tls() : (SSLSocketFactory) SSLSocketFactory.getDefault();
-    SSLSocket socket = (SSLSocket) factory.createSocket(plain, url.host(), url.port(), true);
+    SSLSocket socket = (SSLSocket) factory.createSocket(plain, name, url.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
@@ -177,7 +204,7 @@ public final class RedisConnection implements Closeable {
     send(Arrays.asList(words));
   }
 
-  public void send(List<?> words) throws IOException {
+  public synchronized void send(List<?> words) throws IOException {
     try {
       writeHead('*', words.size());
       for (Object word : words) {
@@ -189,6 +216,12 @@ public final class RedisConnection implements Closeable {
     } catch (IOException e) {
       throw new LinkException(url, e);
     }
+  }
+
+  /** May be called by any thread; the lock keeps the line out of a half-written command. */
+  synchronized void sendEmptyLine() throws IOException {
+    out.write(LINE_END);
+    out.flush();
   }
 
   private void writeHead(char type, int length) throws IOException {
@@ -269,6 +302,10 @@ public final class RedisConnection implements Closeable {
   /** May be called by any thread, and ends a read that is waiting. */
   @Override
   public void close() throws IOException {
+    KeepAlive running = keepAlive;
+    if (running != null) {
+      running.stop();
+    }
     link.close();
   }
 }

@@ -145,6 +145,13 @@ public final class ServerInfo {
   private ServerUrl urlOf(List<Reply> server) throws IOException {
     String host = Replies.isNull(server.get(0)) ? "" : Replies.text(server.get(0));
     ServerUrl own = connection.url();
-    return own.at(host.isEmpty() ? own.host() : host, (int) Replies.number(server.get(1)));
+    Map<String, Reply> announced = server.size() > 3 ? Replies.fields(server.get(3)) : Map.of();
+    if (host.equals("?")) { // The cluster prefers host names, and this server has none.
+      host = Replies.text(Replies.field(announced, "ip"));
+    }
+    host = host.isEmpty() ? own.host() : host;
+    int port = (int) Replies.number(server.get(1));
+    Reply name = announced.get("hostname");
+    return name == null ? own.at(host, port) : own.at(host, port, Replies.text(name));
   }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param database the one that the URL's path names, if any
  * @param inProcess if the server is this process; host and port then only name it
  * @param tls the certificates of a URL that uses TLS; null to trust what the JVM trusts
+ * @param tlsAlias a name that the server's certificate may have in place of {@code host}
  */
 public record ServerUrl(
     String host,
@@ -27,7 +28,8 @@ public record ServerUrl(
     @Nullable String password,
     @Nullable Integer database,
     @Nullable InProcess inProcess,
-    @Nullable SSLSocketFactory tls) {
+    @Nullable SSLSocketFactory tls,
+    @Nullable String tlsAlias) {
 
   /** Connects to the node of this process, without a socket or a password. */
   @FunctionalInterface
@@ -46,12 +48,12 @@ public record ServerUrl(
               + "(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{1,9})?)?");
 
   public ServerUrl(String host, int port, @Nullable String password) {
-    this(host, port, false, null, password, null, null, null);
+    this(host, port, false, null, password, null, null, null, null);
   }
 
   /** The node of this process. */
   public static ServerUrl ofThisNode(int port, InProcess inProcess) {
-    return new ServerUrl("localhost", port, false, null, null, null, inProcess, null);
+    return new ServerUrl("localhost", port, false, null, null, null, inProcess, null, null);
   }
 
   /** Whether the text is meant as a URL, and not as a path. */
@@ -83,6 +85,7 @@ public record ServerUrl(
         decoded(url.group("password")),
         url.group("database") == null ? null : number(url, "database"),
         null,
+        null,
         null);
   }
 
@@ -99,21 +102,31 @@ public record ServerUrl(
   }
 
   public ServerUrl withPassword(@Nullable String other) {
-    return new ServerUrl(host, port, usesTls, user, other, database, inProcess, tls);
+    return new ServerUrl(host, port, usesTls, user, other, database, inProcess, tls, tlsAlias);
   }
 
   public ServerUrl withUser(@Nullable String other) {
-    return new ServerUrl(host, port, usesTls, other, password, database, inProcess, tls);
+    return new ServerUrl(host, port, usesTls, other, password, database, inProcess, tls, tlsAlias);
   }
 
   /** Over TLS, with these certificates. */
   public ServerUrl withTls(SSLSocketFactory factory) {
-    return new ServerUrl(host, port, true, user, password, database, inProcess, factory);
+    return new ServerUrl(host, port, true, user, password, database, inProcess, factory, tlsAlias);
   }
 
-  /** Another node of the same cluster. */
+  /**
+   * Another server of the same deployment. Servers name each other by IP address, so it may also
+   * present a certificate for this URL's host name.
+   */
   public ServerUrl at(String otherHost, int otherPort) {
-    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null, tls);
+    boolean isAddress = host.matches("[\\d.]+|.*:.*");
+    return at(otherHost, otherPort, tlsAlias != null || isAddress ? tlsAlias : host);
+  }
+
+  /** The same, for a server whose certificate may have this other name. */
+  ServerUrl at(String otherHost, int otherPort, @Nullable String name) {
+    String alias = usesTls && !otherHost.equals(name) ? name : null;
+    return new ServerUrl(otherHost, otherPort, usesTls, user, password, database, null, tls, alias);
   }
 
   @Override

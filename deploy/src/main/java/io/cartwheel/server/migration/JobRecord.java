@@ -2,6 +2,8 @@ package io.cartwheel.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.SystemDatabase.Contents;
@@ -29,7 +31,10 @@ record JobRecord(String id, Contents contents) {
   enum Fact {
     /** What was asked for, without the secrets. */
     REQUEST,
-    /** The source's password and its name for PSYNC, until the job has ended. */
+    /**
+     * The source's password, its name for PSYNC and the client certificate, until the job has
+     * ended.
+     */
     SECRETS,
     /** The CA certificates to trust beside those of the JVM. */
     AUTHORITIES,
@@ -59,6 +64,11 @@ record JobRecord(String id, Contents contents) {
     return latest;
   }
 
+  /** Whether the active cluster version allows format 2 of {@link DataFormat#IMPORT_JOB}. */
+  static boolean allowsFormat2(RingView ring) {
+    return DataFormat.IMPORT_JOB.at(ring.admin().upgrade().active()) >= 2;
+  }
+
   /** The changes that replace all earlier jobs by a new one. */
   static List<Change> starting(
       Contents contents, ImportRequest request, ServerUrl source, String runner) {
@@ -83,6 +93,9 @@ record JobRecord(String id, Contents contents) {
     Status.Line secrets = new Status.Line().put("psync", request.psyncCommand());
     if (source.password() != null) {
       secrets.put("password", source.password());
+    }
+    if (!request.identity().isEmpty()) {
+      secrets.put("identity", request.identity());
     }
     JobRecord job = new JobRecord(id, contents);
     List<Change> changes = new ArrayList<>();
@@ -147,7 +160,7 @@ record JobRecord(String id, Contents contents) {
   /**
    * With its password, until the job has ended.
    *
-   * @throws IOException if the CA certificates cannot be read
+   * @throws IOException if the certificates cannot be read
    */
   ServerUrl source() throws IOException {
     Status.Line secrets = line(Fact.SECRETS);
@@ -155,7 +168,10 @@ record JobRecord(String id, Contents contents) {
         ServerUrl.parse(sourceText())
             .withPassword(secrets.has("password") ? secrets.text("password") : null);
     String authorities = text(Fact.AUTHORITIES);
-    return authorities.isEmpty() ? url : url.withTls(ClientTls.trustingAlso(authorities));
+    String identity = secrets.text("identity");
+    return authorities.isEmpty() && identity.isEmpty()
+        ? url
+        : url.withTls(ClientTls.trustingAlso(authorities, identity));
   }
 
   Selection selection() {

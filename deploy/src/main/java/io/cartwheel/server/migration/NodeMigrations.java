@@ -40,6 +40,7 @@ public final class NodeMigrations implements Migrations {
           "NOQUORUM a majority of the nodes must answer; the change may still take effect");
 
   private final SystemDatabase system;
+  private final RingView ring;
   private final ImportHost host;
   private final ImportScheduler scheduler;
   private final AtomicBoolean hasSnapshot = new AtomicBoolean();
@@ -53,6 +54,7 @@ public final class NodeMigrations implements Migrations {
 
   public NodeMigrations(SystemDatabase system, RingView ring, ImportHost host) {
     this.system = system;
+    this.ring = ring;
     this.host = host;
     this.scheduler = new ImportScheduler(system, ring, host);
     deleteLeftovers(host.directory());
@@ -91,8 +93,9 @@ public final class NodeMigrations implements Migrations {
       done.accept(Reply.err(String.valueOf(e.getMessage())));
       return;
     }
-    if (!url.usesTls() && !request.authorities().isEmpty()) {
-      done.accept(Reply.err("CACERT needs a rediss:// URL"));
+    String refusal = refusalOf(request, url);
+    if (refusal != null) {
+      done.accept(Reply.err(refusal));
       return;
     }
     ServerUrl source = request.password() == null ? url : url.withPassword(request.password());
@@ -103,6 +106,16 @@ public final class NodeMigrations implements Migrations {
                 : List.of(),
         Reply.err("an import is running; see RING IMPORT STATUS"),
         done);
+  }
+
+  private @Nullable String refusalOf(ImportRequest request, ServerUrl url) {
+    boolean hasIdentity = !request.identity().isEmpty();
+    if (!url.usesTls() && (hasIdentity || !request.authorities().isEmpty())) {
+      return (hasIdentity ? "CERT" : "CACERT") + " needs a rediss:// URL";
+    } else if (hasIdentity && !JobRecord.allowsFormat2(ring)) {
+      return "CERT needs cluster version 2; see RING UPGRADE STATUS";
+    }
+    return null;
   }
 
   @Override

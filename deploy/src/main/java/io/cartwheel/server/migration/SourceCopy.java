@@ -4,15 +4,13 @@ import io.cartwheel.resp.command.Migrations.ImportFlag;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
-import io.cartwheel.server.client.RedisConnection;
-import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
-import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.live.LiveCopy;
+import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.replica.ReplicaImport;
 import io.cartwheel.server.migration.replica.ReplicaOptions;
@@ -28,7 +26,6 @@ import io.cartwheel.server.migration.sink.ImportTarget;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.SortSpace;
 import java.io.IOException;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +56,8 @@ final class SourceCopy {
   /** Fails if the source cannot be imported. */
   void check() throws IOException {
     ServerUrl source = job.source();
+    RedisProbe.requireAnswer(source);
     LiveCopy.requireDistinct(host.self().get(), source);
-    try (RedisConnection connection = RedisConnection.open(source)) {
-      ServerInfo info = new ServerInfo(connection);
-      if (info.isRedisCluster()) {
-        List<SlotOwner> unusedOfAllSlots = info.slotOwners();
-      }
-    }
   }
 
   void dryRun() throws IOException {

@@ -32,11 +32,19 @@ public final class ClientTls {
         trusted);
   }
 
-  /** Trusts the CAs of the JVM, and those in this PEM text. */
-  public static SSLSocketFactory trustingAlso(String pem) throws TlsFileException {
-    List<X509Certificate> all = new ArrayList<>(new PemFile("the CA file", pem).certificates());
-    all.addAll(systemAuthorities());
-    return factory(null, all);
+  /**
+   * @param authorities PEM text of CAs that are trusted beside those of the JVM; may be empty
+   * @param identity PEM text of a client certificate and its key; may be empty
+   */
+  public static SSLSocketFactory trustingAlso(String authorities, String identity)
+      throws TlsFileException {
+    List<X509Certificate> all = new ArrayList<>(systemAuthorities());
+    if (!authorities.isEmpty()) {
+      all.addAll(new PemFile("the CA file", authorities).certificates());
+    }
+    PemFile certificates = new PemFile("the client certificate", identity);
+    PemFile key = new PemFile("the client's key file", identity);
+    return factory(identity.isEmpty() ? null : Identities.of(certificates, key, "", all), all);
   }
 
   private static SSLSocketFactory factory(

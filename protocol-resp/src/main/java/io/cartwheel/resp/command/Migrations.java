@@ -30,6 +30,7 @@ public interface Migrations {
    *
    * @param password in place of one in the URL
    * @param authorities PEM text of CA certificates to trust for a URL with TLS; may be empty
+   * @param identity PEM text of a client certificate and its key; may be empty
    * @param databases empty for all
    * @param keysPerSecond 0 for no limit
    * @param psyncCommand the source's name for PSYNC
@@ -39,6 +40,7 @@ public interface Migrations {
       String url,
       @Nullable String password,
       String authorities,
+      String identity,
       byte[] match,
       Set<Integer> databases,
       Set<ImportFlag> flags,

@@ -57,7 +57,7 @@ class MigrationCommandsTest {
     }
 
     console.line(
-        "RING IMPORT START u auth p cacert c db 3 db 1 replace once rate 7 spool 2 command xsync");
+        "RING IMPORT START u auth p cacert c cert k db 3 db 1 replace once rate 7 spool 2 command xsync");
     console.line("RING IMPORT STOP DRAIN");
 
     List<Object> calls = console.process.migrations.calls;
@@ -68,6 +68,7 @@ class MigrationCommandsTest {
                 "u",
                 "p",
                 "c",
+                "k",
                 request.match(),
                 Set.of(1, 3),
                 Set.of(Migrations.ImportFlag.REPLACE, Migrations.ImportFlag.ONCE),

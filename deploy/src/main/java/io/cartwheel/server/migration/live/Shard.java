@@ -54,7 +54,7 @@ public final class Shard implements Closeable {
   }
 
   public static Shard open(ServerUrl url, Options options) throws IOException {
-    RedisConnection connection = RedisConnection.open(url);
+    RedisConnection connection = RedisConnection.openKeptAlive(url);
     try {
       return new Shard(connection, options);
     } catch (IOException e) {

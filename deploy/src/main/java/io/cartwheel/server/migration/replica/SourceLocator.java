@@ -59,7 +59,12 @@ final class SourceLocator {
   Status.Line describe(Status.Line line) {
     StringBuilder servers = new StringBuilder();
     for (int i = 0; i < known.size() && servers.length() < MAX_KNOWN_CHARS; i++) {
-      servers.append(known.get(i).host()).append(':').append(known.get(i).port()).append(',');
+      ServerUrl url = known.get(i);
+      servers.append(url.host()).append(':').append(url.port()).append(',');
+      if (url.tlsAlias() != null && !url.tlsAlias().equals(named.host())) {
+        // A successor cannot check this server's certificate by its address alone.
+        servers.append(url.tlsAlias()).append(':').append(url.port()).append(',');
+      }
     }
     return line.put("id", replicationId).put("servers", servers);
   }

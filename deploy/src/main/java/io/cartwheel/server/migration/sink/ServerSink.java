@@ -58,7 +58,7 @@ public final class ServerSink implements KeySink {
    */
   public static ServerSink open(ServerUrl url, @Nullable SortSpace sortSpace, Report report)
       throws IOException {
-    RedisConnection connection = RedisConnection.open(url);
+    RedisConnection connection = RedisConnection.openKeptAlive(url);
     try {
       ServerInfo info = new ServerInfo(connection);
       if (info.isRedisCluster()) {

@@ -34,7 +34,8 @@ public final class ImportCommand {
         .flags("admin", "noscript", "stale", "no_multi")
         .group("ring")
         .arguments(
-            "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [MATCH pattern] [DB index] [REPLACE]"
+            "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [CERT pem] [MATCH pattern]"
+                + " [DB index] [REPLACE]"
                 + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
                 + " | STATUS | STOP [DRAIN] | VERIFY")
         .complexity("O(1); the import goes on after")
@@ -101,6 +102,7 @@ public final class ImportCommand {
     Set<Integer> databases = new TreeSet<>();
     String password = null;
     String authorities = "";
+    String identity = "";
     byte[] match = {'*'};
     long keysPerSecond = 0;
     String psyncCommand = "PSYNC";
@@ -111,6 +113,7 @@ public final class ImportCommand {
         case "REPLACE", "DELETEEXTRA", "ONCE", "DRYRUN" -> flags.add(ImportFlag.valueOf(option));
         case "AUTH" -> password = new String(valueOf(words), UTF_8);
         case "CACERT" -> authorities = new String(valueOf(words), UTF_8);
+        case "CERT" -> identity = new String(valueOf(words), UTF_8);
         case "MATCH" -> match = valueOf(words);
         case "DB" -> databases.add(atLeast(0, valueOf(words)));
         case "RATE" -> keysPerSecond = atLeast(0, valueOf(words));
@@ -134,6 +137,7 @@ public final class ImportCommand {
         url,
         password,
         authorities,
+        identity,
         match,
         databases,
         flags,
