@@ -37,6 +37,11 @@ public final class ErrorReplyException extends IOException {
     return text.split(" ", 2)[0];
   }
 
+  /** Whether the key is at another master of a Redis Cluster. */
+  public boolean isRedirection() {
+    return code().equals("MOVED") || code().equals("ASK");
+  }
+
   public boolean isTransient() {
     return TRANSIENT.contains(code());
   }

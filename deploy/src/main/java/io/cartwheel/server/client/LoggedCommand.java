@@ -77,9 +77,10 @@ public record LoggedCommand(List<byte[]> words, boolean isTooLarge) {
   public byte @Nullable [] firstKey() {
     int index =
         switch (name()) {
-          case "FUNCTION", "SCRIPT", "SWAPDB", "FLUSHALL", "FLUSHDB" -> Integer.MAX_VALUE;
+          case "FUNCTION", "SCRIPT", "CLUSTER", "SWAPDB", "FLUSHALL", "FLUSHDB" ->
+              Integer.MAX_VALUE;
           case "EVAL", "EVALSHA" -> 3;
-          case "XGROUP", "BITOP", "MSETEX" -> 2;
+          case "XGROUP", "BITOP", "MSETEX", "PFDEBUG" -> 2;
           default -> 1;
         };
     return index < words.size() ? words.get(index) : null;

@@ -47,6 +47,12 @@ public final class Replies {
         : RedisNumbers.parseLong(bytes(reply)).orElseThrow(() -> unexpected("a number"));
   }
 
+  /** The reply to TIME, in milliseconds since 1970. */
+  public static long timeMillis(Reply reply) throws IOException {
+    List<Reply> time = items(reply, 2);
+    return number(time.get(0)) * 1000 + number(time.get(1)) / 1000;
+  }
+
   public static List<Reply> items(Reply reply) throws IOException {
     return items(reply, 0);
   }

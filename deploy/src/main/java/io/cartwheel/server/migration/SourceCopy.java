@@ -5,6 +5,7 @@ import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
@@ -26,6 +27,7 @@ import io.cartwheel.server.migration.sink.ImportTarget;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.SortSpace;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +75,11 @@ final class SourceCopy {
     for (Backoff backoff = new Backoff(); ; backoff.pause()) {
       try (Source source = new Source(named, target)) {
         TargetLimits limits = TargetLimits.of(host.self().get());
-        ServerUrl master = source.masters().get(0).url();
-        report.resumes(this);
+        List<SlotOwner> masters = source.masters();
         if (job.has(ImportFlag.SCAN)) {
-          scan(master, limits);
+          scan(masters, limits);
         } else {
+          report.resumes(this);
           replicate(source, limits);
         }
         return;
@@ -104,11 +106,15 @@ final class SourceCopy {
     report.beginStage("restarting", 0);
   }
 
-  private void scan(ServerUrl master, TargetLimits limits) throws IOException {
-    LiveCopy started = new LiveCopy(scanOptions(master, limits), report, isFinishing);
+  /** A scan misses keys that move between masters, so it counts only if no slot has moved. */
+  private void scan(List<SlotOwner> masters, TargetLimits limits) throws IOException {
+    Source.requireStableSlots(masters);
+    report.resumes(this);
+    LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
     started.run(() -> new BatchSink(target.stream("scan"), limits, sortSpace, report));
+    Source.requireStableSlots(masters);
   }
 
   private LiveCopy.Options scanOptions(ServerUrl source, TargetLimits limits) {

@@ -154,7 +154,7 @@ public final class RdbReader {
     for (long ranges = in.count(); ranges > 0; ranges--) {
       skipLengths(2);
     }
-    return new RdbRecord.Skipped("an unfinished slot migration, whose keys may be incomplete");
+    return RdbRecord.Skipped.SLOT_IMPORT;
   }
 
   private void skipLengths(int count) throws IOException {

@@ -21,5 +21,8 @@ public sealed interface RdbRecord {
   record Library(byte[] code) implements RdbRecord {}
 
   /** Names, in words for users, something outside the keys that was skipped. */
-  record Skipped(String what) implements RdbRecord {}
+  record Skipped(String what) implements RdbRecord {
+    public static final Skipped SLOT_IMPORT =
+        new Skipped("an unfinished slot migration, whose keys may be incomplete");
+  }
 }

@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.resp.protocol.RedisNumbers;
+import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.resp.rdb.TooLargeException;
+import io.cartwheel.resp.rdb.ValueKind;
+import io.cartwheel.resp.rdb.ValueReader;
 import io.cartwheel.server.client.LoggedCommand;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -48,7 +53,7 @@ final class ExpiryShift {
   }
 
   /** The command's words, with any absolute expiry shifted. */
-  static List<byte[]> forward(LoggedCommand command) {
+  static List<byte[]> forward(LoggedCommand command, int maxValueBytes) throws IOException {
     List<byte[]> words = new ArrayList<>(command.words());
     switch (command.name()) {
       case "PEXPIREAT", "HPEXPIREAT" -> shift(words, 2, SHIFT_MILLIS);
@@ -60,15 +65,44 @@ final class ExpiryShift {
         if (number(words, 2) > 0 && words.stream().skip(4).anyMatch(word -> is(word, "ABSTTL"))) {
           shift(words, 2, SHIFT_MILLIS);
         }
+        if (words.size() > 3 && DumpPayload.isSealed(words.get(3))) {
+          words.set(3, shiftFields(words.get(3), maxValueBytes));
+        }
       }
       default -> {}
     }
     return words;
   }
 
+  private static byte[] shiftFields(byte[] payload, int maxValueBytes) throws IOException {
+    ValueReader value =
+        DumpPayload.value(
+            payload, DumpPayload.body(payload, maxValueBytes).expandingAtMost(maxValueBytes));
+    if (!value.type().hasFieldExpiries()) {
+      return payload;
+    }
+    Parts shifted =
+        forward(new RdbRecord.Key(0, new byte[0], Part.NO_EXPIRY, ValueKind.HASH, value)).value();
+    List<Part> fields = new ArrayList<>();
+    for (Part field = shifted.next(); field != null; field = shifted.next()) {
+      fields.add(field);
+    }
+    byte[] encoded = DumpPayload.encode(ValueKind.HASH, fields);
+    if (encoded.length > maxValueBytes) {
+      throw new TooLargeException(encoded.length, maxValueBytes);
+    }
+    return encoded;
+  }
+
+  /** Options can stand on either side of the FIELDS of a hash command. */
   private static void shiftOption(List<byte[]> words, long firstOption) {
-    for (int i = (int) firstOption; i < words.size() && !is(words.get(i), "FIELDS"); i++) {
-      if (is(words.get(i), "PXAT") || is(words.get(i), "EXAT")) {
+    int wordsPerField = is(words.get(0), "HSETEX") ? 2 : 1;
+    for (int i = (int) firstOption; i < words.size(); i++) {
+      if (is(words.get(i), "FIELDS")) {
+        i += 1 + wordsPerField * (int) Math.min(words.size(), number(words, i + 1));
+      } else if (is(words.get(i), "IFEQ") || is(words.get(i), "IFNE")) {
+        i++;
+      } else if (is(words.get(i), "PXAT") || is(words.get(i), "EXAT")) {
         shift(words, i + 1, is(words.get(i), "PXAT") ? SHIFT_MILLIS : SHIFT_MILLIS / 1000);
       }
     }

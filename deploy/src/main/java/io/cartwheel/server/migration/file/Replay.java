@@ -1,14 +1,23 @@
 package io.cartwheel.server.migration.file;
 
+import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.protocol.Reply;
+import io.cartwheel.resp.rdb.RdbException;
+import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.migration.dialect.Dialect;
+import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -43,32 +52,57 @@ final class Replay {
         if (command == null) {
           throw new IOException(file.path() + " has changed while it was imported");
         }
-        send(command, log.offset() - before);
+        send(command, log.offset() - before, maxValueBytes);
         report.advance(0, log.offset() - before);
       }
     }
     settle();
   }
 
-  private void send(LoggedCommand command, long bytes) throws IOException {
+  private void send(LoggedCommand command, long bytes, int maxValueBytes) throws IOException {
+    Problem omission = Dialect.omission(database, command);
+    if (omission != null) {
+      problems.accept(omission);
+    }
+    BitSet emptied = Dialect.emptiedSlots(command);
     if (command.name().equals("SELECT") && command.words().size() == 2) {
       settle();
       database = (int) command.number(1);
     } else if (command.isTooLarge()) {
       fail(command, Problem.Reason.TOO_LARGE, "it exceeds a limit; see max-value-size");
-    } else if (!WITHOUT_EFFECT.contains(command.name())) {
+    } else if (emptied != null) {
+      deleteSlots(emptied);
+    } else if (!WITHOUT_EFFECT.contains(command.name()) && !Dialect.hasNoEffect(command)) {
       try {
         node.select(database);
-      } catch (ErrorReplyException e) {
-        fail(command, Problem.Reason.COMMAND, e.text());
+        node.send(ExpiryShift.forward(Dialect.translate(command), maxValueBytes));
+      } catch (ErrorReplyException | RdbException | TooLargeException e) {
+        fail(command, Problem.Reason.COMMAND, FailureText.of(e));
         return;
       }
-      node.send(ExpiryShift.forward(command));
       unanswered.add(command);
       unansweredBytes += bytes;
       if (unanswered.size() >= WINDOW_COMMANDS || unansweredBytes >= WINDOW_BYTES) {
         settle();
       }
+    }
+  }
+
+  private void deleteSlots(BitSet slots) throws IOException {
+    settle();
+    for (int each : new ServerInfo(node).keyCounts().keySet()) {
+      node.select(each);
+      String cursor = "0";
+      do {
+        List<Reply> page =
+            Replies.items(Backoff.call(node, "SCAN", cursor, "COUNT", WINDOW_COMMANDS), 2);
+        for (byte[] name : Replies.strings(page.get(1))) {
+          if (slots.get(Position.slotOf(name))) {
+            Backoff.call(node, "DEL", name);
+          }
+        }
+        cursor = Replies.text(page.get(0));
+      } while (!cursor.equals("0"));
     }
   }
 

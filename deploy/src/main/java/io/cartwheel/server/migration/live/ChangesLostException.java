@@ -9,4 +9,8 @@ public final class ChangesLostException extends IOException {
   ChangesLostException(String why) {
     super(why);
   }
+
+  public static ChangesLostException ofMovedSlots() {
+    return new ChangesLostException("the source is moving slots");
+  }
 }

@@ -149,14 +149,16 @@ record Digest(
       }
     }
 
-    /** Leaves out idle times and estimates, and the nameless owner of released entries. */
+    /**
+     * Leaves out what Redis does not replicate: idle times, the deliveries that re-reading adds,
+     * and consumers that have received nothing.
+     */
     private void addGroupState(Part part) {
       if (part instanceof Part.Group group) {
         groups += hash.putByteArray(group.name()).putString(group.lastId().toString()).getAsLong();
-      } else if (part instanceof Part.GroupConsumer one && one.name().length > 0) {
-        groups += hash.putByteArray(one.group()).putByteArray(one.name()).getAsLong();
+
       } else if (part instanceof Part.Pending one) {
-        hash.putByteArray(one.group()).putByteArray(one.consumer()).putLong(one.deliveries());
+        hash.putByteArray(one.group()).putByteArray(one.consumer());
         groups += hash.putString(one.id().toString()).getAsLong();
       }
     }

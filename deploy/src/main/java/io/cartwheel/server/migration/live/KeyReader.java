@@ -213,8 +213,7 @@ final class KeyReader {
     }
     Reply time = connection.receive();
     long leftMillis = Replies.number(connection.receive());
-    List<Reply> now = Replies.items(time, 2);
-    long nowMillis = Replies.number(now.get(0)) * 1000 + Replies.number(now.get(1)) / 1000;
+    long nowMillis = Replies.timeMillis(time);
     return leftMillis < 0 ? leftMillis : nowMillis + leftMillis;
   }
 
@@ -224,6 +223,8 @@ final class KeyReader {
     if (failure instanceof ErrorReplyException error
         && (error.isTransient() || error.code().equals("WRONGTYPE"))) {
       return false;
+    } else if (failure instanceof ErrorReplyException error && error.isRedirection()) {
+      throw ChangesLostException.ofMovedSlots();
     } else if (failure != null) {
       visit(lookup, failing(failure), visitor);
     } else if (lookup.siblings != null) {

@@ -5,6 +5,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RespInput;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.dialect.Dialect;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
@@ -13,6 +14,7 @@ import io.cartwheel.server.migration.sink.BatchWriter.Step;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +24,9 @@ import java.util.function.Supplier;
  * <p>What cannot be in a batch, such as a flush, is done between two: after all before it is
  * committed, and before the position moves past it. A successor may do that again, which is
  * harmless.
+ *
+ * <p>Only this object knows the {@link StaleKeys}. While there are any, it stores positions without
+ * an offset, so that a successor begins with a snapshot.
  */
 final class CommandApplier {
   private static final int BATCH_COMMANDS = 1_000;
@@ -32,46 +37,55 @@ final class CommandApplier {
 
   private static final long IDLE_MILLIS = 200;
 
-  /** Makes the position to store for a place in the stream. */
-  @FunctionalInterface
-  interface Positions {
-    Status.Line at(long offset, int database);
-  }
-
   private final RespInput in;
   private final Receiver.Feed feed;
   private final BatchWriter writer;
   private final Translator translator;
-  private final Positions positions;
+  private final Supplier<Status.Line> counts;
+  private final Master master;
   private final Report report;
   private final RelativeExpiries expiries;
+  private final StaleKeys stale;
 
   private List<Step> steps = new ArrayList<>();
   private final List<List<?>> messages = new ArrayList<>();
   private int database;
   private boolean isInTransaction;
 
+  /** Whether positions are stored with their offset. */
+  private boolean isResumable = true;
+
   /** The end of the last command that was read, and of the last that is committed. */
   private long readOffset;
 
   private long appliedOffset;
 
+  /**
+   * @param counts makes a position without an offset
+   */
   CommandApplier(
-      Receiver.Feed feed, int database, BatchWriter writer, Positions positions, Master master) {
+      Receiver.Feed feed,
+      int database,
+      BatchWriter writer,
+      Supplier<Status.Line> counts,
+      Master master) {
     this.in = new RespInput(feed.spool.commands());
     this.feed = feed;
     this.database = database;
     this.writer = writer;
-    this.positions = positions;
+    this.counts = counts;
+    this.master = master;
     this.translator = master.translator();
     this.report = master.report();
     this.expiries = new RelativeExpiries(master.url(), report);
+    this.stale = new StaleKeys(report);
     this.readOffset = feed.firstOffset;
     this.appliedOffset = feed.firstOffset;
   }
 
   /** What the applier needs to know of its master. */
-  record Master(Supplier<ServerUrl> url, Translator translator, Report report) {}
+  record Master(
+      Supplier<ServerUrl> url, Translator translator, ReplicaOptions options, Report report) {}
 
   long appliedOffset() {
     return appliedOffset;
@@ -79,7 +93,7 @@ final class CommandApplier {
 
   /** Up to where the cluster has the source's data, with exact expiries. */
   long settledOffset() {
-    return expiries.exactOffset(appliedOffset);
+    return Math.min(expiries.exactOffset(appliedOffset), stale.exactOffset());
   }
 
   /** Whether nothing more has arrived. */
@@ -89,6 +103,7 @@ final class CommandApplier {
 
   /** Applies one batch, or waits a moment for it. Returns false if a new snapshot is needed. */
   boolean applyNext() throws IOException {
+    restoreDueKeys();
     if (isIdle()) {
       feed.spool.awaitBytes(IDLE_MILLIS);
     }
@@ -98,6 +113,7 @@ final class CommandApplier {
         return false;
       }
       correctExpiries();
+      restoreDueKeys();
     }
     correctExpiries();
     commit();
@@ -105,7 +121,8 @@ final class CommandApplier {
   }
 
   /** May wait for the source, so it is only for when the link is up. */
-  void askForExpiries() throws IOException {
+  void askForCorrections() throws IOException {
+    stale.askIfDue(master.url().get());
     expiries.askIfDue(new StreamOffset(feed.replicationId, appliedOffset));
   }
 
@@ -118,9 +135,17 @@ final class CommandApplier {
   private boolean take(LoggedCommand command, long endOffset) throws IOException {
     isInTransaction = command.has(0, "MULTI") || (isInTransaction && !command.has(0, "EXEC"));
     database = command.has(0, "SELECT") ? (int) command.number(1) : database;
+    Problem omission = Dialect.omission(database, command);
+    if (omission != null
+        && omission.key() != null
+        && translator.imports(database, omission.key())) {
+      report.add(omission);
+    }
     Effect effect = translator.translate(database, command);
     if (effect instanceof Effect.Write write) {
-      add(write.command(), endOffset);
+      add(command, write.command(), endOffset);
+    } else if (effect instanceof Effect.Recopy recopy) {
+      skip(recopy.problem(), endOffset);
     } else if (effect instanceof Effect.Publish publish) {
       messages.add(publish.command().words());
     } else if (effect instanceof Effect.Code code) {
@@ -131,44 +156,87 @@ final class CommandApplier {
     } else if (effect instanceof Effect.Lost lost) {
       report.add(lost.problem());
     } else if (effect instanceof Effect.Resync) {
-      report.warn("the source has swapped databases, so all keys are copied again");
+      report.warn(
+          "the source has swapped databases or emptied slots, so all keys are copied again");
       return false;
     }
     readOffset = endOffset;
     return true;
   }
 
-  private void add(LoggedCommand command, long endOffset) throws IOException {
-    if (command.has(0, "EVAL")) {
+  private void add(LoggedCommand original, LoggedCommand command, long endOffset)
+      throws IOException {
+    if (original.has(0, "EVAL")) {
       // A later EVALSHA may be applied by another node, and EVAL alone stores the script lazily.
       writer.callRepeatable(List.of(List.of("SCRIPT", "LOAD", command.words().get(1))));
     }
     int selected = database;
+    long startOffset = readOffset;
     expiries.onWrite(selected, command);
     steps.add(
         new Step(
             selected,
             command.words(),
             positionAt(endOffset),
-            result -> check(selected, command, result)));
+            result -> onResult(selected, original, command, startOffset, result)));
     report.advance(1, 0);
+  }
+
+  /** Results come in the order of the stream, which {@link StaleKeys} relies on. */
+  private void onResult(
+      int selected, LoggedCommand original, LoggedCommand sent, long offset, String result) {
+    if (result.equals(BatchWriter.APPLIED)) {
+      if (!stale.isEmpty()) {
+        stale.onWrite(original, translator.keysOf(selected, sent), offset);
+      }
+    } else if (original.name().startsWith("EVAL")) {
+      // The script may have written keys that it does not name.
+      reportFailure(selected, original, result);
+    } else {
+      translator
+          .keysOf(selected, sent)
+          .forEach(key -> stale.add(key, detailOf(original, result), offset));
+    }
+  }
+
+  private void skip(Problem cause, long endOffset) {
+    KeyName key = KeyName.of(cause.database(), Objects.requireNonNull(cause.key()));
+    long startOffset = readOffset;
+    isResumable = false;
+    steps.add(
+        new Step(
+            database,
+            List.of(),
+            positionAt(endOffset),
+            result -> stale.add(key, cause.detail(), startOffset)));
+  }
+
+  private void restoreDueKeys() throws IOException {
+    StreamOffset reached = new StreamOffset(feed.replicationId, readOffset);
+    for (KeyDump dump = stale.takeDue(reached); dump != null; dump = stale.takeDue(reached)) {
+      commit();
+      stale.resolve(dump.key(), dump.restore(writer, master.options()));
+    }
   }
 
   private void run(LoggedCommand code) throws IOException {
     commit();
     if (code.isTooLarge()) {
-      check(database, code, "it exceeds max-value-size");
+      reportFailure(database, code, "it exceeds max-value-size");
     } else if (writer.callRepeatable(List.of(code.words())) instanceof Reply.Error error
         && !(code.has(1, "DELETE") && error.text().contains("not found"))) {
-      check(database, code, error.text());
+      reportFailure(database, code, error.text());
     }
   }
 
-  private void check(int selected, LoggedCommand command, String result) {
-    if (!result.equals(BatchWriter.APPLIED)) {
-      String detail = command.name() + ": " + new ErrorReplyException(result).withoutArguments();
-      report.add(new Problem(Problem.Reason.COMMAND, selected, command.firstKey(), detail));
-    }
+  private void reportFailure(int selected, LoggedCommand command, String error) {
+    report.add(
+        new Problem(
+            Problem.Reason.COMMAND, selected, command.firstKey(), detailOf(command, error)));
+  }
+
+  private static String detailOf(LoggedCommand command, String error) {
+    return command.name() + ": " + new ErrorReplyException(error).withoutArguments();
   }
 
   private void correctExpiries() throws IOException {
@@ -183,18 +251,28 @@ final class CommandApplier {
 
   private Supplier<Status.Line> positionAt(long offset) {
     int selected = database;
-    return () -> positions.at(offset, selected);
+    return () ->
+        isResumable
+            ? counts.get().put("id", feed.replicationId).put("offset", offset).put("db", selected)
+            : counts.get();
+  }
+
+  void storePosition() throws IOException {
+    writer.apply(List.of(Step.moveTo(positionAt(appliedOffset))));
   }
 
   private void commit() throws IOException {
-    if (readOffset == appliedOffset && steps.isEmpty()) {
-      return;
+    if (readOffset != appliedOffset || !steps.isEmpty()) {
+      List<Step> batch = steps;
+      steps = new ArrayList<>();
+      batch.add(Step.moveTo(positionAt(readOffset)));
+      writer.apply(batch);
+      appliedOffset = readOffset;
     }
-    List<Step> batch = steps;
-    steps = new ArrayList<>();
-    batch.add(Step.moveTo(positionAt(readOffset)));
-    writer.apply(batch);
-    appliedOffset = readOffset;
+    if (isResumable != stale.isEmpty()) {
+      isResumable = stale.isEmpty();
+      storePosition();
+    }
     if (!messages.isEmpty()) {
       writer.callRepeatable(List.copyOf(messages));
       messages.clear();

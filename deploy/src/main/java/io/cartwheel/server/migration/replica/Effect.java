@@ -27,6 +27,11 @@ sealed interface Effect {
   /** Only a new snapshot can reproduce the command. */
   record Resync() implements Effect {}
 
-  /** The command cannot be applied. */
+  /** The command cannot be applied, but copying the problem's key again makes up for it. */
+  record Recopy(Problem problem) implements Effect {}
+
+  /**
+   * The command cannot be applied, and which keys it writes is unknown or they cannot be stored.
+   */
   record Lost(Problem problem) implements Effect {}
 }

@@ -17,7 +17,6 @@ import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,30 +101,22 @@ final class MasterImport {
     BatchSink sink = new BatchSink(writer, options.limits(), options.sortSpace(), report);
     while (true) {
       Receiver.Feed feed = link.nextFeed();
-      CommandApplier.Positions positions =
-          (offset, database) ->
-              sink.position()
-                  .put("id", feed.replicationId)
-                  .put("offset", offset)
-                  .put("db", database);
+
       try {
         int database = feed.hasSnapshot ? load(feed, writer, sink) : (int) stored.number("db");
+        CommandApplier.Master of =
+            new CommandApplier.Master(() -> master, translator, options, report);
+        CommandApplier applier = new CommandApplier(feed, database, writer, sink::position, of);
         if (feed.hasSnapshot) {
-          moveTo(writer, () -> positions.at(feed.firstOffset, database));
+          applier.storePosition();
         }
-        CommandApplier.Master of = new CommandApplier.Master(() -> master, translator, report);
-        follow(new CommandApplier(feed, database, writer, positions, of), link, feed);
-        moveTo(writer, sink::position);
+        follow(applier, link, feed);
+        writer.apply(List.of(BatchWriter.Step.moveTo(sink::position)));
         return;
       } catch (Receiver.SupersededException e) {
         settled = null;
       }
     }
-  }
-
-  private static void moveTo(BatchWriter writer, Supplier<Status.Line> position)
-      throws IOException {
-    writer.apply(List.of(BatchWriter.Step.moveTo(position)));
   }
 
   /** Applies the snapshot, and returns the database that the stream after it begins in. */
@@ -153,6 +144,8 @@ final class MasterImport {
           keys++;
         } else if (record instanceof RdbRecord.Library library) {
           transfer.copy(library, options.onConflict());
+        } else if (record.equals(RdbRecord.Skipped.SLOT_IMPORT)) {
+          // No loss: those keys are imported from the master that still owns their slots.
         } else if (record instanceof RdbRecord.Skipped skipped) {
           report.add(Problem.general(Problem.Reason.INCOMPLETE, "without " + skipped.what()));
         } else if (record instanceof RdbRecord.Auxiliary field && field.name().equals("lua")) {
@@ -200,7 +193,7 @@ final class MasterImport {
       settled = new StreamOffset(feed.replicationId, applier.settledOffset());
       snapshotsInARow = applier.isIdle() ? 0 : snapshotsInARow;
       if (link.isStreaming()) {
-        applier.askForExpiries();
+        applier.askForCorrections();
       }
     } while (applier.applyNext());
   }

@@ -1,7 +1,5 @@
 package io.cartwheel.server.migration.replica;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
@@ -37,18 +35,15 @@ final class RelativeExpiries {
   private static final int PAGE_KEYS = 1_000;
   private static final int REPLY_MILLIS = 5_000;
 
-  /** The name is an ISO-8859-1 string, for its equality. */
-  private record Key(int database, String name) {}
-
   record Expiry(int database, byte[] key, long atMillis) {}
 
   private final Supplier<ServerUrl> master;
   private final Report report;
-  private final Set<Key> inexact = new LinkedHashSet<>();
+  private final Set<KeyName> inexact = new LinkedHashSet<>();
   private long bytes;
 
   /** The source's answers, which are valid at {@link #answerOffset}. */
-  private final Map<Key, Long> answers = new LinkedHashMap<>();
+  private final Map<KeyName, Long> answers = new LinkedHashMap<>();
 
   private long answerOffset = -1;
   private long askedOffset;
@@ -70,7 +65,7 @@ final class RelativeExpiries {
 
   void onWrite(int database, LoggedCommand command) {
     for (int i = 1; !answers.isEmpty() && i < command.words().size(); i++) {
-      Key key = keyOf(database, command, i);
+      KeyName key = keyOf(database, command, i);
       if (answers.remove(key) != null) {
         add(key);
       }
@@ -100,15 +95,15 @@ final class RelativeExpiries {
     return IntStream.range(from, command.words().size()).anyMatch(i -> command.has(i, option));
   }
 
-  private static Key keyOf(int database, LoggedCommand command, int index) {
-    return new Key(database, new String(command.words().get(index), ISO_8859_1));
+  private static KeyName keyOf(int database, LoggedCommand command, int index) {
+    return KeyName.of(database, command.words().get(index));
   }
 
-  private void add(Key key) {
+  private void add(KeyName key) {
     if (bytes >= MAX_BYTES) {
       warn("too many of them wait to be corrected");
     } else if (inexact.add(key)) {
-      bytes += key.name.length() + KEY_OVERHEAD_BYTES;
+      bytes += key.name().length() + KEY_OVERHEAD_BYTES;
     }
   }
 
@@ -122,7 +117,7 @@ final class RelativeExpiries {
       return;
     }
     try (RedisConnection source = RedisConnection.open(master.get(), REPLY_MILLIS)) {
-      List<Key> keys = List.copyOf(inexact);
+      List<KeyName> keys = List.copyOf(inexact);
       for (int from = 0; from < keys.size(); from += PAGE_KEYS) {
         ask(source, keys.subList(from, Math.min(keys.size(), from + PAGE_KEYS)));
       }
@@ -146,10 +141,10 @@ final class RelativeExpiries {
     dueNanos = System.nanoTime() + INTERVAL_NANOS;
   }
 
-  private void ask(RedisConnection source, List<Key> keys) throws IOException {
-    for (Key key : keys) {
-      source.send("SELECT", key.database);
-      source.send("PTTL", key.name.getBytes(ISO_8859_1));
+  private void ask(RedisConnection source, List<KeyName> keys) throws IOException {
+    for (KeyName key : keys) {
+      source.send("SELECT", key.database());
+      source.send("PTTL", key.bytes());
     }
     List<Reply> durations = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
@@ -157,8 +152,7 @@ final class RelativeExpiries {
       durations.add(source.receive());
     }
     // Taken afterwards, so that no key expires early.
-    List<Reply> time = Replies.items(source.call("TIME"), 2);
-    long nowMillis = Replies.number(time.get(0)) * 1000 + Replies.number(time.get(1)) / 1000;
+    long nowMillis = Replies.timeMillis(source.call("TIME"));
     for (int i = 0; i < keys.size(); i++) {
       if (durations.get(i) instanceof Reply.Int left && left.value() >= 0) {
         answers.put(keys.get(i), nowMillis + left.value());
@@ -172,8 +166,7 @@ final class RelativeExpiries {
       return List.of();
     }
     List<Expiry> due = new ArrayList<>();
-    answers.forEach(
-        (key, at) -> due.add(new Expiry(key.database, key.name.getBytes(ISO_8859_1), at)));
+    answers.forEach((key, at) -> due.add(new Expiry(key.database(), key.bytes(), at)));
     answers.clear();
     answerOffset = -1;
     exactOffset = askedOffset;

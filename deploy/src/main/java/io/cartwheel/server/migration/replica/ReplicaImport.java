@@ -98,7 +98,8 @@ public final class ReplicaImport {
       for (List<SlotOwner> before = source.masters(); ; ) {
         Backoff.sleep(SETTLE_MILLIS);
         List<SlotOwner> after = source.masters();
-        if (Source.layoutOf(before).equals(Source.layoutOf(after)) && !isMovingSlots(after)) {
+        if (Source.layoutOf(before).equals(Source.layoutOf(after))
+            && !SourceLocator.isMovingSlots(after)) {
           return after;
         }
         before = after;
@@ -223,7 +224,7 @@ public final class ReplicaImport {
         goals.put(imports.get(i), SourceLocator.acknowledgedBy(masters.get(i).url(), report));
       }
     }
-    if (hasReachedGoals() && isMovingSlots(masters)) {
+    if (hasReachedGoals() && SourceLocator.isMovingSlots(masters)) {
       report.waits(this, MOVING_SLOTS);
       goals.clear();
     }
@@ -238,14 +239,5 @@ public final class ReplicaImport {
               StreamOffset settled = one.settled();
               return goal != null && settled != null && settled.includes(goal);
             });
-  }
-
-  private static boolean isMovingSlots(List<SlotOwner> masters) throws IOException {
-    for (SlotOwner master : masters) {
-      if (SourceLocator.isMovingSlots(master.url())) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -4,6 +4,7 @@ import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
+import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.BatchWriter;
 import io.cartwheel.server.migration.sink.ImportTarget;
@@ -37,6 +38,13 @@ public final class Source implements Closeable {
     List<SlotOwner> masters = locator.locate();
     store();
     return masters;
+  }
+
+  /** Fails if the source's slots are moving, or have moved since it had these masters. */
+  public static void requireStableSlots(List<SlotOwner> masters) throws IOException {
+    if (SourceLocator.isMovingSlots(masters)) {
+      throw ChangesLostException.ofMovedSlots();
+    }
   }
 
   /** Whether the streams were begun with these masters' slots. */

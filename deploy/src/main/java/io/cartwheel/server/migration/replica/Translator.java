@@ -7,17 +7,23 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.dialect.Dialect;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.sink.Selection;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Decides what each command of one master means for the cluster, which may import only some of the
  * master's keys.
  */
 final class Translator {
+  private static final String NO_SUCH_COMMAND = "Cartwheel has no such command";
+
   private final CommandTable table;
   private final Selection selection;
   private final BitSet slots;
@@ -43,6 +49,12 @@ final class Translator {
   }
 
   Effect translate(int database, LoggedCommand command) {
+    BitSet emptied = Dialect.emptiedSlots(command);
+    if (emptied != null) {
+      return emptied.intersects(slots) ? Effect.RESYNC : Effect.NONE;
+    } else if (Dialect.hasNoEffect(command)) {
+      return Effect.NONE;
+    }
     return switch (command.name()) {
       case "SELECT", "MULTI", "EXEC", "PING", "REPLCONF" -> Effect.NONE;
       case "PUBLISH", "SPUBLISH" ->
@@ -61,8 +73,34 @@ final class Translator {
       case "FUNCTION" -> new Effect.Code(replacing(command));
       // Slots that move send this; the cluster needs no ASKING.
       case "RESTORE-ASKING" -> onKeys(database, renamed(command, "RESTORE"));
+      case "PFDEBUG" -> reencoding(database, command);
       default -> onKeys(database, command);
     };
+  }
+
+  /** The imported keys that a write reads or changes. */
+  List<KeyName> keysOf(int database, LoggedCommand write) {
+    byte[][] argv = write.words().toArray(byte[][]::new);
+    Stream<KeyName> keys =
+        Objects.requireNonNull(table.resolve(argv))
+            .keyPositions(argv)
+            .mapToObj(index -> KeyName.of(database, argv[index]));
+    int otherDatabase = destinationDatabase(database, write);
+    if (otherDatabase != database) {
+      keys =
+          Stream.of(
+              KeyName.of(database, argv[1]),
+              KeyName.of(otherDatabase, argv[write.has(0, "MOVE") ? 1 : 2]));
+    }
+    return keys.filter(key -> imports(key.database(), key.bytes())).distinct().toList();
+  }
+
+  /** PFDEBUG changes the encoding of a HyperLogLog, which GET shows. */
+  private Effect reencoding(int database, LoggedCommand command) {
+    Effect effect = lost(database, command, Problem.Reason.COMMAND, NO_SUCH_COMMAND);
+    return effect instanceof Effect.Lost lost && lost.problem().key() != null
+        ? new Effect.Recopy(lost.problem())
+        : effect;
   }
 
   private boolean hasKeysOf(int database) {
@@ -81,13 +119,14 @@ final class Translator {
   }
 
   private Effect onKeys(int database, LoggedCommand command) {
-    byte[][] argv = command.words().toArray(byte[][]::new);
+    LoggedCommand translated = Dialect.translate(command);
+    byte[][] argv = translated.words().toArray(byte[][]::new);
     CommandSpec spec = table.resolve(argv);
     if (command.isTooLarge()) {
       return lost(
           database, command, Problem.Reason.TOO_LARGE, "it exceeds a limit; see max-value-size");
     } else if (spec == null || !spec.hasKeys() || !spec.fits(argv.length)) {
-      return lost(database, command, Problem.Reason.COMMAND, "Cartwheel has no such command");
+      return lost(database, command, Problem.Reason.COMMAND, NO_SUCH_COMMAND);
     }
     int[] keys = spec.keyPositions(argv).toArray();
     int imported = 0;
@@ -97,11 +136,16 @@ final class Translator {
     int otherDatabase = destinationDatabase(database, command);
     Effect effect;
     if (otherDatabase != database || (imported > 0 && imported < keys.length)) {
-      effect = acrossSelection(database, otherDatabase, command, keys);
+      effect =
+          acrossSelection(
+              database,
+              otherDatabase,
+              command,
+              Arrays.stream(keys).mapToObj(key -> argv[key]).toList());
     } else {
       // Only a script has no keys; it may use any.
       boolean applies = keys.length == 0 ? selection.includesDatabase(database) : imported > 0;
-      effect = applies ? new Effect.Write(command) : Effect.NONE;
+      effect = applies ? new Effect.Write(translated) : Effect.NONE;
     }
     return effect instanceof Effect.Write && Math.max(database, otherDatabase) >= limits.databases()
         ? problem(database, command, Problem.Reason.REFUSED, "the target has no such database")
@@ -121,15 +165,16 @@ final class Translator {
   }
 
   /** For a command of which only some keys may be imported. */
-  private Effect acrossSelection(int database, int toDatabase, LoggedCommand command, int[] keys) {
+  private Effect acrossSelection(
+      int database, int toDatabase, LoggedCommand command, List<byte[]> keys) {
     List<byte[]> words = command.words();
-    byte[] first = words.get(keys[0]);
+    byte[] first = keys.get(0);
     boolean hasFirst = imports(database, first);
     String name = command.name();
     return switch (name) {
       case "DEL", "UNLINK" -> only(database, name, words, 1);
       case "MSET", "MSETNX" -> only(database, "MSET", words, 2);
-      case "MSETEX" -> onlyWithExpiry(database, words, keys.length);
+      case "MSETEX" -> onlyWithExpiry(database, words, keys.size());
       case "SMOVE" -> write(hasFirst ? "SREM" : "SADD", words.get(hasFirst ? 1 : 2), words.get(3));
       case "RENAME", "RENAMENX", "MOVE", "COPY", "RPOPLPUSH", "LMOVE" -> {
         byte[] to = words.get(name.equals("MOVE") ? 1 : 2);
@@ -139,7 +184,7 @@ final class Translator {
         yield hasFirst ? removal(command) : Effect.NONE;
       }
       case "SORT", "GEORADIUS", "GEORADIUSBYMEMBER" ->
-          hasFirst ? Effect.NONE : lacksInput(database, words.get(keys[keys.length - 1]), name);
+          hasFirst ? Effect.NONE : lacksInput(database, keys.get(keys.size() - 1), name);
       case "EVAL", "EVALSHA" ->
           problem(database, command, Problem.Reason.COMMAND, "only some of its keys are imported");
       // All others write their first key, from the further ones.
@@ -182,7 +227,7 @@ final class Translator {
 
   private static Effect lacksInput(int database, byte[] key, String name) {
     String detail = name + ": it takes data from a key that is not imported";
-    return new Effect.Lost(new Problem(Problem.Reason.COMMAND, database, key, detail));
+    return new Effect.Recopy(new Problem(Problem.Reason.COMMAND, database, key, detail));
   }
 
   /** A problem, unless the command seems to concern no imported key. */

@@ -4,8 +4,8 @@
  * them from there, in batches that also store the position. Start with {@link
  * io.cartwheel.server.migration.replica.ReplicaImport}.
  *
- * <p>May import {@code client}, {@code live}, {@code report}, {@code sink}, the command table,
- * {@code resp.protocol} and {@code resp.rdb}.
+ * <p>May import {@code client}, {@code dialect}, {@code live}, {@code report}, {@code sink}, the
+ * command table, {@code resp.protocol} and {@code resp.rdb}.
  */
 @NullMarked
 package io.cartwheel.server.migration.replica;

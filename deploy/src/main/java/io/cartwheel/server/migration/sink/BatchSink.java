@@ -105,7 +105,7 @@ public final class BatchSink implements KeySink {
       int database = key.database();
       byte[] name = key.name();
       Outcome success = head.parts().isEmpty() ? Outcome.DELETED : Outcome.WRITTEN;
-      add(wanted, key, head.command(true), result -> count(database, name, success, result));
+      add(wanted, database, head.command(true), result -> count(database, name, success, result));
       costBytes += KEY_COST_BYTES + head.bytes() + (head.elements() - 1L) * ELEMENT_COST_BYTES;
       if (costBytes >= BATCH_COST_BYTES) {
         submit();
@@ -116,7 +116,7 @@ public final class BatchSink implements KeySink {
   /** An incomplete key needs no marker: it counts as imported, so the next copy replaces it. */
   private void writeLarge(ValueHead head, Mode wanted) throws IOException {
     RdbRecord.Key key = head.key();
-    String conflict = delete(key, wanted);
+    String conflict = delete(key.database(), key.name(), wanted);
     if (!conflict.equals(BatchWriter.APPLIED) && !conflict.equals(BatchWriter.REPLACED)) {
       count(key.database(), key.name(), Outcome.WRITTEN, conflict);
       return;
@@ -125,7 +125,7 @@ public final class BatchSink implements KeySink {
     try (value) {
       writeElements(key, value);
     } catch (TooLargeException | SkippedKeyException e) {
-      String unusedResult = delete(key, Mode.PLAIN);
+      String unusedResult = delete(key.database(), key.name(), Mode.PLAIN);
       throw e;
     }
     count(key.database(), key.name(), Outcome.WRITTEN, conflict);
@@ -142,7 +142,7 @@ public final class BatchSink implements KeySink {
         !commands.isEmpty() && largeKeyResult.isEmpty();
         commands = value.nextBatch()) {
       for (List<?> command : commands) {
-        add(Mode.PLAIN, key, command, this::onLargeKeyResult);
+        add(Mode.PLAIN, key.database(), command, this::onLargeKeyResult);
       }
       submit();
     }
@@ -156,20 +156,25 @@ public final class BatchSink implements KeySink {
     largeKeyResult = largeKeyResult.isEmpty() ? result : largeKeyResult;
   }
 
-  private String delete(RdbRecord.Key key, Mode wanted) throws IOException {
+  /** Deletes a key, unless a client has written it. */
+  public void deleteImported(int database, byte[] name) throws IOException {
+    count(database, name, Outcome.DELETED, delete(database, name, Mode.KEEP));
+  }
+
+  private String delete(int database, byte[] name, Mode wanted) throws IOException {
     List<String> result = new ArrayList<>();
-    add(wanted, key, List.of("DEL", key.name()), result::add);
+    add(wanted, database, List.of("DEL", name), result::add);
     flush();
     return result.get(0);
   }
 
-  private void add(Mode wanted, RdbRecord.Key key, List<?> words, Consumer<String> onResult)
+  private void add(Mode wanted, int database, List<?> words, Consumer<String> onResult)
       throws IOException {
     if (wanted != mode) {
       submit();
       mode = wanted;
     }
-    batch.add(new Step(key.database(), words, this::position, onResult));
+    batch.add(new Step(database, words, this::position, onResult));
   }
 
   private void submit() throws IOException {

@@ -41,14 +41,16 @@ class AppendOnlyFileTest {
     "PEXPIREAT k 9223372036854775807, PEXPIREAT k 9223372036854775807",
     "MSETEX 1 PXAT 5 PXAT 5, MSETEX 1 PXAT 5 PXAT 8800000000005",
     "HSETEX k PXAT 5 FIELDS 1 PXAT 5, HSETEX k PXAT 8800000000005 FIELDS 1 PXAT 5",
+    "HSETEX k FIELDS 1 PXAT 5 PXAT 5, HSETEX k FIELDS 1 PXAT 5 PXAT 8800000000005",
+    "SET k v IFEQ FIELDS PXAT 5, SET k v IFEQ FIELDS PXAT 8800000000005",
     "RESTORE k 5 payload ABSTTL, RESTORE k 8800000000005 payload ABSTTL",
     "RESTORE k 0 payload ABSTTL, RESTORE k 0 payload ABSTTL",
     "RESTORE k 5 payload, RESTORE k 5 payload"
   })
-  void onlyAbsoluteExpiries_areShifted(String logged, String sent) {
+  void onlyAbsoluteExpiries_areShifted(String logged, String sent) throws IOException {
     List<byte[]> words = Stream.of(logged.split(" ")).map(word -> word.getBytes(UTF_8)).toList();
 
-    List<byte[]> shifted = ExpiryShift.forward(new LoggedCommand(words, false));
+    List<byte[]> shifted = ExpiryShift.forward(new LoggedCommand(words, false), 100);
 
     assertEquals(
         sent,

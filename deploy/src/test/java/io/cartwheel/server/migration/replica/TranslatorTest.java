@@ -34,19 +34,19 @@ class TranslatorTest {
           0  | MSETEX 2 out 1 in 2 PXAT 5       | MSETEX 1 in 2 PXAT 5
           0  | UNLINK out in                    | UNLINK in
           0  | RENAME in out                    | DEL in
-          0  | RENAME out in                    | command in
+          0  | RENAME out in                    | recopy in
           0  | MOVE in 1                        | DEL in
           0  | MOVE in 2                        | MOVE in 2
           0  | MOVE out 2                       | nothing
-          1  | MOVE in 0                        | command in
+          1  | MOVE in 0                        | recopy in
           0  | COPY in in DB 1                  | nothing
           0  | LMOVE in out LEFT RIGHT          | LPOP in
-          0  | RPOPLPUSH out in                 | command in
+          0  | RPOPLPUSH out in                 | recopy in
           0  | SMOVE out in m                   | SADD in m
           0  | SMOVE in out m                   | SREM in m
-          0  | ZUNIONSTORE in 2 in2 out         | command in
+          0  | ZUNIONSTORE in 2 in2 out         | recopy in
           0  | BITOP OR out in                  | nothing
-          0  | SORT out STORE in                | command in
+          0  | SORT out STORE in                | recopy in
           0  | EVALSHA sha 2 in out             | command in
           0  | EVALSHA sha 0                    | EVALSHA sha 0
           0  | XGROUP CREATE in g 0             | XGROUP CREATE in g 0
@@ -55,6 +55,16 @@ class TranslatorTest {
           0  | JSON.SET out $ 1                 | nothing
           1  | FUNCTION LOAD code               | FUNCTION LOAD REPLACE code
           0  | FUNCTION RESTORE payload APPEND  | FUNCTION RESTORE payload REPLACE
+          0  | XADD in MAXLEN = 1 LIMIT 9 1 a b | XADD in MAXLEN = 1 1 a b
+          0  | XADD in IDMP limit i 1 LIMIT 2   | XADD in 1 LIMIT 2
+          0  | XADD in ACKED IDMPAUTO p 1 a b   | XADD in ACKED 1 a b
+          0  | XTRIM in LIMIT 9 MINID = 1       | XTRIM in MINID = 1
+          0  | XNACK out g FAIL IDS 1 1-1       | nothing
+          0  | XCFGSET in IDMP-DURATION 5       | nothing
+          0  | PFDEBUG TODENSE in               | recopy in
+          0  | CLUSTER SYNCSLOTS CONF a b       | nothing
+          0  | TRIMSLOTS RANGES 1 0 5           | Resync[]
+          0  | CLUSTER FLUSHSLOT 5 ASYNC        | Resync[]
           0  | SCRIPT FLUSH                     | nothing
           0  | PUBLISH __sentinel__:hello x     | nothing
           0  | PUBLISH news x                   | PUBLISH news x
@@ -88,6 +98,8 @@ class TranslatorTest {
       return textOf(code.command());
     } else if (effect instanceof Effect.Publish publish) {
       return textOf(publish.command());
+    } else if (effect instanceof Effect.Recopy recopy) {
+      return "recopy " + new String(recopy.problem().key(), UTF_8);
     } else if (effect instanceof Effect.Lost lost) {
       return lost.problem().reason().text() + " " + new String(lost.problem().key(), UTF_8);
     }
