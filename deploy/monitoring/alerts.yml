@@ -140,6 +140,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops hints"
           description: A node has been away too long for hints. Bring it back; anti-entropy repairs it.
+      - alert: CartwheelImportStalled
+        expr: max by (job) (cartwheel_import_stalled) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The import is stalled, and imported keys do not expire
+          description: cartwheel import status says why. If the source is gone for good, stop the import.
+      - alert: CartwheelImportBehind
+        expr: max by (job) (cartwheel_import_lag_seconds * cartwheel_import_following) > 60
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The import is {{ $value }} s behind its source"
+          description: Let it catch up before you cut over. If the lag grows, reduce the source's writes.
       - alert: CartwheelClockWrong
         expr: max by (job) (cartwheel_clock_wrong_members) > 0
         for: 5m

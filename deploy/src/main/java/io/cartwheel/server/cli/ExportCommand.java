@@ -2,12 +2,15 @@ package io.cartwheel.server.cli;
 
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.CopyLoops;
+import io.cartwheel.server.migration.live.ExportSink;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.KeySink;
 import io.cartwheel.server.migration.sink.RdbFileSink;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.migration.sink.ServerSink;
@@ -118,13 +121,14 @@ final class ExportCommand implements Callable<Integer> {
     LiveCopy.Options what =
         what(options.selection(Selection.ALL), options.deletesExtra() ? redis : null);
     RedisProbe.requireAnswer(redis);
-    LiveCopy.requireDistinct(what.source(), redis);
+    CopyLoops.requireDistinct(what.source(), redis);
     Foreground foreground = new Foreground(output, report);
     LiveCopy copy = new LiveCopy(what, report, foreground::isSignalled);
     foreground.finishOnSignalWhile(copy::isFollowing);
     return foreground.run(
         () -> {
-          copy.run(() -> ServerSink.open(redis, null, report));
+          KeySink.Opener sink = () -> ServerSink.open(redis, null, report);
+          copy.run(() -> ExportSink.open(what.source(), redis, sink, report));
           return summarize();
         });
   }

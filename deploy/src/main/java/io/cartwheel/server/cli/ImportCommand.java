@@ -255,7 +255,8 @@ final class ImportCommand implements Callable<Integer> {
       output.print(MigrationOutput.progress(summary));
     }
     watch.showNews(status);
-    return watch.summarize(status);
+    int code = watch.summarize(status);
+    return summary.text("stalled").equals("yes") ? UserError.OTHER : code;
   }
 
   /** With --wait, an import that has ended already counts by how it ended. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Starts, stops and watches the cluster's import, through RING IMPORT at any node. */
 final class ImportWatch {
   private static final long POLL_MILLIS = 200;
-  private static final Set<String> RUNNING = Set.of("copying", "following", "stopping");
+  private static final Set<String> RUNNING = Set.of("copying", "following", "stalled", "stopping");
   private static final String COPIED =
       "All keys are copied. Once little is waiting, stop the writers and cut over: cartwheel import stop --wait";
   private static final String CUT_OVER =

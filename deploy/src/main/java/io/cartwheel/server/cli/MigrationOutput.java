@@ -71,7 +71,10 @@ final class MigrationOutput {
   }
 
   static String progress(Status.Line line) {
-    return stageProgress(line) + (line.has("waiting") ? "; held up: " + line.text("waiting") : "");
+    boolean showsLag = line.text("stage").equals("following") && line.has("lag-seconds");
+    return stageProgress(line)
+        + (showsLag ? ", " + duration(line.number("lag-seconds")) + " behind" : "")
+        + (line.has("waiting") ? "; held up: " + line.text("waiting") : "");
   }
 
   private static String stageProgress(Status.Line line) {

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What INFO and CONFIG GET tell of a server. Managed services hide some of it. */
@@ -61,6 +62,20 @@ public final class ServerInfo {
 
   public boolean isCartwheel() {
     return fields.containsKey("cartwheel_version");
+  }
+
+  /**
+   * IDs that do not depend on the address by which the server was reached. Two servers share one if
+   * they are the same process, replicate the same master, or are nodes of one Cartwheel cluster. A
+   * server that hides its IDs has only its address.
+   */
+  public List<String> identities() {
+    List<String> ids =
+        (isCartwheel() ? Stream.of("cluster_id") : Stream.of("run_id", "master_replid"))
+            .map(this::field)
+            .filter(id -> id.matches("[\\w-]{1,64}") && !id.matches("0+"))
+            .toList();
+    return ids.isEmpty() ? List.of(connection.url().host() + ":" + connection.url().port()) : ids;
   }
 
   public boolean isRedisCluster() {

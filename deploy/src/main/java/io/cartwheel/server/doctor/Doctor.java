@@ -25,6 +25,7 @@ public final class Doctor {
     checks.put("settings", ClusterChecks.settings(survey, clusterWide));
     checks.put("hints", onEachNode(survey, node -> NodeChecks.hints(node, survey)));
     checks.put("racks", ClusterChecks.racks(survey));
+    checks.put("import", ImportCheck.examine(survey));
     checks.put("security", onEachNode(survey, NodeChecks::security));
     return checks;
   }

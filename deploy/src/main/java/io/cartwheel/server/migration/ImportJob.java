@@ -34,11 +34,15 @@ final class ImportJob {
   private static final int SHOWN_KEY_BYTES = 256;
   private static final long PUBLISH_MILLIS = 1_000;
 
+  /** A reconnect or a retry takes less than this, and does not count as a stall. */
+  private static final long STALL_MILLIS = 3_000;
+
   /** For so long a cut-over waits for a source or a cluster that lets it make no progress. */
   private static final long CUT_OVER_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final JobRecord first;
   private final JobStore store;
+  private final BooleanSupplier storesHealth;
   private final Path problemFile;
   private final List<Problem> firstProblems = new CopyOnWriteArrayList<>();
   private final Report report = new Report(this::onProblem, text -> log.warn("import: {}", text));
@@ -50,7 +54,12 @@ final class ImportJob {
   private volatile boolean isDraining;
   private volatile @Nullable LineLog problemLog;
 
-  ImportJob(JobRecord job, JobStore store, ImportHost host) {
+  /**
+   * @param storesHealth whether the cluster version allows the fields of {@link #status} in the
+   *     record
+   */
+  ImportJob(JobRecord job, JobStore store, ImportHost host, BooleanSupplier storesHealth) {
+    this.storesHealth = storesHealth;
     this.first = job;
     this.store = store;
     this.problemFile = host.directory().resolve("problems-" + job.id() + ".jsonl");
@@ -123,7 +132,7 @@ final class ImportJob {
     step.start();
     try {
       while (!step.awaitEnd(PUBLISH_MILLIS)) {
-        Status progress = progress();
+        Status progress = storesHealth.getAsBoolean() ? status() : progress();
         boolean unusedIsStored = store.tryWrite(job -> List.of(job.put(Fact.PROGRESS, progress)));
         if (givesUp.getAsBoolean()) {
           hasGivenUp = true;
@@ -177,7 +186,20 @@ final class ImportJob {
     }
   }
 
-  Status progress() {
+  /** The progress, and the health of the job. */
+  Status status() {
+    Status status = progress();
+    Status.Line summary =
+        status.summary().put("stalled", report.waitingMillis() >= STALL_MILLIS ? "yes" : "no");
+    if (!first.has(Fact.OUTCOME) && !first.has(ImportFlag.DRYRUN) && copying.isRunning()) {
+      summary
+          .put("lag-seconds", TimeUnit.MILLISECONDS.toSeconds(report.lagMillis()))
+          .put("source-ids", copy.sourceIds());
+    }
+    return status;
+  }
+
+  private Status progress() {
     Status status = report.describe(new Status());
     copy.describe(status.summary().put("problem-file", problemFile));
     firstProblems.forEach(problem -> problem.describe(status.addLine()));

@@ -29,6 +29,9 @@ final class ImportScheduler {
   /** Each further node waits so much longer, so that usually only one tries. */
   private static final long STAGGER_MILLIS = 2_000;
 
+  /** By then a takeover is overdue, as when no majority of the nodes is up. */
+  private static final long SILENT_MILLIS = 10_000;
+
   private final SystemDatabase system;
   private final RingView ring;
   private final ImportHost host;
@@ -60,6 +63,37 @@ final class ImportScheduler {
     return turn != null && turn.record().id().equals(job.id()) && isRunnerOf(job) ? turn : null;
   }
 
+  /** The job's progress and health: live at its runner, and elsewhere as last published. */
+  synchronized Status statusOf(JobRecord job) {
+    if (job.has(Fact.END)) {
+      return job.progress();
+    }
+    ImportJob own = turnAt(job);
+    if (own != null && own.task().isRunning()) {
+      return own.status();
+    }
+    noteHeartbeat(job);
+    Status status = job.progress();
+    Status.Line summary = status.summary();
+    long silentMillis = millisSince(seenWriteNanos);
+    if (silentMillis > SILENT_MILLIS) {
+      summary
+          .put("stalled", "yes")
+          .put("waiting", "no node runs it; a majority of the nodes must be up")
+          .put(
+              "lag-seconds",
+              summary.number("lag-seconds") + TimeUnit.MILLISECONDS.toSeconds(silentMillis));
+    }
+    return status;
+  }
+
+  private void noteHeartbeat(JobRecord job) {
+    if (job.lastWriteTime() != seenWriteTime) {
+      seenWriteTime = job.lastWriteTime();
+      seenWriteNanos = System.nanoTime();
+    }
+  }
+
   private boolean isRunnerOf(JobRecord job) {
     return job.text(Fact.RUNNER).equals(runner);
   }
@@ -83,6 +117,7 @@ final class ImportScheduler {
     if (job.has(Fact.END)) {
       return;
     }
+    noteHeartbeat(job);
     scheduleCheck();
     if (hasMajority && isRunnerOf(job)) {
       run(job);
@@ -106,7 +141,12 @@ final class ImportScheduler {
 
   private void run(JobRecord job) {
     if (turn == null || !turn.task().isRunning()) {
-      turn = new ImportJob(job, new JobStore(system, job.id(), runner), host);
+      turn =
+          new ImportJob(
+              job,
+              new JobStore(system, job.id(), runner),
+              host,
+              () -> JobRecord.allowsFormat2(ring));
       turn.onRecord(job);
       turn.task().start();
     } else if (turnAt(job) != null) {
@@ -116,10 +156,7 @@ final class ImportScheduler {
 
   /** Its progress reaches this node through others too, so one broken link is no reason. */
   private boolean isAbandoned(JobRecord job, List<String> reachable) {
-    if (job.lastWriteTime() != seenWriteTime) {
-      seenWriteTime = job.lastWriteTime();
-      seenWriteNanos = System.nanoTime();
-    }
+
     String self = ring.self().toString();
     return job.runnerNode().equals(self)
         || (!reachable.contains(job.runnerNode())

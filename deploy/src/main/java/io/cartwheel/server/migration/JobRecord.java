@@ -8,6 +8,7 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.SystemDatabase.Contents;
 import io.cartwheel.resp.command.Migrations.ImportFlag;
+import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.resp.command.Migrations.ImportRequest;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Status;
@@ -201,6 +202,8 @@ record JobRecord(String id, Contents contents) {
     } else if (has(Fact.OUTCOME) || has(Fact.STOP) || has(Fact.DRAIN)) {
       line.put("state", "stopping")
           .put("cut-over", outcome.text("cut-over").equals("yes") ? "yes" : "no");
+    } else if (progress.text("stalled").equals("yes")) {
+      line.put("state", "stalled");
     } else {
       line.put("state", progress.text("stage").equals("following") ? "following" : "copying");
     }
@@ -210,6 +213,16 @@ record JobRecord(String id, Contents contents) {
         .put("dry-run", has(ImportFlag.DRYRUN) ? "yes" : "no")
         .put("job", id)
         .put("node", runnerNode());
+  }
+
+  ImportHealth health(Status.Line progress) {
+    String ids = progress.text("source-ids");
+    boolean isCopying = !has(Fact.OUTCOME) && !has(ImportFlag.DRYRUN);
+    return new ImportHealth(
+        describe(progress).text("state"),
+        progress.text("stalled").equals("yes"),
+        progress.number("lag-seconds"),
+        !isCopying ? "" : ids.isEmpty() ? ImportHealth.UNKNOWN_SOURCE : ids);
   }
 
   /** The contents hold the source's password. */

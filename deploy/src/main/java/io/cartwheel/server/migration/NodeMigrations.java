@@ -156,13 +156,23 @@ public final class NodeMigrations implements Migrations {
       return "state=none\n";
     }
     ImportJob turn = scheduler.turnAt(job);
-    Status progress = turn == null || job.has(Fact.END) ? job.progress() : turn.progress();
+    Status progress = scheduler.statusOf(job);
     if (latestVerification != null && latestVerification.jobId().equals(job.id())) {
       latestVerification.describe(progress.addLine());
     }
     return job.describe(progress.summary()).put("local", turn == null ? "no" : "yes")
         + " "
         + progress;
+  }
+
+  @Override
+  public Migrations.ImportHealth importHealth() {
+    JobRecord job = JobRecord.latest(system.contents());
+    if (job == null || job.has(Fact.END)) {
+      return Migrations.ImportHealth.idle(
+          job == null ? "none" : job.line(Fact.OUTCOME).text("state"));
+    }
+    return job.health(scheduler.statusOf(job).summary());
   }
 
   /** For when the node stops. Another node takes over its import. */

@@ -10,6 +10,7 @@ import io.cartwheel.server.client.SlotsUncoveredException;
 import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.live.ChangesLostException;
+import io.cartwheel.server.migration.live.CopyLoops;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
@@ -41,6 +42,7 @@ final class SourceCopy {
   private final ImportTarget target;
   private final Report report;
   private final BooleanSupplier isFinishing;
+  private volatile @Nullable Source located;
   private volatile @Nullable LiveCopy scan;
   private volatile @Nullable ReplicaImport replica;
 
@@ -59,7 +61,10 @@ final class SourceCopy {
   void check() throws IOException {
     ServerUrl source = job.source();
     RedisProbe.requireAnswer(source);
-    LiveCopy.requireDistinct(host.self().get(), source);
+    CopyLoops.requireDistinct(host.self().get(), source);
+    if (!job.has(ImportFlag.DRYRUN)) {
+      CopyLoops.requireNoExportTo(host.self().get(), source);
+    }
   }
 
   void dryRun() throws IOException {
@@ -76,6 +81,7 @@ final class SourceCopy {
       try (Source source = new Source(named, target)) {
         TargetLimits limits = TargetLimits.of(host.self().get());
         List<SlotOwner> masters = source.masters();
+        located = source;
         if (job.has(ImportFlag.SCAN)) {
           scan(masters, limits);
         } else {
@@ -148,6 +154,14 @@ final class SourceCopy {
 
   private OnConflict onConflict() {
     return job.has(ImportFlag.REPLACE) ? OnConflict.REPLACE : OnConflict.KEEP;
+  }
+
+  /** The source's identities, separated by commas; empty until some runner has reached it. */
+  String sourceIds() {
+    Source source = located;
+    return source == null
+        ? job.progress().summary().text("source-ids")
+        : String.join(",", source.identities());
   }
 
   /** Adds what waits to be applied: changed keys of a scan, or bytes in the spools. */

@@ -10,10 +10,12 @@ import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.backup.LatestBackup;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /** Gauges of what INFO and RING NODES compute on demand, and the registry therefore lacks. */
@@ -64,6 +66,20 @@ public final class StateGauges {
                   .in(MILLISECONDS),
               StateGauges::backupAgeMillis),
           new Computed(
+              gauge(
+                  "import.following",
+                  "1 while an import follows the changes of its source, else 0"),
+              node -> importOf(node).state().equals("following") ? 1 : 0),
+          new Computed(
+              gauge(
+                  "import.stalled",
+                  "1 while an import waits for its source or for the cluster, else 0"),
+              node -> importOf(node).isStalled() ? 1 : 0),
+          new Computed(
+              gauge("import.lag", "how far a running import is behind its source")
+                  .in(MILLISECONDS),
+              node -> TimeUnit.SECONDS.toMillis(importOf(node).lagSeconds())),
+          new Computed(
               gauge("clients.connected", "open connections of clients"),
               node -> node.clients().count()),
           new Computed(
@@ -89,6 +105,10 @@ public final class StateGauges {
   private static long backupAgeMillis(Services node) {
     OptionalLong time = LatestBackup.timeMillis(node.system().contents());
     return time.isEmpty() ? -1_000 : Math.max(0, node.coordinator().nowMillis() - time.getAsLong());
+  }
+
+  private static Migrations.ImportHealth importOf(Services node) {
+    return node.process().migrations().importHealth();
   }
 
   private static long ownedPartitions(RingView ring) {

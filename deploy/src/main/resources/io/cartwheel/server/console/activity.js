@@ -116,13 +116,14 @@ function importTasks({ name, status }) {
   const detail = [
     job["dry-run"] === "yes" && "dry run",
     job.error ?? job.state,
+    job.state === "stalled" && job.waiting,
     plural(Number(job.written ?? 0), "key"),
     size(Number(job.bytes ?? 0)),
     job.state === "copying" && secondsLeft >= 0 && `about ${duration(1000 * secondsLeft)} left`,
     Number(job.problems) > 0 && plural(Number(job.problems), "problem"),
   ];
   const done = job.state === "done" || job.stage === "following" ? 100 : Math.max(0, Number(job.percent ?? 0));
-  const tone = { done: "ok", stopped: "neutral", failed: "critical" }[job.state ?? ""];
+  const tone = { done: "ok", stalled: "warning", stopped: "neutral", failed: "critical" }[job.state ?? ""];
   const text = `From ${job.source} on ${name}`;
   return [{ text, detail: detail.filter(Boolean).join(" · "), done, total: 100, ...(tone && { tone }) }];
 }

@@ -70,6 +70,8 @@ class DoctorTest {
           info     | tls_reload_failing=1          | security WARNING the TLS files of b have changed
           info     | transport_unsaved_secret=1    | security WARNING b would restart with its former cluster.secret
           info     | transport_old_secret=1        | security WARNING b still accepts the former cluster.secret
+          info     | import_stalled=1 import_lag_seconds=9 | import FAILURE the import is stalled 9 s behind
+          info     | import_state=following import_lag_seconds=61 | import WARNING the import is 61 s behind
           ring     | rack=x                        | racks WARNING no rack is set on a, c
           """)
   void oneFault_givesOneFinding(String source, String change, String expected) {

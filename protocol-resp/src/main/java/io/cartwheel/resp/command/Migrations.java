@@ -54,6 +54,23 @@ public interface Migrations {
     }
   }
 
+  /**
+   * The latest import, as INFO and the metrics show it.
+   *
+   * @param state as in RING IMPORT STATUS
+   * @param lagSeconds the age of the newest state of the source that the cluster has
+   * @param sourceIds the identities of a source that is being copied, separated by commas; {@link
+   *     #UNKNOWN_SOURCE} if this node does not know them
+   */
+  record ImportHealth(String state, boolean isStalled, long lagSeconds, String sourceIds) {
+    public static final String UNKNOWN_SOURCE = "unknown";
+
+    /** Of an import that copies nothing. */
+    public static ImportHealth idle(String state) {
+      return new ImportHealth(state, false, 0, "");
+    }
+  }
+
   /** An RDB file of the whole cluster, which exists until it is released. */
   interface Snapshot {
     long sizeBytes();
@@ -69,6 +86,8 @@ public interface Migrations {
 
   /** Of the latest import and this node's verification, as lines of {@code name=value} pairs. */
   String importStatus();
+
+  ImportHealth importHealth();
 
   /**
    * @param drains whether the import first copies all that its source has now

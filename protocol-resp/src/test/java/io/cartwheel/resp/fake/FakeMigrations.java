@@ -1,6 +1,7 @@
 package io.cartwheel.resp.fake;
 
 import io.cartwheel.resp.command.Migrations;
+import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -23,6 +24,11 @@ public final class FakeMigrations implements Migrations {
   @Override
   public String importStatus() {
     return "state=none\n";
+  }
+
+  @Override
+  public ImportHealth importHealth() {
+    return ImportHealth.idle("none");
   }
 
   @Override

@@ -6,8 +6,6 @@ import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.LinkException;
-import io.cartwheel.server.client.RedisConnection;
-import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
@@ -18,7 +16,6 @@ import io.cartwheel.server.migration.sink.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,23 +72,6 @@ public final class LiveCopy {
   /** How many changed keys wait to be copied. From any thread. */
   public long backlog() {
     return followers.stream().mapToLong(Follower::backlog).sum();
-  }
-
-  /**
-   * Refuses to copy a cluster onto itself, where replacing a large key would delete it before it is
-   * read. A message reaches all nodes of one cluster, and needs no write.
-   */
-  public static void requireDistinct(ServerUrl cartwheel, ServerUrl other) throws IOException {
-    String channel = "cartwheel:probe:" + UUID.randomUUID();
-    try (RedisConnection listener = RedisConnection.open(cartwheel);
-        RedisConnection speaker = RedisConnection.open(other)) {
-      if (new ServerInfo(speaker).isCartwheel()) {
-        listener.call("SUBSCRIBE", channel);
-        if (Replies.number(speaker.call("PUBLISH", channel, "")) > 0) {
-          throw new IOException(other + " is a node of this same cluster");
-        }
-      }
-    }
   }
 
   /**
@@ -238,11 +218,13 @@ public final class LiveCopy {
     report.beginStage("following", 0);
     isFollowing = true;
     while (!isFinishing.getAsBoolean()) {
+      long startNanos = System.nanoTime();
       boolean hadChanges = false;
       for (Follower follower : followers) {
         hadChanges |= follower.copyChanges();
       }
       transfer.flush();
+      report.onCaughtUpTo(startNanos);
       backoff = new Backoff();
       Backoff.sleep(hadChanges ? 0 : IDLE_MILLIS);
     }

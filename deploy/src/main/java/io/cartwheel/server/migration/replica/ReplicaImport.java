@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a running server, or all masters of a Redis Cluster, as their replica. Each master has a
@@ -146,6 +147,7 @@ public final class ReplicaImport {
   }
 
   private boolean supervise(Source source, Workers workers) throws IOException {
+    OffsetHistory history = new OffsetHistory();
     boolean wasFinishing = false;
     long dueNanos = System.nanoTime();
     while (true) {
@@ -162,6 +164,7 @@ public final class ReplicaImport {
             imports.get(i).onMaster(masters.get(i).url());
           }
           showCopying(masters);
+          measureLag(masters, history);
           report.resumes(this);
           if (finishes && isComplete(masters)) {
             showFollowing();
@@ -176,6 +179,18 @@ public final class ReplicaImport {
       }
       Backoff.sleep(TICK_MILLIS);
     }
+  }
+
+  private void measureLag(List<SlotOwner> masters, OffsetHistory history) throws IOException {
+    long nowNanos = System.nanoTime();
+    List<StreamOffset> offsets = new ArrayList<>();
+    List<@Nullable StreamOffset> applied = new ArrayList<>();
+    for (int i = 0; i < masters.size(); i++) {
+      offsets.add(SourceLocator.offsetOf(SourceLocator.infoOf(masters.get(i).url())));
+      applied.add(imports.get(i).settled());
+    }
+    history.add(nowNanos, offsets);
+    history.takeReached(applied).ifPresent(report::onCaughtUpTo);
   }
 
   private void showFollowing() {

@@ -40,6 +40,11 @@ public final class Source implements Closeable {
     return masters;
   }
 
+  /** As {@link SourceLocator#identities}. */
+  public List<String> identities() {
+    return locator.identities();
+  }
+
   /** Fails if the source's slots are moving, or have moved since it had these masters. */
   public static void requireStableSlots(List<SlotOwner> masters) throws IOException {
     if (SourceLocator.isMovingSlots(masters)) {

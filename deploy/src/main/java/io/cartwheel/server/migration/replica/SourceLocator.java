@@ -43,6 +43,7 @@ final class SourceLocator {
   private List<ServerUrl> known = new ArrayList<>();
 
   private String replicationId;
+  private volatile List<String> identities = List.of();
 
   /**
    * @param named the user's URL
@@ -70,6 +71,11 @@ final class SourceLocator {
     return line.put("id", replicationId).put("servers", servers);
   }
 
+  /** Of the server that was located last. From any thread. */
+  List<String> identities() {
+    return identities;
+  }
+
   /** The masters, in the order of their first slots. */
   List<SlotOwner> locate() throws IOException {
     Set<ServerUrl> candidates = new LinkedHashSet<>(known);
@@ -82,6 +88,7 @@ final class SourceLocator {
       try (RedisConnection connection = RedisConnection.open(url, REPLY_MILLIS)) {
         ServerInfo info = new ServerInfo(connection);
         if (info.isRedisCluster()) {
+          identities = info.identities();
           return adoptCluster(url, info.slotOwners());
         } else if (leads(url, info)) {
           return adopt(url, info);
@@ -126,6 +133,7 @@ final class SourceLocator {
     }
     known = List.copyOf(servers);
     replicationId = info.field("master_replid");
+    identities = info.identities();
     return List.of(SlotOwner.ofAll(url));
   }
 
@@ -192,7 +200,7 @@ final class SourceLocator {
     return masters.stream().map(SlotOwner::slots).toList();
   }
 
-  private static ServerInfo infoOf(ServerUrl url) throws IOException {
+  static ServerInfo infoOf(ServerUrl url) throws IOException {
     try (RedisConnection connection = RedisConnection.open(url, REPLY_MILLIS)) {
       return new ServerInfo(connection);
     }

@@ -37,6 +37,8 @@ public final class Report {
   /** The keys of one type that were read, with the bytes of their names and data. */
   private record Sizes(long keys, long bytes, long largestBytes) {}
 
+  private record Obstacle(String why, long sinceNanos) {}
+
   /** A key that keeps changing would be reported with each change, if none were remembered. */
   private static final int REMEMBERED_PROBLEMS = 10_000;
 
@@ -51,10 +53,11 @@ public final class Report {
   private final Map<Problem.Reason, Long> problems = new EnumMap<>(Problem.Reason.class);
   private final Set<String> warnings = new LinkedHashSet<>();
 
-  private final Map<Object, String> obstacles = new LinkedHashMap<>();
+  private final Map<Object, Obstacle> obstacles = new LinkedHashMap<>();
 
   private Stage stage = new Stage("starting", 0, false);
   private long stageNanos = System.nanoTime();
+  private long caughtUpNanos = System.nanoTime();
 
   /** Both listeners are told at once, on the caller's thread. */
   public Report(Consumer<Problem> onProblem, Consumer<String> onWarning) {
@@ -93,7 +96,7 @@ public final class Report {
   }
 
   public synchronized Progress progress() {
-    return stage.progress(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stageNanos));
+    return stage.progress(millisSince(stageNanos));
   }
 
   public synchronized void onRead(ValueKind kind, long bytes) {
@@ -154,7 +157,8 @@ public final class Report {
 
   /** Shows why a part of the migration cannot go on, until that part {@link #resumes}. */
   public synchronized void waits(Object part, String why) {
-    obstacles.put(part, why);
+    Obstacle before = obstacles.get(part);
+    obstacles.put(part, new Obstacle(why, before == null ? System.nanoTime() : before.sinceNanos));
   }
 
   public synchronized void resumes(Object part) {
@@ -163,11 +167,34 @@ public final class Report {
 
   /** Why some part of the migration waits; empty if none does. */
   public synchronized String obstacle() {
-    return obstacles.values().stream().findFirst().orElse("");
+    return obstacles.values().stream().findFirst().map(Obstacle::why).orElse("");
+  }
+
+  /** For how long that part has waited; 0 if none does. */
+  public synchronized long waitingMillis() {
+    return obstacles.values().stream()
+        .findFirst()
+        .map(oldest -> millisSince(oldest.sinceNanos))
+        .orElse(0L);
+  }
+
+  /** The target has all that the source had at this value of {@link System#nanoTime}. */
+  public synchronized void onCaughtUpTo(long nanos) {
+    caughtUpNanos = nanos;
+  }
+
+  /** The age of the newest state of the source that the target has; at first, of the migration. */
+  public synchronized long lagMillis() {
+    return millisSince(caughtUpNanos);
+  }
+
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
   /** Takes over the counts, problems and warnings that {@link #describe} has written elsewhere. */
   public synchronized void restore(Status status) {
+    caughtUpNanos -= TimeUnit.SECONDS.toNanos(status.summary().number("lag-seconds"));
     for (Outcome outcome : Outcome.values()) {
       outcomes.put(outcome, status.summary().number(outcome.text()));
     }

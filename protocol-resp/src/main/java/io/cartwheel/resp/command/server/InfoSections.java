@@ -4,6 +4,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
 import io.cartwheel.resp.command.Services;
@@ -179,6 +180,11 @@ final class InfoSections {
         "members_reachable", ring.members().stream().filter(RingView.Peer::reachable).count());
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
     fields.put("state", Objects.requireNonNullElse(ring.unavailableReason(), "ok"));
+    Migrations.ImportHealth imported = services.process().migrations().importHealth();
+    fields.put("import_state", imported.state());
+    fields.put("import_stalled", imported.isStalled() ? 1 : 0);
+    fields.put("import_lag_seconds", imported.lagSeconds());
+    fields.put("import_source_ids", imported.sourceIds());
     fields.putAll(Statistics.ofNode(services.metrics()));
     return fields;
   }

@@ -1,0 +1,79 @@
+package io.cartwheel.server.migration.live;
+
+import io.cartwheel.resp.command.Migrations.ImportHealth;
+import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ServerInfo;
+import io.cartwheel.server.client.ServerUrl;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Refuses copies that would feed on their own writes. An export into the source of a running import
+ * overwrites that Redis with old values, without end.
+ *
+ * <p>Each side announces the {@link ServerInfo#identities} of its Redis before it looks for the
+ * other, so one of two simultaneous starts fails. An import announces them in INFO. An export
+ * subscribes to a channel for each, which ends with its process.
+ */
+public final class CopyLoops {
+  private static final String EXPORT_CHANNEL = "cartwheel:export:";
+  private static final Pattern SOURCE_IDS = Pattern.compile("(?m)^import_source_ids:(\\S+)");
+
+  private CopyLoops() {}
+
+  /**
+   * Refuses to copy a cluster onto itself, where replacing a large key would delete it before it is
+   * read. A message reaches all nodes of one cluster, and needs no write.
+   */
+  public static void requireDistinct(ServerUrl cartwheel, ServerUrl other) throws IOException {
+    String channel = "cartwheel:probe:" + UUID.randomUUID();
+    try (RedisConnection listener = RedisConnection.open(cartwheel);
+        RedisConnection speaker = RedisConnection.open(other)) {
+      if (new ServerInfo(speaker).isCartwheel()) {
+        listener.call("SUBSCRIBE", channel);
+        if (Replies.number(speaker.call("PUBLISH", channel, "")) > 0) {
+          throw new IOException(other + " is a node of this same cluster");
+        }
+      }
+    }
+  }
+
+  /** Fails if the cluster is being exported to this Redis, or to its master. */
+  public static void requireNoExportTo(ServerUrl cartwheel, ServerUrl redis) throws IOException {
+    try (RedisConnection node = RedisConnection.open(cartwheel);
+        RedisConnection source = RedisConnection.open(redis)) {
+      long patternSubscribers = subscribers(node, UUID.randomUUID().toString());
+      for (String id : new ServerInfo(source).identities()) {
+        if (subscribers(node, id) > patternSubscribers) {
+          throw new IOException(
+              redis
+                  + " is the target of a running export, and the two would corrupt it; end the export first");
+        }
+      }
+    }
+  }
+
+  /** Unlike PUBSUB NUMSUB, PUBLISH counts at all nodes. */
+  private static long subscribers(RedisConnection node, String id) throws IOException {
+    return Replies.number(Backoff.call(node, "PUBLISH", EXPORT_CHANNEL + id, ""));
+  }
+
+  /** Lasts until the connection is closed. */
+  static void announceExport(RedisConnection node, List<String> ids) throws IOException {
+    node.call(
+        Stream.concat(Stream.of("SUBSCRIBE"), ids.stream().map(id -> EXPORT_CHANNEL + id))
+            .toArray());
+  }
+
+  /** Empty if no import runs; can be {@link ImportHealth#UNKNOWN_SOURCE}. */
+  static List<String> importSources(RedisConnection node) throws IOException {
+    Matcher ids = SOURCE_IDS.matcher(Replies.text(Backoff.call(node, "INFO", "ring")));
+    return ids.find() ? List.of(ids.group(1).split(",")) : List.of();
+  }
+}
