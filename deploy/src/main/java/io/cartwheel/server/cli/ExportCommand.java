@@ -127,7 +127,9 @@ final class ExportCommand implements Callable<Integer> {
     foreground.finishOnSignalWhile(copy::isFollowing);
     return foreground.run(
         () -> {
-          KeySink.Opener sink = () -> ServerSink.open(redis, null, report);
+          KeySink.Opener sink =
+              () ->
+                  ServerSink.open(redis, null, report).reportingTo(options.keptKeys(redis, report));
           copy.run(() -> ExportSink.open(what.source(), redis, sink, report));
           return summarize();
         });
@@ -149,6 +151,10 @@ final class ExportCommand implements Callable<Integer> {
     int code = output.summarize(status, false);
     if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("siblings"))) {
       output.note("Merge the siblings, or export with --newest.");
+    }
+    if (status.lines("reason").stream().anyMatch(line -> line.text("reason").equals("conflict"))) {
+      output.note(
+          "To make the Redis equal to the cluster, add --on-conflict replace --delete-extra.");
     }
     return code;
   }

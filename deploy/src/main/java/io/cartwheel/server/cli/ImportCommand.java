@@ -170,7 +170,8 @@ final class ImportCommand implements Callable<Integer> {
         () ->
             isDryRun
                 ? new DryRunSink(limits.databases(), report)
-                : ServerSink.open(target, what.sortSpace(), report);
+                : ServerSink.open(target, what.sortSpace(), report)
+                    .reportingTo(options.keptKeys(target, report));
     return new Foreground(output, report)
         .run(
             () -> {
@@ -210,7 +211,7 @@ final class ImportCommand implements Callable<Integer> {
     if (ImportWatch.isRunning(watch.status())) {
       throw new UserError(UserError.OTHER, "an import is running; see cartwheel import status");
     }
-    watch.send(startWords(source));
+    watch.start(startWords(source), options.comparesKeptKeys() && !isDryRun);
     if (detaches) {
       Status started = watch.await(status -> !status.summary().text("stage").equals("starting"));
       output.note("The import runs in the cluster; see cartwheel import status.");

@@ -1,6 +1,7 @@
 package io.cartwheel.server.cli;
 
 import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.migration.report.Problem;
@@ -68,6 +69,20 @@ final class ImportWatch {
         }
         Collections.rotate(nodes, -1);
       }
+    }
+  }
+
+  /** Sends START and its words. A cluster that does not support COMPARE yet starts without it. */
+  void start(List<String> words, boolean compares) throws IOException {
+    try {
+      send(compares ? Stream.concat(words.stream(), Stream.of("COMPARE")).toList() : words);
+    } catch (ErrorReplyException e) {
+      if (!compares || !e.text().matches("ERR (syntax error|COMPARE needs).*")) {
+        throw e;
+      }
+      send(words);
+      output.warn(
+          "kept keys are not compared before cluster version 2; run cartwheel import verify");
     }
   }
 

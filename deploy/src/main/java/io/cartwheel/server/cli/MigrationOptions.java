@@ -3,6 +3,9 @@ package io.cartwheel.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.live.KeptKeyCheck;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.support.UserError;
@@ -55,8 +58,9 @@ final class MigrationOptions {
       names = "--on-conflict",
       paramLabel = "keep|replace",
       converter = Conflict.class,
-      description = "What to do with a key that the target has already. Default: keep.")
-  private OnConflict onConflict = OnConflict.KEEP;
+      description =
+          "What to do with a key that the target has already. Default: keep it, and report a problem if it differs.")
+  private @Nullable OnConflict onConflict;
 
   @Option(
       names = "--delete-extra",
@@ -126,7 +130,15 @@ final class MigrationOptions {
   }
 
   OnConflict onConflict() {
-    return onConflict;
+    return onConflict == null ? OnConflict.KEEP : onConflict;
+  }
+
+  boolean comparesKeptKeys() {
+    return onConflict == null;
+  }
+
+  KeptKeys keptKeys(ServerUrl target, Report report) {
+    return comparesKeptKeys() ? new KeptKeyCheck(target, report) : KeptKeys.IGNORED;
   }
 
   boolean deletesExtra() {

@@ -112,8 +112,10 @@ public final class NodeMigrations implements Migrations {
     boolean hasIdentity = !request.identity().isEmpty();
     if (!url.usesTls() && (hasIdentity || !request.authorities().isEmpty())) {
       return (hasIdentity ? "CERT" : "CACERT") + " needs a rediss:// URL";
-    } else if (hasIdentity && !JobRecord.allowsFormat2(ring)) {
-      return "CERT needs cluster version 2; see RING UPGRADE STATUS";
+    } else if ((hasIdentity || request.flags().contains(Migrations.ImportFlag.COMPARE))
+        && !JobRecord.allowsFormat2(ring)) {
+      return (hasIdentity ? "CERT" : "COMPARE")
+          + " needs cluster version 2; see RING UPGRADE STATUS";
     }
     return null;
   }

@@ -11,6 +11,7 @@ import io.cartwheel.server.client.TargetLimits;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.live.ChangesLostException;
 import io.cartwheel.server.migration.live.CopyLoops;
+import io.cartwheel.server.migration.live.KeptKeyCheck;
 import io.cartwheel.server.migration.live.LiveCopy;
 import io.cartwheel.server.migration.live.RedisProbe;
 import io.cartwheel.server.migration.live.Shard;
@@ -25,6 +26,7 @@ import io.cartwheel.server.migration.sink.BatchSink;
 import io.cartwheel.server.migration.sink.BatchWriter.OvertakenException;
 import io.cartwheel.server.migration.sink.DryRunSink;
 import io.cartwheel.server.migration.sink.ImportTarget;
+import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.SortSpace;
 import java.io.IOException;
@@ -119,7 +121,10 @@ final class SourceCopy {
     LiveCopy started = new LiveCopy(scanOptions(masters.get(0).url(), limits), report, isFinishing);
     scan = started;
     SortSpace sortSpace = new SortSpace(host.directory(), host.hasDiskSpace());
-    started.run(() -> new BatchSink(target.stream("scan"), limits, sortSpace, report));
+    started.run(
+        () ->
+            new BatchSink(target.stream("scan"), limits, sortSpace, report)
+                .reportingTo(keptKeys()));
     Source.requireStableSlots(masters);
   }
 
@@ -140,6 +145,7 @@ final class SourceCopy {
         new ReplicaOptions(
             job.selection(),
             onConflict(),
+            this::keptKeys,
             request.number("rate"),
             job.line(Fact.SECRETS).text("psync"),
             new SpoolSpace(host.directory(), request.number("spool-bytes"), host.hasDiskSpace()),
@@ -150,6 +156,12 @@ final class SourceCopy {
             target, options, host.commands(), () -> isOnce || isFinishing.getAsBoolean());
     replica = started;
     started.run(source);
+  }
+
+  private KeptKeys keptKeys() {
+    return job.has(ImportFlag.COMPARE)
+        ? new KeptKeyCheck(host.self().get(), report)
+        : KeptKeys.IGNORED;
   }
 
   private OnConflict onConflict() {

@@ -17,6 +17,8 @@ public interface Migrations {
     SCAN,
     /** The source's keys replace those that clients have written. */
     REPLACE,
+    /** A kept key that differs from the source's is a problem. */
+    COMPARE,
     /** A scan deletes the selected keys that the source lacks, whoever wrote them. */
     DELETEEXTRA,
     /** The import ends after the first copy. */

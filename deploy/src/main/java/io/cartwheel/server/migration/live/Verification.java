@@ -32,7 +32,7 @@ public final class Verification {
   private static final int SUSPECT_OVERHEAD_BYTES = 384;
 
   /** An expiry that is computed from TIME and PTTL is off by the time between the two. */
-  private static final long INEXACT_EXPIRY_MILLIS = 1_000;
+  static final long INEXACT_EXPIRY_MILLIS = 1_000;
 
   private static final long RECHECK_MILLIS = 1_000;
 

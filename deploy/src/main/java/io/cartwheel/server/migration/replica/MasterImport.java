@@ -98,7 +98,9 @@ final class MasterImport {
     Status.Line stored = writer.firstPosition();
     link.start(
         stored.has("offset") ? new StreamOffset(stored.text("id"), stored.number("offset")) : null);
-    BatchSink sink = new BatchSink(writer, options.limits(), options.sortSpace(), report);
+    BatchSink sink =
+        new BatchSink(writer, options.limits(), options.sortSpace(), report)
+            .reportingTo(options.kept().get());
     while (true) {
       Receiver.Feed feed = link.nextFeed();
 

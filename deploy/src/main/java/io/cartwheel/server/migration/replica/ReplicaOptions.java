@@ -1,19 +1,23 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.sink.KeptKeys;
 import io.cartwheel.server.migration.sink.OnConflict;
 import io.cartwheel.server.migration.sink.Selection;
 import io.cartwheel.server.migration.sink.SortSpace;
+import java.util.function.Supplier;
 
 /**
  * How to import as a replica.
  *
+ * @param kept makes the listener for one master's kept keys
  * @param keysPerSecond of the snapshot; 0 for no limit
  * @param psyncCommand the source's name for PSYNC
  */
 public record ReplicaOptions(
     Selection selection,
     OnConflict onConflict,
+    Supplier<KeptKeys> kept,
     long keysPerSecond,
     String psyncCommand,
     SpoolSpace spool,
@@ -28,6 +32,6 @@ public record ReplicaOptions(
     SpoolSpace share =
         new SpoolSpace(spool.directory(), spool.maxBytes() / masters, spool.hasDiskSpace());
     long rate = keysPerSecond == 0 ? 0 : Math.max(1, keysPerSecond / masters);
-    return new ReplicaOptions(selection, onConflict, rate, psyncCommand, share, limits);
+    return new ReplicaOptions(selection, onConflict, kept, rate, psyncCommand, share, limits);
   }
 }

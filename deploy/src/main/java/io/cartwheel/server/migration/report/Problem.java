@@ -19,6 +19,11 @@ public record Problem(Reason reason, int database, byte @Nullable [] key, String
     TOO_LARGE,
     /** The key has concurrent values, and is left out. */
     SIBLINGS,
+    /**
+     * The target has kept a key that differs from the source's, and the user has not asked for
+     * that.
+     */
+    CONFLICT,
     /** A server answered with an error, and the key or library is left out. */
     REFUSED,
     /**

@@ -12,10 +12,12 @@ import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.BatchWriter.Mode;
 import io.cartwheel.server.migration.sink.BatchWriter.Step;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +44,10 @@ public final class BatchSink implements KeySink {
   private Mode mode = Mode.PLAIN;
   private long costBytes;
   private boolean hasEarlierKeys;
+  private KeptKeys kept = KeptKeys.IGNORED;
+
+  /** Kept keys wait here, because the callback for a batch's results cannot do I/O. */
+  private final Queue<ValueHead> newlyKept = new ArrayDeque<>();
 
   /** The first result of the current large key that is not plain success. */
   private String largeKeyResult = BatchWriter.APPLIED;
@@ -53,6 +59,12 @@ public final class BatchSink implements KeySink {
     this.sortSpace = sortSpace;
     this.report = report;
     RECOUNTED.forEach(one -> counts.put(one, writer.firstPosition().number(one.text())));
+  }
+
+  /** Sets who is told of kept keys; by default nobody is. */
+  public BatchSink reportingTo(KeptKeys listener) {
+    kept = listener;
+    return this;
   }
 
   /** A position that has only the counts: whoever finds it begins a full copy. */
@@ -102,10 +114,7 @@ public final class BatchSink implements KeySink {
     if (!head.isWhole()) {
       writeLarge(head, wanted);
     } else if (!head.parts().isEmpty() || onConflict == OnConflict.MIRROR) {
-      int database = key.database();
-      byte[] name = key.name();
-      Outcome success = head.parts().isEmpty() ? Outcome.DELETED : Outcome.WRITTEN;
-      add(wanted, database, head.command(true), result -> count(database, name, success, result));
+      add(wanted, key.database(), head.command(true), result -> onResult(head, result));
       costBytes += KEY_COST_BYTES + head.bytes() + (head.elements() - 1L) * ELEMENT_COST_BYTES;
       if (costBytes >= BATCH_COST_BYTES) {
         submit();
@@ -118,7 +127,8 @@ public final class BatchSink implements KeySink {
     RdbRecord.Key key = head.key();
     String conflict = delete(key.database(), key.name(), wanted);
     if (!conflict.equals(BatchWriter.APPLIED) && !conflict.equals(BatchWriter.REPLACED)) {
-      count(key.database(), key.name(), Outcome.WRITTEN, conflict);
+      onResult(head, conflict);
+      reportKept();
       return;
     }
     ElementCommands value = new ElementCommands(head, sortSpace, report);
@@ -183,6 +193,24 @@ public final class BatchSink implements KeySink {
     costBytes = 0;
     if (!full.isEmpty()) {
       writer.submit(full, mode);
+      reportKept();
+    }
+  }
+
+  private void onResult(ValueHead head, String result) {
+    count(
+        head.key().database(),
+        head.key().name(),
+        head.parts().isEmpty() ? Outcome.DELETED : Outcome.WRITTEN,
+        result);
+    if (result.equals(BatchWriter.KEPT)) {
+      newlyKept.add(head);
+    }
+  }
+
+  private void reportKept() throws IOException {
+    while (!newlyKept.isEmpty()) {
+      kept.add(newlyKept.remove().wholeKey());
     }
   }
 
@@ -216,6 +244,8 @@ public final class BatchSink implements KeySink {
   public void flush() throws IOException {
     submit();
     writer.flush();
+    reportKept();
+    kept.flush();
   }
 
   @Override

@@ -44,6 +44,7 @@ public final class ServerSink implements KeySink {
   private final int maxValueBytes;
   private final Queue<SmallKey> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
+  private KeptKeys kept = KeptKeys.IGNORED;
 
   private ServerSink(
       RedisConnection connection, int maxValueBytes, @Nullable SortSpace sortSpace, Report report) {
@@ -71,6 +72,12 @@ public final class ServerSink implements KeySink {
     }
   }
 
+  /** Sets who is told of kept keys; by default nobody is. */
+  public ServerSink reportingTo(KeptKeys listener) {
+    kept = listener;
+    return this;
+  }
+
   @Override
   public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
     ValueHead head = ValueHead.read(key, maxValueBytes);
@@ -92,7 +99,11 @@ public final class ServerSink implements KeySink {
 
   private void writeLarge(ValueHead head, OnConflict onConflict) throws IOException {
     try (ElementCommands value = new ElementCommands(head, sortSpace, report)) {
-      report.add(new LargeKeyWriter(connection, head.key(), value).write(onConflict));
+      Report.Outcome outcome = new LargeKeyWriter(connection, head.key(), value).write(onConflict);
+      report.add(outcome);
+      if (outcome == Report.Outcome.KEPT) {
+        kept.add(head.wholeKey());
+      }
     }
   }
 
@@ -113,6 +124,7 @@ public final class ServerSink implements KeySink {
   @Override
   public void flush() throws IOException {
     settle(0);
+    kept.flush();
   }
 
   /** Reads replies until so many are left. After an error it reads all, to be free to retry. */
@@ -137,10 +149,11 @@ public final class ServerSink implements KeySink {
     }
   }
 
-  private void count(SmallKey small, Reply reply) throws ErrorReplyException {
+  private void count(SmallKey small, Reply reply) throws IOException {
     if (Replies.isNull(reply)
         || (reply instanceof Reply.Error error && error.text().startsWith("BUSYKEY"))) {
       report.add(Report.Outcome.KEPT);
+      kept.add(small.head.wholeKey());
     } else if (!Replies.checked(reply).equals(Reply.ZERO)) {
       report.add(small.head.parts().isEmpty() ? Report.Outcome.DELETED : Report.Outcome.WRITTEN);
     }
@@ -174,7 +187,11 @@ public final class ServerSink implements KeySink {
         onConflict == OnConflict.KEEP
             ? connection.ask("FUNCTION", "LOAD", library.code())
             : connection.ask("FUNCTION", "LOAD", "REPLACE", library.code());
-    if (reply instanceof Reply.Error error && !error.text().endsWith("already exists")) {
+    if (reply instanceof Reply.Error error
+        && onConflict == OnConflict.KEEP
+        && error.text().endsWith("already exists")) {
+      kept.add(library);
+    } else if (reply instanceof Reply.Error error) {
       report.add(Transfer.problemOf(library, error.text()));
     }
   }

@@ -80,9 +80,14 @@ public final class Transfer {
 
   /** The problem of a library that a server has refused to load. */
   static Problem problemOf(RdbRecord.Library library, String error) {
-    String header = new String(library.code(), UTF_8).lines().findFirst().orElse("");
+
     String why = new ErrorReplyException(error).withoutArguments();
-    return Problem.general(Problem.Reason.REFUSED, "the library " + header + ": " + why);
+    return Problem.general(Problem.Reason.REFUSED, nameOf(library) + ": " + why);
+  }
+
+  /** Names a library for users, by its first line. */
+  public static String nameOf(RdbRecord.Library library) {
+    return "the library " + new String(library.code(), UTF_8).lines().findFirst().orElse("");
   }
 
   /** Adds up the sizes of a value's parts, and reports those that no sink can store. */

@@ -50,6 +50,10 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
     return isWhole ? Parts.of(parts) : Parts.of(parts).followedBy(key.value());
   }
 
+  RdbRecord.Key wholeKey() {
+    return key.withValue(wholeValue());
+  }
+
   /** The DEL, SET or RESTORE that writes a whole value. */
   List<Object> command(boolean overwrites) {
     List<Object> words = new ArrayList<>();

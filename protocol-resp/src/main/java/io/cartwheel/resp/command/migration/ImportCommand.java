@@ -35,7 +35,7 @@ public final class ImportCommand {
         .group("ring")
         .arguments(
             "START url [MODE PSYNC|SCAN] [AUTH password] [CACERT pem] [CERT pem] [MATCH pattern]"
-                + " [DB index] [REPLACE]"
+                + " [DB index] [REPLACE] [COMPARE]"
                 + " [DELETEEXTRA] [ONCE] [DRYRUN] [RATE keys] [SPOOL megabytes] [COMMAND psync-name]"
                 + " | STATUS | STOP [DRAIN] | VERIFY")
         .complexity("O(1); the import goes on after")
@@ -110,7 +110,8 @@ public final class ImportCommand {
     while (words.hasNext()) {
       String option = Args.text(words.next()).toUpperCase(Locale.ROOT);
       switch (option) {
-        case "REPLACE", "DELETEEXTRA", "ONCE", "DRYRUN" -> flags.add(ImportFlag.valueOf(option));
+        case "REPLACE", "COMPARE", "DELETEEXTRA", "ONCE", "DRYRUN" ->
+            flags.add(ImportFlag.valueOf(option));
         case "AUTH" -> password = new String(valueOf(words), UTF_8);
         case "CACERT" -> authorities = new String(valueOf(words), UTF_8);
         case "CERT" -> identity = new String(valueOf(words), UTF_8);
