@@ -6,6 +6,7 @@ import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.migration.UserImport;
 import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.file.ScratchNode;
 import io.cartwheel.server.migration.live.RedisProbe;
@@ -93,6 +94,12 @@ final class ImportCommand implements Callable<Integer> {
       names = "--detach",
       description = "Return once the import has started, and do not watch it.")
   private boolean detaches;
+
+  @Option(
+      names = "--users",
+      description =
+          "First copy the users of a running Redis, except default and the one you sign in as.")
+  private boolean copiesUsers;
 
   @Option(names = "--wait", description = "With stop: first copy all that the source has now.")
   private boolean waits;
@@ -197,9 +204,11 @@ final class ImportCommand implements Callable<Integer> {
   private int start(String url) throws IOException {
     if (!mode.equals("psync") && !mode.equals("scan")) {
       throw UserError.usage("option --mode is '" + mode + "'; allowed: psync, scan");
+    } else if (copiesUsers && isDryRun) {
+      throw UserError.usage("option --users does not apply to a dry run");
     }
     List<String> allowed = new ArrayList<>(List.of("--match", "--db", "--on-conflict", "--rate"));
-    Collections.addAll(allowed, "--dry-run", "--mode", "--once", "--detach");
+    Collections.addAll(allowed, "--dry-run", "--mode", "--once", "--detach", "--users");
     allowed.addAll(
         mode.equals("scan")
             ? List.of("--delete-extra")
@@ -211,7 +220,22 @@ final class ImportCommand implements Callable<Integer> {
     if (ImportWatch.isRunning(watch.status())) {
       throw new UserError(UserError.OTHER, "an import is running; see cartwheel import status");
     }
+    int usersCode = copiesUsers ? copyUsers(source) : 0;
     watch.start(startWords(source), options.comparesKeptKeys() && !isDryRun);
+    return Math.max(usersCode, watchOrDetach(watch));
+  }
+
+  private int copyUsers(ServerUrl source) throws IOException {
+    RedisProbe.requireAnswer(source);
+    Report report = output.newReport();
+    int written =
+        new UserImport(node.url(node.address()), options.onConflict(), report).copyFrom(source);
+    output.print(
+        MigrationOutput.format("users written: %,d; refused: %,d", written, report.problemCount()));
+    return report.problemCount() == 0 ? 0 : UserError.OTHER;
+  }
+
+  private int watchOrDetach(ImportWatch watch) throws IOException {
     if (detaches) {
       Status started = watch.await(status -> !status.summary().text("stage").equals("starting"));
       output.note("The import runs in the cluster; see cartwheel import status.");
