@@ -106,7 +106,11 @@ class FileImportTest extends MigrationFixture {
         keys left out, because they had expired: 1
         problems: none
         """,
-        cartwheel("import dump.rdb --match a:* --db 0").expect(0).out());
+        cartwheel("import dump.rdb --match a:* --db 0 --on-conflict keep").expect(0).out());
+    String unasked = cartwheel("import dump.rdb --match a:* --db 0").expect(1).out();
+    assertTrue(
+        unasked.contains("--on-conflict): 5") && unasked.endsWith("problems: 3 conflict\n"),
+        unasked);
     assertEquals("*5 $3 old $3 old $3 old $3 new $-1", here("MGET a:1 a:set a:large a:2 b:1"));
     assertEquals(":17000", here("LLEN a:cut"));
     assertEquals(":0", here("EXISTS cartwheel:incomplete:a:cut"));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A Redis Cluster of the system's servers. The first three are masters, with no slots at first. */
+/** A Redis Cluster. The first three servers are masters, with no slots at first. */
 final class RedisCluster implements AutoCloseable {
   /** A hash tag of each master, in the slots 3300, 7365 and 15495. */
   static final List<String> TAGS = List.of("{b}", "{c}", "{a}");
@@ -15,6 +15,10 @@ final class RedisCluster implements AutoCloseable {
   private final List<RealRedis> servers = new ArrayList<>();
 
   RedisCluster(int size, Path directory, String... options) throws IOException {
+    this(MigrationKit.DEBIAN, size, directory, options);
+  }
+
+  RedisCluster(String version, int size, Path directory, String... options) throws IOException {
     List<Integer> busPorts = TestCluster.freePorts(size);
     for (int i = 0; i < size; i++) {
       List<String> words = new ArrayList<>(List.of(options));
@@ -22,7 +26,7 @@ final class RedisCluster implements AutoCloseable {
       words.addAll(List.of("--cluster-require-full-coverage", "no"));
       servers.add(
           MigrationKit.redis(
-              MigrationKit.DEBIAN, directory.resolve("server" + i), words.toArray(String[]::new)));
+              version, directory.resolve("server" + i), words.toArray(String[]::new)));
       ask(
           server(i).port(),
           "CLUSTER SET-CONFIG-EPOCH " + (i + 1),

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.migration.report.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -20,22 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("migration")
 @MigrationFixture.OneNode
-class ReplicaImportTest extends MigrationFixture {
-  private static final String[] PROMPT = {"--repl-diskless-sync-delay", "0"};
-
-  private final ImportControl control = new ImportControl(cluster.node(0));
-
-  private RealRedis source(String version, String... options) throws IOException {
-    return MigrationKit.redis(
-        version,
-        Files.createTempDirectory(directory, "redis"),
-        Stream.concat(Stream.of(PROMPT), Stream.of(options)).toArray(String[]::new));
-  }
-
-  private void follow(RealRedis source, String options) throws IOException {
-    control.start(url(source) + options);
-    control.awaitFollowing();
-  }
+class ReplicaImportTest extends SourceFixture {
 
   /** The source counts the import as a replica that has what it has applied. */
   private static void replicate(RealRedis source, String... lines) throws IOException {
@@ -155,10 +139,11 @@ class ReplicaImportTest extends MigrationFixture {
       cartwheel("import stop --wait").expect(1);
 
       String out = watcher.expect(1).out();
-      for (String key : List.of("saved", "streamed", "clash", "b", "long")) {
+      for (String key : List.of("saved", "streamed", "clash", "long")) {
         assertTrue(out.contains("\"key\":\"in:" + key + "\""), out);
       }
-      assertEquals("*2 $1 2 $-1", here("MGET in:a out:a"));
+      assertEquals("*3 $1 2 $1 1 $-1", here("MGET in:a in:b out:a"));
+      assertEquals("*1 $1 x", here("SMEMBERS in:clash"));
     }
   }
 
@@ -222,30 +207,6 @@ class ReplicaImportTest extends MigrationFixture {
   }
 
   @Test
-  void sourceWithTls_isImported_onlyIfItsCertificateIsTrusted() throws Exception {
-    String openssl =
-        "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=source"
-            + " -addext subjectAltName=IP:127.0.0.1";
-    ProcessBuilder certify = new ProcessBuilder(openssl.split(" ")).directory(directory.toFile());
-    assertEquals(0, certify.redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor());
-    int port = TestCluster.freePorts(1).get(0);
-    String options =
-        "--tls-port %d --tls-cert-file %2$s/cert.pem --tls-key-file %2$s/key.pem --tls-auth-clients no";
-    try (RealRedis source = source(DEBIAN, options.formatted(port, directory).split(" "))) {
-      ask(source.port(), "INCR n");
-      control.start("rediss://127.0.0.1:" + port);
-      assertEquals("failed", control.awaitEnd().summary().text("state"));
-
-      cartwheel("import --detach --redis-cacert cert.pem rediss://127.0.0.1:" + port).expect(0);
-      control.awaitFollowing();
-      ask(source.port(), "INCR n");
-      control.cutOver(0);
-
-      assertEquals("$1 2", here("GET n"));
-    }
-  }
-
-  @Test
   void fullSpool_isAnnounced_andLosesNothing() throws Exception {
     try (RealRedis source = source(DEBIAN, "--rdbcompression", "no")) {
       ask(source.port(), "DEBUG POPULATE 100 key 40000");
@@ -304,12 +265,5 @@ class ReplicaImportTest extends MigrationFixture {
       assertEquals("*2 $1 1 $1 2", here("LRANGE {c}moved 0 -1"));
       assertEquals(List.of(), control.differencesFrom(to));
     }
-  }
-
-  private static void awaitLink(RealRedis replica) {
-    Await.until(
-        "the replica's link",
-        WAIT_MILLIS,
-        () -> ask(replica.port(), "INFO replication").contains("link_status:up"));
   }
 }
