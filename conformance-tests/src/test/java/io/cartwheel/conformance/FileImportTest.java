@@ -217,7 +217,7 @@ class FileImportTest extends MigrationFixture {
       Await.until("the first expiries pass", 20_000, () -> ask(port, "EXISTS clock").equals(":0"));
       here("SET mine 100", "SELECT 2", "SET spared 1");
 
-      String out = cartwheel("import --temp-dir . " + path).expect(0).out();
+      String out = cartwheel("import --on-conflict keep --temp-dir . " + path).expect(0).out();
 
       assertTrue(out.contains("because they had expired: 1\n"), out);
       assertEquals(
