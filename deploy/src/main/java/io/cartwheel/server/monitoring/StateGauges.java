@@ -76,8 +76,7 @@ public final class StateGauges {
                   "1 while an import waits for its source or for the cluster, else 0"),
               node -> importOf(node).isStalled() ? 1 : 0),
           new Computed(
-              gauge("import.lag", "how far a running import is behind its source")
-                  .in(MILLISECONDS),
+              gauge("import.lag", "how far a running import is behind its source").in(MILLISECONDS),
               node -> TimeUnit.SECONDS.toMillis(importOf(node).lagSeconds())),
           new Computed(
               gauge("clients.connected", "open connections of clients"),
