@@ -11,11 +11,21 @@ final class KeepAlive {
   /** Half of the shortest timeout that Redis allows. */
   private static final long INTERVAL_MILLIS = 500;
 
-  private final RedisConnection connection;
+  @FunctionalInterface
+  interface Action {
+    void run() throws IOException;
+  }
+
+  private final Action trial;
+  private final Action sendEmptyLine;
   private final Thread thread = new Thread(this::run, "keep-alive");
 
-  KeepAlive(RedisConnection connection) {
-    this.connection = connection;
+  /**
+   * @param trial runs first, and throws if the server does not ignore empty lines
+   */
+  KeepAlive(Action trial, Action sendEmptyLine) {
+    this.trial = trial;
+    this.sendEmptyLine = sendEmptyLine;
   }
 
   void start() {
@@ -29,22 +39,14 @@ final class KeepAlive {
 
   private void run() {
     try {
-      Backoff.sleep(INTERVAL_MILLIS);
-      requireEmptyLinesIgnored();
+      Thread.sleep(INTERVAL_MILLIS);
+      trial.run();
       while (true) {
-        connection.sendEmptyLine();
-        Backoff.sleep(INTERVAL_MILLIS);
+        sendEmptyLine.run();
+        Thread.sleep(INTERVAL_MILLIS);
       }
-    } catch (IOException ended) {
+    } catch (IOException | InterruptedException ended) {
       // The owner notices a broken connection at its next command.
-    }
-  }
-
-  /** A proxy may take an empty line for a protocol error, so a spare connection tries it first. */
-  private void requireEmptyLinesIgnored() throws IOException {
-    try (RedisConnection spare = RedisConnection.open(connection.url())) {
-      spare.sendEmptyLine();
-      spare.call("PING");
     }
   }
 }

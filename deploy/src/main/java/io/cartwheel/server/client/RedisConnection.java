@@ -85,10 +85,18 @@ public final class RedisConnection implements Closeable {
   /** As {@link #open(ServerUrl)}, for a connection that may be idle beyond the server's timeout. */
   public static RedisConnection openKeptAlive(ServerUrl url) throws IOException {
     RedisConnection connection = open(url);
-    KeepAlive started = new KeepAlive(connection);
+    KeepAlive started = new KeepAlive(() -> tryEmptyLine(url), connection::sendEmptyLine);
     connection.keepAlive = started;
     started.start();
     return connection;
+  }
+
+  /** A proxy may take an empty line for a protocol error, so a spare connection tries it first. */
+  private static void tryEmptyLine(ServerUrl url) throws IOException {
+    try (RedisConnection spare = open(url)) {
+      spare.sendEmptyLine();
+      spare.call("PING");
+    }
   }
 
   /** Connects, and logs in if the URL has a password. */
@@ -219,7 +227,7 @@ public final class RedisConnection implements Closeable {
   }
 
   /** May be called by any thread; the lock keeps the line out of a half-written command. */
-  synchronized void sendEmptyLine() throws IOException {
+  private synchronized void sendEmptyLine() throws IOException {
     out.write(LINE_END);
     out.flush();
   }
