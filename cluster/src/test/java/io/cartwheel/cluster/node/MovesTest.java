@@ -7,6 +7,7 @@ import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -271,6 +273,7 @@ class MovesTest {
           .write(
               request,
               result -> {
+                requireSuccess("write", result.failure());
                 if (number == begun && result.failure() == null) {
                   written = number;
                   read();
@@ -280,6 +283,7 @@ class MovesTest {
           PATIENCE_MILLIS,
           () -> {
             if (number == begun && written < number) {
+              assertTrue(nodesDie, key + ": a write is not answered");
               write();
             }
           });
@@ -293,6 +297,7 @@ class MovesTest {
           .get(
               request,
               result -> {
+                requireSuccess("read", result.failure());
                 if (result.failure() == null && !isRead[0]) {
                   check(
                       result.value().live().stream()
@@ -301,7 +306,18 @@ class MovesTest {
                 }
                 goOn(isRead);
               });
-      cluster.time.afterMillis(PATIENCE_MILLIS, () -> goOn(isRead));
+      cluster.time.afterMillis(
+          PATIENCE_MILLIS,
+          () -> {
+            assertTrue(isRead[0] || nodesDie, key + ": a read is not answered");
+            goOn(isRead);
+          });
+    }
+
+    /** Only the death of a node may fail a request. */
+    private void requireSuccess(String request, @Nullable Failure failure) {
+      assertTrue(
+          failure == null || nodesDie, () -> key + ": a " + request + " fails with " + failure);
     }
 
     private void goOn(boolean[] isRead) {

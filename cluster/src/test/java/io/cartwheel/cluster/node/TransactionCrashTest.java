@@ -12,24 +12,32 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node fails at every step of a transaction in turn. */
-@Tag("long")
 @Tag("simulation")
 class TransactionCrashTest extends TransactionCluster {
   private int messages;
 
   @ParameterizedTest
+  @CsvSource({"0, kill", "2, restart"})
+  void oneOfThreeDiesAtAnyMessage_transactionTakesEffectWhollyOrNotAtAll(int victim, String fault) {
+    failAtEachMessage(3, victim, fault);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
   @CsvSource({
-    "3, 0, kill",
     "3, 1, kill",
     "3, 2, pause",
     "3, 0, pause",
     "5, 0, kill",
     "5, 1, restart",
-    "3, 0, restart",
-    "3, 2, restart"
+    "3, 0, restart"
   })
   void nodeFailsAtAnyMessage_transactionTakesEffectWhollyOrNotAtAll(
       int nodes, int victim, String fault) {
+    failAtEachMessage(nodes, victim, fault);
+  }
+
+  private void failAtEachMessage(int nodes, int victim, String fault) {
     start(nodes);
     cluster.onMessage = message -> messages += isOfTransaction(message) ? 1 : 0;
     Machine failing = cluster.machine(victim);

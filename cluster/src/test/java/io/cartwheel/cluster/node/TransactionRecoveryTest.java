@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each rule of commit and recovery, in the situation for which it exists. */
-@Tag("long")
 @Tag("simulation")
 class TransactionRecoveryTest extends TransactionCluster {
   private final List<TransactionRun<List<String>>> runs = new ArrayList<>();
