@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param options with which the simulator is to run
  * @param hunks by the file that they change, as a path in the checkout
  */
-record Mutant(
+public record Mutant(
     String name, String breaks, List<String> options, SortedMap<String, List<Hunk>> hunks) {
   private static final String SUFFIX = ".patch";
 
   /** Lines that stand in a file once, and those that are to stand there instead. */
-  record Hunk(String before, String after) {}
+  public record Hunk(String before, String after) {}
 
   /**
    * The test that is to catch it in place of a seed, as {@link TestRunner} takes it; or null. Its
@@ -39,7 +39,7 @@ record Mutant(
   }
 
   /** All of a directory, by name. */
-  static List<Mutant> all(Path directory) {
+  public static List<Mutant> all(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().endsWith(SUFFIX))
@@ -99,7 +99,7 @@ record Mutant(
    * @return by path
    * @throws IllegalStateException where a hunk's lines do not stand in its file, or twice
    */
-  SortedMap<String, String> applied(Path root) {
+  public SortedMap<String, String> applied(Path root) {
     SortedMap<String, String> sources = new TreeMap<>();
     hunks.forEach((path, ofFile) -> sources.put(path, applied(root.resolve(path), ofFile)));
     return sources;

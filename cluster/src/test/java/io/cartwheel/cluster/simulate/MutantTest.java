@@ -45,7 +45,7 @@ class MutantTest {
   @ParameterizedTest
   @MethodSource("mutants")
   void everyMutant_isCaught(Mutant mutant) throws InterruptedException {
-    Mutants mutants = new Mutants(ROOT, 0, Mutants.DEFAULT_SEEDS - 1);
+    Mutants mutants = new Mutants(ROOT);
     assumeTrue(Tier.isRelease() || mutants.hasChanged(mutant), "unchanged since it was caught");
 
     Optional<Mutants.Failure> failure = mutants.search(mutant);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * until one fails: a mutant that passes them all shows what the simulator cannot see. The seed that
  * {@link MutantSeeds} has recorded is tried first.
  */
-final class Mutants {
+public final class Mutants {
   /** How many seeds are searched unless a command names others. */
   static final long DEFAULT_SEEDS = 5_000;
 
@@ -46,7 +46,7 @@ final class Mutants {
    *
    * @param seed null for the test that the mutant names
    */
-  record Failure(@Nullable Long seed, String reason) {
+  public record Failure(@Nullable Long seed, String reason) {
     @Override
     public String toString() {
       return (seed == null ? "its test" : "seed " + seed) + ": " + reason;
@@ -63,6 +63,11 @@ final class Mutants {
     this.from = from;
     this.to = to;
     this.recorded = new MutantSeeds(directory(root));
+  }
+
+  /** Searches the default seeds. */
+  public Mutants(Path root) {
+    this(root, 0, DEFAULT_SEEDS - 1);
   }
 
   static Path directory(Path root) {
@@ -115,7 +120,7 @@ final class Mutants {
    * @throws IllegalStateException if the mutant does not apply or compile, or if the seed fails
    *     without it, too
    */
-  Optional<Failure> search(Mutant mutant) throws InterruptedException {
+  public Optional<Failure> search(Mutant mutant) throws InterruptedException {
     try {
       Path classes = Files.createTempDirectory("cartwheel-mutant");
       try {

@@ -14,15 +14,17 @@ public final class TestRunner {
   private TestRunner() {}
 
   /**
-   * @param arguments one: {@code package.Class#method}, without the module's package
+   * @param arguments one: {@code package.Class#method}, in full or relative to {@code
+   *     io.cartwheel.cluster}
    */
   public static void main(String[] arguments) {
     Seeds.silence();
+    String test = (arguments[0].startsWith("io.") ? "" : "io.cartwheel.cluster.") + arguments[0];
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(
             LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectMethod("io.cartwheel.cluster." + arguments[0]))
+                .selectors(DiscoverySelectors.selectMethod(test))
                 .build(),
             listener);
     TestExecutionSummary summary = listener.getSummary();

@@ -120,7 +120,8 @@ final class AppendWorkload implements Workload {
       Append earlier = list.get(i);
       for (Append later : list.subList(i + 1, list.size())) {
         if (later.call.precedes(earlier.call)
-            && !simulation.excuses(earlier.call, simulation.ofTransactions(Excuse.FALLBACKS))) {
+            && !simulation.excusesAny(
+                List.of(earlier.call, later.call), simulation.ofTransactions(Excuse.FALLBACKS))) {
           throw new AssertionError(later + " was acknowledged first, but is behind " + earlier);
         }
       }
@@ -131,13 +132,15 @@ final class AppendWorkload implements Workload {
   private void checkSameOrder(List<Append> one, List<Append> other) {
     List<Append> inOne = acknowledgedInBoth(one, other);
     List<Append> inOther = acknowledgedInBoth(other, one);
-    for (int i = 0; i < inOne.size(); i++) {
-      Append append = inOne.get(i);
-      if (append != inOther.get(i)
-          && !simulation.excuses(
-              append.call, simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))) {
-        throw new AssertionError(
-            "two lists disagree on the order of " + append + " and " + inOther.get(i));
+    Excuse[] excuses = simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS);
+    int[] places = inOne.stream().mapToInt(inOther::indexOf).toArray();
+    for (int i = 0; i < places.length; i++) {
+      for (int j = i + 1; j < places.length; j++) {
+        if (places[i] > places[j]
+            && !simulation.excusesAny(List.of(inOne.get(i).call, inOne.get(j).call), excuses)) {
+          throw new AssertionError(
+              "two lists disagree on the order of " + inOne.get(i) + " and " + inOne.get(j));
+        }
       }
     }
   }

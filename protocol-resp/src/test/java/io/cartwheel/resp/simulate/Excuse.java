@@ -57,7 +57,7 @@ enum Excuse {
     this.sentence = sentence;
   }
 
-  /** Whether the faults of a run can cause the anomaly. */
+  /** Whether the faults of the setup can cause the anomaly. */
   boolean appliesTo(Setup setup) {
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();

@@ -64,7 +64,16 @@ final class FaultInjector {
   private void begin(Fault fault) {
     if (!stopped) {
       simulation.log(() -> fault + " begins");
-      active.put(fault, inject(fault));
+      FaultTimeline.Window window = simulation.timeline.open(fault);
+      Runnable undo = inject(fault);
+      active.put(
+          fault,
+          () -> {
+            undo.run();
+            // Delayed messages are still on their way.
+            simulation.time.after(
+                fault == Fault.LATE ? MAX_DELAY_NANOS : 0, window::closeOnRecovery);
+          });
       simulation.time.afterMillis(
           DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size())), () -> end(fault));
     }

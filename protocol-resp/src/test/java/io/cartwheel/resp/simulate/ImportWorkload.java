@@ -2,7 +2,9 @@ package io.cartwheel.resp.simulate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several importers replay one stream at once, so each is a stale importer to the others. Entry
@@ -10,6 +12,9 @@ import java.util.stream.IntStream;
  * have long passed, replaces a temporary key, and has a command that fails. At times an importer
  * skips ahead by a full resync. Whatever happens, the keys must be those of the stored position,
  * and no reader may miss one before the import has ended.
+ *
+ * <p>A write that ran during several faults excuses wrong keys, but only until the next resync that
+ * met no such faults.
  */
 final class ImportWorkload implements Workload {
   private static final String JOB = "job";
@@ -27,6 +32,17 @@ final class ImportWorkload implements Workload {
 
   /** Makes the position of each snapshot unique. */
   private int snapshots;
+
+  /** All batches and prunes. */
+  private final List<Call> writes = new ArrayList<>();
+
+  private final List<Resync> resyncs = new ArrayList<>();
+
+  /** Set after the faults, so that no excuse is left for the final check. */
+  private boolean needsResync;
+
+  /** An undisturbed snapshot, which replaces the effects of all writes before it. */
+  private record Resync(long beganNanos, long endedNanos) {}
 
   ImportWorkload(Simulation simulation) {
     this.simulation = simulation;
@@ -47,6 +63,9 @@ final class ImportWorkload implements Workload {
     /** The batch whose outcome is unknown, with the reply that it must get. */
     private List<Call> batch = List.of();
 
+    /** The batch's first EXEC. A repetition may only report what that one has done. */
+    private @Nullable Call firstExec;
+
     private final List<String> notes = new ArrayList<>();
 
     void step(Connection connection, Runnable done) {
@@ -57,8 +76,8 @@ final class ImportWorkload implements Workload {
       } else if (position.contains(":")) {
         prune("0", connection, done);
       } else {
-        boolean resyncs = position.isEmpty() || simulation.random.nextInt(12) == 0;
-        batch = resyncs ? snapshot() : entries(offsetOf(position));
+        boolean skips = position.isEmpty() || needsResync || simulation.random.nextInt(12) == 0;
+        batch = skips ? snapshot() : entries(offsetOf(position));
         send(connection, done);
       }
     }
@@ -72,7 +91,7 @@ final class ImportWorkload implements Workload {
               version = Long.parseLong(call.texts().get(0));
               position = call.texts().size() > 1 ? call.texts().get(1) : "";
               if (version > 0 && position.isEmpty()) {
-                require(simulation.excuses(Excuse.SEVERAL_FAULTS), "the position is lost");
+                require(isExcused(call), "the position is lost");
               }
             }
             done.run();
@@ -108,11 +127,13 @@ final class ImportWorkload implements Workload {
 
     private Call advance(String next, String... options) {
       notes.clear();
+      firstExec = null;
       return new Call("IMPORTER", "ADVANCE", JOB, STREAM, version, next, List.of(options));
     }
 
     private void prune(String cursor, Connection connection, Runnable done) {
       Call call = new Call("IMPORTER", "PRUNE", JOB, STREAM, version, cursor).orError("STALE");
+      writes.add(call);
       connection.send(
           call,
           () -> {
@@ -132,6 +153,10 @@ final class ImportWorkload implements Workload {
       List<Call> calls =
           Call.transaction(batch.stream().map(call -> new Call(call.words)).toList());
       Call exec = Call.last(calls).orError("STALE");
+      writes.add(exec);
+      if (firstExec == null) {
+        firstExec = exec;
+      }
       connection.send(
           calls,
           () -> {
@@ -143,18 +168,47 @@ final class ImportWorkload implements Workload {
     private void onEnded(Call exec) {
       if (exec.isAcknowledged()) {
         List<String> got = exec.texts().stream().map(text -> text.split(" ", -1)[0]).toList();
-        require(
-            got.equals(notes) || simulation.excuses(Excuse.SEVERAL_FAULTS),
-            "the notes are not " + notes + ": " + exec);
+        require(got.equals(notes) || isExcused(exec), "the notes are not " + notes + ": " + exec);
         version++;
         position = batch.get(0).words.get(5);
         acknowledged = Math.max(acknowledged, offsetOf(position));
         batch = List.of();
+        if (position.contains(":")) {
+          onResynced(Objects.requireNonNull(firstExec), exec);
+        }
       } else if (exec.texts().stream().anyMatch(text -> text.startsWith("-STALE"))) {
         version = -1;
         batch = List.of();
       }
     }
+  }
+
+  private void onResynced(Call firstExec, Call lastExec) {
+    if (!simulation.excuses(firstExec, lastExec, Excuse.SEVERAL_FAULTS)) {
+      resyncs.add(new Resync(firstExec.beganNanos, lastExec.endedNanos));
+      needsResync = false;
+    }
+  }
+
+  private boolean isExcused(Call call) {
+    return simulation.excuses(call, Excuse.SEVERAL_FAULTS) || hasDisturbedWrite(call.beganNanos);
+  }
+
+  private boolean hasDisturbedWrite() {
+    return hasDisturbedWrite(Long.MAX_VALUE);
+  }
+
+  /** Whether faults have hit a write that no resync had replaced at this time. */
+  private boolean hasDisturbedWrite(long atNanos) {
+    long sinceNanos =
+        resyncs.stream()
+            .filter(resync -> resync.endedNanos < atNanos)
+            .mapToLong(Resync::beganNanos)
+            .max()
+            .orElse(0);
+    return writes.stream()
+        .filter(write -> write.endedNanos >= sinceNanos)
+        .anyMatch(write -> simulation.excuses(write, Excuse.SEVERAL_FAULTS));
   }
 
   private void read(Connection connection, Runnable done) {
@@ -179,6 +233,7 @@ final class ImportWorkload implements Workload {
   @Override
   public void checkRecovered() {
     checkKeys();
+    needsResync = hasDisturbedWrite();
   }
 
   @Override
@@ -199,7 +254,7 @@ final class ImportWorkload implements Workload {
   private void checkKeys() {
     List<String> stored = simulation.query("IMPORTER", "POSITION", JOB, STREAM).texts();
     if (stored.size() < 2) {
-      require(acknowledged == 0 || simulation.excuses(Excuse.SEVERAL_FAULTS), "no position");
+      require(acknowledged == 0 || hasDisturbedWrite(), "no position");
       return;
     }
     int offset = offsetOf(stored.get(1));
@@ -213,7 +268,7 @@ final class ImportWorkload implements Workload {
             && temporary.contains(TEMPORARY + offset)
             && (!isPruned || temporary.size() == 1);
     require(
-        isExact || simulation.excuses(Excuse.SEVERAL_FAULTS),
+        isExact || hasDisturbedWrite(),
         "at " + stored + " the keys are " + counter + ", " + list + " and " + temporary);
   }
 

@@ -81,7 +81,8 @@ final class PipelineWorkload implements Workload {
         .anyMatch(write -> write >= earlier.size() || earlier.get(write).isRefused())) {
       throw new AssertionError(read + " sees a later or refused write");
     }
-    if (hasSiblings && !simulation.excuses(Excuse.SIBLINGS)) {
+    if (hasSiblings
+        && !simulation.excusesAny(seen.stream().map(earlier::get).toList(), Excuse.SIBLINGS)) {
       throw new AssertionError("siblings without a cause: " + read);
     }
     int latest = earlier.size() - 1;
@@ -125,11 +126,14 @@ final class PipelineWorkload implements Workload {
         throw new AssertionError("the list has " + copies + " copies of " + push);
       }
     }
-    List<Call> sent = pushes.stream().filter(Call::isAcknowledged).toList();
     List<Call> stored = list.stream().filter(Call::isAcknowledged).toList();
-    for (int i = 0; i < sent.size(); i++) {
-      if (sent.get(i) != stored.get(i) && !simulation.excuses(sent.get(i), Excuse.FALLBACKS)) {
-        throw new AssertionError(stored.get(i) + " has overtaken " + sent.get(i));
+    int[] numbers = stored.stream().mapToInt(pushes::indexOf).toArray();
+    for (int i = 0; i < numbers.length; i++) {
+      for (int j = i + 1; j < numbers.length; j++) {
+        if (numbers[i] > numbers[j]
+            && !simulation.excusesAny(List.of(stored.get(i), stored.get(j)), Excuse.FALLBACKS)) {
+          throw new AssertionError(stored.get(i) + " has overtaken " + stored.get(j));
+        }
       }
     }
   }

@@ -25,7 +25,7 @@ final class QueueWorkload implements Workload {
   private final String timeout;
 
   private final List<Job> jobs = new ArrayList<>();
-  private int popsInDoubt;
+  private final List<Call> popsInDoubt = new ArrayList<>();
 
   /**
    * @param id its index in {@link #jobs}
@@ -74,7 +74,7 @@ final class QueueWorkload implements Workload {
           if (pop.isAcknowledged() && !reply.isEmpty()) {
             jobs.get(Integer.parseInt(reply.get(reply.size() - 1))).deliveries.add(pop);
           } else if (pop.isUnknown()) {
-            popsInDoubt++;
+            popsInDoubt.add(pop);
           }
           done.run();
         });
@@ -103,11 +103,10 @@ final class QueueWorkload implements Workload {
     jobs.forEach(this::checkDeliveries);
     List<Job> undelivered =
         jobs.stream().filter(job -> job.push.isAcknowledged() && job.deliveries.isEmpty()).toList();
-    if (undelivered.size() > popsInDoubt
-        || !undelivered.stream()
-            .allMatch(job -> simulation.excuses(job.push, Excuse.POP_IN_DOUBT))) {
+    if (undelivered.size() > popsInDoubt.size()
+        || !undelivered.stream().allMatch(job -> mayBeTakenInDoubt(job, Excuse.POP_IN_DOUBT))) {
       throw new AssertionError(
-          "with " + popsInDoubt + " pops in doubt, no worker got " + undelivered);
+          "with " + popsInDoubt.size() + " pops in doubt, no worker got " + undelivered);
     }
     if (moves) {
       List<String> moved = simulation.query("LRANGE", destination, 0, -1).texts();
@@ -124,26 +123,36 @@ final class QueueWorkload implements Workload {
     }
     Excuse[] twice = {Excuse.POPPED_TWICE, Excuse.FALLBACKS};
     if (job.deliveries.size() > 1
-        && !simulation.excuses(job.push, moves ? simulation.ofTransactions(twice) : twice)) {
+        && !simulation.excuses(
+            job.push,
+            Call.last(job.deliveries),
+            moves ? simulation.ofTransactions(twice) : twice)) {
       throw new AssertionError("delivered twice: " + job);
     }
     long waitedMillis =
         TimeUnit.NANOSECONDS.toMillis(job.deliveries.get(0).endedNanos - job.push.endedNanos);
+    // A stale waiter of any earlier fault stays in the queue until a job comes for it.
     if (job.push.healthy
         && waitedMillis > MAX_WAIT_MILLIS
-        && !(waitedMillis <= maxHeldUpMillis() && simulation.excuses(Excuse.STALE_WAITER))) {
+        && !(waitedMillis <= maxHeldUpMillis()
+            && simulation.excuses(0, job.push.endedNanos, Excuse.STALE_WAITER))) {
       throw new AssertionError("no worker was woken for " + job);
     }
+  }
+
+  /** A pop in doubt can have taken the job at any time since the push. */
+  private boolean mayBeTakenInDoubt(Job job, Excuse... candidates) {
+    return popsInDoubt.stream().anyMatch(pop -> simulation.excuses(job.push, pop, candidates));
   }
 
   private void checkMoved(Job job, int copies) {
     int least = Math.max(job.deliveries.size(), job.push.isAcknowledged() ? 1 : 0);
     int most = job.push.isRefused() ? 0 : Math.max(job.deliveries.size(), 1);
-    boolean mayBeRepeated = most > 0 && copies <= most + popsInDoubt;
+    boolean mayBeRepeated = most > 0 && copies <= most + popsInDoubt.size();
     if (copies < least
         || (copies > most
             && !(mayBeRepeated
-                && simulation.excuses(job.push, simulation.ofTransactions(Excuse.IN_DOUBT))))) {
+                && mayBeTakenInDoubt(job, simulation.ofTransactions(Excuse.IN_DOUBT))))) {
       throw new AssertionError(destination + " has " + copies + " copies of " + job);
     }
   }

@@ -4,8 +4,10 @@ import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,9 +15,9 @@ import java.util.concurrent.TimeUnit;
  * do either to one list. The final lists give the order of the appends, and each read tells where
  * in that order it took place, as in Elle (Kingsbury and Alvaro, 2020).
  *
- * <p>Under any faults, each id ends up in all its lists once or in none. With at most one faulty
- * node, transactions are strictly serializable, and so are plain reads of what they wrote. Without
- * faults, plain appends are isolated from them too, and nobody waits long.
+ * <p>Under any faults, each id ends up in all its lists once or in none. The transactions that ran
+ * while at most one node was faulty are strictly serializable, and so are plain reads of what they
+ * wrote. Without faults, plain appends are isolated from them too, and nobody waits long.
  */
 final class SerialWorkload implements Workload {
   private static final List<String> LISTS =
@@ -93,8 +95,19 @@ final class SerialWorkload implements Workload {
         checkUndisturbed(operation, lists);
       }
     }
-    String anomaly = isolationAnomaly(lists);
-    if (!anomaly.isEmpty() && !simulation.excuses(Excuse.SEVERAL_FAULTS)) {
+    checkIsolation(lists);
+  }
+
+  /** Plain appends are left out: a fault can make them concurrent. */
+  private void checkIsolation(Map<String, List<Operation>> lists) {
+    Set<Operation> judged = new LinkedHashSet<>(operations);
+    judged.removeIf(one -> one.isPlain() && !one.appends.isEmpty());
+    if (isolationAnomaly(lists, judged).isEmpty()) {
+      return;
+    }
+    judged.removeIf(one -> simulation.excuses(one.call, Excuse.SEVERAL_FAULTS));
+    String anomaly = isolationAnomaly(lists, judged);
+    if (!anomaly.isEmpty()) {
       throw new AssertionError(anomaly);
     }
   }
@@ -134,11 +147,11 @@ final class SerialWorkload implements Workload {
     }
   }
 
-  /** Empty if there is none. Plain appends are left out: a fault can make them concurrent. */
-  private String isolationAnomaly(Map<String, List<Operation>> finalLists) {
+  /** Of the history that has only the judged operations; empty if there is none. */
+  private String isolationAnomaly(Map<String, List<Operation>> finalLists, Set<Operation> judged) {
     DependencyGraph<Operation> graph = new DependencyGraph<>();
     Map<String, List<Operation>> lists = new LinkedHashMap<>();
-    finalLists.forEach((name, list) -> lists.put(name, transactionsOf(list)));
+    finalLists.forEach((name, list) -> lists.put(name, only(judged, list)));
     lists.forEach(
         (name, list) -> {
           for (int i = 1; i < list.size(); i++) {
@@ -146,13 +159,11 @@ final class SerialWorkload implements Workload {
           }
         });
 
-    List<Operation> judged =
-        operations.stream().filter(one -> !one.isPlain() || one.appends.isEmpty()).toList();
     for (Operation operation : judged) {
       for (int i = 0; operation.call.isAcknowledged() && i < operation.reads.size(); i++) {
         String name = operation.reads.get(i);
         List<Operation> list = lists.get(name);
-        List<Operation> seen = transactionsOf(appendsIn(operation.replies().get(i)));
+        List<Operation> seen = only(judged, appendsIn(operation.replies().get(i)));
         if (!startsWith(list, seen)) {
           return operation + " has read " + ids(seen) + " in " + name + ", finally " + ids(list);
         }
@@ -173,8 +184,8 @@ final class SerialWorkload implements Workload {
     return cycle.isEmpty() ? "" : "a cycle of dependencies:" + String.join("", cycle);
   }
 
-  private static List<Operation> transactionsOf(List<Operation> list) {
-    return list.stream().filter(append -> !append.isPlain()).toList();
+  private static List<Operation> only(Set<Operation> judged, List<Operation> list) {
+    return list.stream().filter(judged::contains).toList();
   }
 
   private static List<Integer> ids(List<Operation> list) {

@@ -37,6 +37,11 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
     return new Setup(seed, nodes, random.nextInt(1, 3), faults, Long.bitCount(seed) % 2 == 1);
   }
 
+  /** The same cluster with other faults. */
+  Setup with(Set<Fault> others) {
+    return new Setup(seed, nodes, loops, others, isAcrossSlots);
+  }
+
   /** One of the keys that a workload's transactions use together. */
   String key(String group, String name) {
     return (isAcrossSlots ? group : "{" + group + "}") + ":" + name;

@@ -50,6 +50,9 @@ final class Simulation {
   /** Longer than a node takes to poll for a wake-up that was lost. */
   private static final long RECOVERY_MILLIS = 11_000;
 
+  /** How long a node goes on with a command whose client has lost the connection. */
+  private static final long IN_DOUBT_NANOS = 1_000_000_000;
+
   private static final long LIMIT_MILLIS = 60_000;
   private static final long POLL_MILLIS = 20;
 
@@ -60,6 +63,7 @@ final class Simulation {
   final Clients clients;
   final VirtualNetwork network;
   final CostMeter meter = new CostMeter();
+  final FaultTimeline timeline;
   private final FaultInjector faults;
   private final boolean verbose;
   private final Map<String, Long> counts = new TreeMap<>();
@@ -82,6 +86,7 @@ final class Simulation {
       nodes.get(i).meter = meter;
     }
     this.clients = new Clients(this);
+    this.timeline = new FaultTimeline(time, this::hasRecovered);
     this.faults = new FaultInjector(this, network);
   }
 
@@ -141,6 +146,13 @@ final class Simulation {
     await("reply to every command", clients::areIdle);
     await("contact between all nodes", () -> nodes.stream().allMatch(SimulatedNode::reachesAll));
     await("equal replicas", () -> NodeProbe.treeDifference(servers().toList()) == null);
+  }
+
+  /** Whether all nodes are in contact, have no request under way, and store the same. */
+  private boolean hasRecovered() {
+    return nodes.stream().allMatch(SimulatedNode::reachesAll)
+        && servers().allMatch(node -> NodeProbe.leftovers(node) == null)
+        && NodeProbe.treeDifference(servers().toList()) == null;
   }
 
   private Stream<Node> servers() {
@@ -206,15 +218,27 @@ final class Simulation {
     return healthy;
   }
 
-  /** Whether one of the excuses applies to an anomaly that a call has shown. */
+  /** Whether the call ran during faults, or the recovery from them, that justify an excuse. */
   boolean excuses(Call call, Excuse... candidates) {
-    return !call.healthy && excuses(candidates);
+    return excuses(call, call, candidates);
   }
 
-  /** Whether one of the excuses applies to an anomaly that faults may have left behind. */
-  boolean excuses(Excuse... candidates) {
+  /** The same for any of the calls. */
+  boolean excusesAny(List<Call> calls, Excuse... candidates) {
+    return calls.stream().anyMatch(call -> excuses(call, candidates));
+  }
+
+  /** The same for an operation that lasts from the start of one call to the end of another. */
+  boolean excuses(Call first, Call last, Excuse... candidates) {
+    long endNanos = last.endedNanos + (last.isUnknown() ? IN_DOUBT_NANOS : 0);
+    return excuses(first.beganNanos, endNanos, candidates);
+  }
+
+  /** The same for an interval. */
+  boolean excuses(long fromNanos, long toNanos, Excuse... candidates) {
+    Setup exposure = setup.with(timeline.between(fromNanos, toNanos));
     for (Excuse excuse : candidates) {
-      if (excuse.appliesTo(setup)) {
+      if (excuse.appliesTo(exposure)) {
         count(excuse.name());
         return true;
       }

@@ -48,8 +48,8 @@ final class TransferWorkload implements Workload {
           Stream.of("a", "b", "c", "d").map(name -> setup.key("bank" + number, name)).toList();
     }
 
-    boolean hasTransferInDoubt() {
-      return transfers.stream().anyMatch(Call::isUnknown);
+    List<Call> transfersInDoubt() {
+      return transfers.stream().filter(Call::isUnknown).toList();
     }
   }
 
@@ -131,8 +131,9 @@ final class TransferWorkload implements Workload {
       String version = accounts.get(i) + " = " + old.get(i);
       Call rival = bank.overwrittenBy.put(version, transfer);
       if (rival != null
-          && !simulation.excuses(
-              transfer, simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))) {
+          && !simulation.excusesAny(
+              List.of(rival, transfer),
+              simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))) {
         throw new AssertionError(version + " is overwritten by " + rival + " and by " + transfer);
       }
     }
@@ -156,13 +157,13 @@ final class TransferWorkload implements Workload {
       boolean hasSiblings =
           bank.hasSiblings || last.items().stream().anyMatch(TransferWorkload::isConflict);
       if (hasSiblings
-          && !simulation.excuses(
-              simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))
-          && !(bank.hasTransferInDoubt()
-              && simulation.excuses(simulation.ofTransactions(Excuse.IN_DOUBT)))) {
+          && !simulation.excusesAny(
+              bank.transfers, simulation.ofTransactions(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS))
+          && !simulation.excusesAny(
+              bank.transfersInDoubt(), simulation.ofTransactions(Excuse.IN_DOUBT))) {
         throw new AssertionError("siblings without a cause: " + last);
       }
-      boolean mayBePartial = bank.hasTransferInDoubt() || simulation.setup.losesContact();
+      boolean mayBePartial = !bank.transfersInDoubt().isEmpty() || simulation.setup.losesContact();
       for (Call audit : bank.audits) {
         if (audit.isAcknowledged()
             && isUnbalanced(audit)

@@ -14,13 +14,24 @@ import java.util.Map;
 final class WatchWorkload implements Workload {
   private final Simulation simulation;
 
-  /** The acknowledged EXEC that has overwritten each number of each key. */
-  private final Map<String, Call> overwrittenBy = new HashMap<>();
+  /** The committed attempt that has last overwritten each number of each key. */
+  private final Map<String, Attempt> overwrittenBy = new HashMap<>();
 
-  private final List<Call> execs = new ArrayList<>();
+  private final List<Attempt> attempts = new ArrayList<>();
 
   /** Raised when the string has siblings, to go on with new keys. */
   private int generation;
+
+  /** A transaction that replaces {@code old}, which it has read, by the next number. */
+  private record Attempt(String key, long old, Call read, Call exec) {
+    boolean isCommitted() {
+      return exec.reply instanceof Reply.Array;
+    }
+
+    boolean isInDoubt() {
+      return !exec.isAcknowledged() && !exec.isRefused();
+    }
+  }
 
   WatchWorkload(Simulation simulation) {
     this.simulation = simulation;
@@ -38,47 +49,60 @@ final class WatchWorkload implements Workload {
             long old = read.texts().isEmpty() ? 0 : Long.parseLong(read.texts().get(0));
             Call write =
                 isHash ? new Call("HSET", key, "field", old + 1) : new Call("SET", key, old + 1);
-            commit(connection, write, key + " = " + old, done);
+            commit(connection, read, old, write, done);
             return;
           }
           if (read.reply instanceof Reply.Array) {
-            requireExcuse("siblings: " + read);
+            requireExcuse(writersOf(key, read.texts()), "siblings: " + read);
             generation++;
           }
           connection.send(new Call("UNWATCH"), done);
         });
   }
 
-  private void commit(Connection connection, Call write, String old, Runnable done) {
+  private void commit(Connection connection, Call read, long old, Call write, Runnable done) {
     List<Call> calls =
         Call.transaction(
             simulation.random.nextBoolean()
                 ? List.of(write)
                 : List.of(write, new Call("INCR", "watch:other" + simulation.random.nextInt(2))));
-    Call exec = Call.last(calls);
-    execs.add(exec);
+    Attempt attempt = new Attempt(read.words.get(1), old, read, Call.last(calls));
+    attempts.add(attempt);
     connection.send(
         calls,
         () -> {
-          Call rival = exec.reply instanceof Reply.Array ? overwrittenBy.put(old, exec) : null;
+          Attempt rival =
+              attempt.isCommitted() ? overwrittenBy.put(attempt.key + " = " + old, attempt) : null;
           if (rival != null) {
-            requireExcuse(old + " is overwritten by " + rival + " and by " + exec);
+            requireExcuse(List.of(rival, attempt), "a number is overwritten twice");
           }
           done.run();
         });
   }
 
-  private void requireExcuse(String anomaly) {
-    if (!simulation.excuses(Excuse.TWO_COORDINATORS, Excuse.FALLBACKS)
-        && !(execs.stream().anyMatch(Call::isUnknown) && simulation.excuses(Excuse.IN_DOUBT))) {
-      throw new AssertionError(anomaly);
+  private List<Attempt> writersOf(String key, List<String> values) {
+    return attempts.stream()
+        .filter(one -> one.key.equals(key) && values.contains(Long.toString(one.old + 1)))
+        .filter(one -> one.isCommitted() || one.isInDoubt())
+        .toList();
+  }
+
+  /** A fault must have hit one of the attempts that conflict. */
+  private void requireExcuse(List<Attempt> conflicting, String anomaly) {
+    if (conflicting.stream().noneMatch(this::isExcused)) {
+      throw new AssertionError(anomaly + ", by " + conflicting);
     }
+  }
+
+  private boolean isExcused(Attempt attempt) {
+    return simulation.excuses(attempt.read, attempt.exec, Excuse.TWO_COORDINATORS, Excuse.FALLBACKS)
+        || (attempt.isInDoubt() && simulation.excuses(attempt.exec, Excuse.IN_DOUBT));
   }
 
   @Override
   public void check() {
     if (overwrittenBy.isEmpty()) {
-      throw new AssertionError("none of " + execs.size() + " transactions has committed");
+      throw new AssertionError("none of " + attempts.size() + " transactions has committed");
     }
   }
 }

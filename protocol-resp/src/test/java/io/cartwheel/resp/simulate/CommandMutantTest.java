@@ -1,0 +1,78 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.simulate.Mutant;
+import io.cartwheel.cluster.simulate.Mutants;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Shows that the workloads' oracles can fail. Each patch in {@code src/test/mutants} names one of
+ * the runs below. All of them have network partitions, so an oracle whose excuses are too broad
+ * lets its mutants survive.
+ */
+@Tag("mutants")
+class CommandMutantTest {
+  private static final Path ROOT = Path.of("..");
+  private static final int SEEDS = 8;
+
+  @TempDir Path directory;
+
+  static Stream<Named<Mutant>> mutants() {
+    return Mutant.all(Path.of("src/test/mutants")).stream().map(one -> Named.of(one.name(), one));
+  }
+
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void everyMutant_appliesToTheSources(Mutant mutant) {
+    assertFalse(mutant.applied(ROOT).isEmpty());
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("mutants")
+  void everyMutant_isCaughtByAnOracle(Mutant mutant) throws InterruptedException {
+    String reason =
+        new Mutants(ROOT).search(mutant).map(Mutants.Failure::reason).orElse("it survives");
+
+    assertTrue(reason.startsWith(AssertionError.class.getName()), mutant.name() + ": " + reason);
+    System.out.println(mutant.name() + " is caught by " + reason);
+  }
+
+  @Test
+  @Tag("long")
+  void watch_passesWithPartitions() throws IOException {
+    run("watch");
+  }
+
+  @Test
+  @Tag("long")
+  void serial_passesWithPartitions() throws IOException {
+    run("serial");
+  }
+
+  @Test
+  @Tag("long")
+  void import_passesWithPartitions() throws IOException {
+    run("import");
+  }
+
+  private void run(String workload) throws IOException {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Setup setup = new Setup(seed, Setup.N, 1, Set.of(Fault.CUT), true);
+      Simulation.run(setup, List.of(workload), Files.createTempDirectory(directory, "seed"), false);
+    }
+  }
+}
