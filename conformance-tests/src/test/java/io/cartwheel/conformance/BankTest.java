@@ -2,6 +2,7 @@ package io.cartwheel.conformance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,15 +30,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * killed or suspended. Each transfer also appends itself to a journal. Every audit must find a
  * total of zero, and in the end the balances must be what the journal says.
  */
-@Tag("long")
-@Tag("faults")
 @Timeout(600)
 class BankTest {
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 8).mapToObj(number -> "account:" + number).toList();
   private static final String JOURNAL = "journal";
   private static final int TIMEOUT_MILLIS = 60_000;
-  private static final int TRANSFERS_PER_PHASE = 100;
+  private static final int TRANSFERS_PER_PHASE = Tier.size(30, 100, 100);
 
   /** Shorter and longer than an orphaned lock lives. */
   private static final int[] PAUSE_MILLIS = {700, 5_000};
@@ -49,18 +49,29 @@ class BankTest {
   private final Map<String, Integer> errors = new ConcurrentHashMap<>();
   private volatile boolean isOver;
 
+  @Test
+  void total_holdsWhileOneNodeIsKilledAndSuspended() throws Exception {
+    run(3, 1);
+  }
+
+  @Tag("long")
+  @Tag("faults")
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
   void total_holdsWhileNodesAreKilledAndSuspended(int nodes) throws Exception {
+    run(nodes, 3);
+  }
+
+  private void run(int nodes, int rounds) throws Exception {
     try (TestCluster cluster = TestCluster.start(nodes)) {
-      awaitWhole(cluster);
+      FaultyCluster.awaitWhole(cluster);
       List<Teller> tellers =
           IntStream.range(0, 2 * nodes)
               .mapToObj(number -> new Teller(cluster.node(number % nodes).port(), number))
               .toList();
       tellers.forEach(Thread::start);
       try {
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < rounds; round++) {
           kill(cluster, cluster.node(round));
           suspend(cluster, cluster.node(round), PAUSE_MILLIS[round % PAUSE_MILLIS.length]);
         }
@@ -85,7 +96,7 @@ class BankTest {
     victim.kill();
     awaitTransfers();
     victim.start().awaitServing();
-    awaitWhole(cluster);
+    FaultyCluster.awaitWhole(cluster);
   }
 
   private void suspend(TestCluster cluster, TestNode victim, long millis) {
@@ -97,12 +108,7 @@ class BankTest {
     } finally {
       victim.resume();
     }
-    awaitWhole(cluster);
-  }
-
-  private static void awaitWhole(TestCluster cluster) {
-    FaultyCluster.awaitReachable(cluster, cluster.size());
-    FaultyCluster.awaitCurrent(cluster);
+    FaultyCluster.awaitWhole(cluster);
   }
 
   private void awaitTransfers() {

@@ -144,6 +144,13 @@ final class FaultyCluster implements AutoCloseable {
     }
   }
 
+  /** Waits until all nodes serve, reach each other, and are current. */
+  static void awaitWhole(TestCluster cluster) {
+    cluster.nodes().forEach(TestNode::awaitServing);
+    awaitReachable(cluster, cluster.size());
+    awaitCurrent(cluster);
+  }
+
   private static boolean isCurrent(TestNode node) throws IOException {
     try (RawClient client = new RawClient(node.port())) {
       return client.call("INFO", "ring").contains("ring_partitions_not_current:0\r\n");
