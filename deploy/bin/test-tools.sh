@@ -67,6 +67,7 @@ install_common_packages() {
   has redis-server || missing+=(redis-server)
   has shellcheck || missing+=(shellcheck)
   has npm || missing+=(npm)
+  has git || missing+=(git)
   # Without these the tests of wrong clocks and of redis-py are skipped.
   if can_apt; then
     compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || missing+=(faketime)
