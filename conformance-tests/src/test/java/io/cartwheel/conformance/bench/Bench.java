@@ -21,6 +21,11 @@ public final class Bench {
   private static final int WRONG_USAGE = 2;
   private static final long ASK_MILLIS = TimeUnit.SECONDS.toMillis(20);
 
+  /**
+   * Where {@code deploy/bin/bench} has built the commit of {@code --against}; named by its hash.
+   */
+  private static final Path OTHER_BUILD = Path.of(System.getProperty("cartwheel-against", ""));
+
   private final BenchOptions options;
   private final Path home;
   private final Path out;
@@ -80,7 +85,7 @@ public final class Bench {
   /** Returns whether nothing went wrong. */
   private boolean run() throws IOException {
     try (Sandbox sandbox = new Sandbox(out.resolve("data"))) {
-      Report report = new Report(out, "Cartwheel beside redis-server");
+      Report report = new Report(out, title());
       report.text(machine(sandbox));
       Launcher launcher = new Launcher(sandbox, home, progress);
       for (String part : options.parts()) {
@@ -129,8 +134,17 @@ public final class Bench {
       case "large" -> new LargeData(options, sandbox, launcher, progress);
       case "tls" -> new TlsCost(options, sandbox, launcher, progress);
       case "peers" -> new Throughput(options, sandbox, launcher, progress)::runPeers;
+      case BenchOptions.AGAINST ->
+          new CommitComparison(
+              options, sandbox, launcher, new Launcher(sandbox, OTHER_BUILD, progress), progress);
       default -> throw new IllegalArgumentException(part);
     };
+  }
+
+  private String title() {
+    return options.parts().contains(BenchOptions.AGAINST)
+        ? "The checkout against commit " + OTHER_BUILD.getFileName()
+        : "Cartwheel beside redis-server";
   }
 
   /** What the figures depend on. */

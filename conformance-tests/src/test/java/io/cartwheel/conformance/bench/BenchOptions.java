@@ -44,6 +44,9 @@ record BenchOptions(
     String out,
     boolean help) {
 
+  /** The only part of a run with {@code --against}. */
+  static final String AGAINST = "against";
+
   static final List<String> PARTS =
       List.of(
           "throughput",
@@ -80,6 +83,8 @@ record BenchOptions(
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
                              applications, bullmq, tls, peers, large
+        --against COMMIT     instead of the parts: builds that commit, runs everyday commands on it and on
+                             the checkout in turns, and prints the ratios of rate and CPU time
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
@@ -91,7 +96,8 @@ record BenchOptions(
         --rounds R           of each measurement, whose medians count (3)
         --seconds S          of each measurement (2); open loops and applications take five times
                              as long
-        --warm-up S          for each node in commands, applications and tls (ten times --seconds)
+        --warm-up S          for each node in commands, applications, tls and --against (ten times
+                             --seconds)
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
                              cluster can do)
         --memory-mb M        limits the node of the part large by a control group, where one may be
@@ -138,6 +144,7 @@ record BenchOptions(
             List.of("--quick", "--help"),
             List.of(
                 "--only",
+                "--against",
                 "--engines",
                 "--applications",
                 "--nodes",
@@ -153,8 +160,7 @@ record BenchOptions(
     boolean quick = given.has("--quick");
     long millis = given.millis("--seconds", quick ? 700 : 2_000);
     return new BenchOptions(
-        given.choices(
-            "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines"))),
+        parts(given, quick),
         given.choices("--engines", ENGINES, ENGINES),
         applications(given),
         given.numbers("--nodes", List.of(1, 3)),
@@ -170,6 +176,18 @@ record BenchOptions(
         given.number("--memory-mb", 0),
         given.text("--out", null),
         given.has("--help"));
+  }
+
+  private static List<String> parts(Arguments given, boolean quick) {
+    if (!given.has("--against")) {
+      return given.choices(
+          "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines")));
+    }
+    if (given.has("--only")) {
+      throw new Arguments.WrongUsageException(
+          "options --against and --only are both given; allowed: one of them");
+    }
+    return List.of(AGAINST);
   }
 
   private static List<Application> applications(Arguments given) {

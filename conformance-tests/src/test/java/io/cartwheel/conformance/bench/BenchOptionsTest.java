@@ -21,6 +21,7 @@ class BenchOptionsTest {
   @ValueSource(
       strings = {
         "--frob",
+        "--against main --only tls",
         "--only latency,speed",
         "--nodes 0",
         "--nodes 1,x",
@@ -46,7 +47,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(14, options.size());
+    assertEquals(15, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {

@@ -142,6 +142,18 @@ class BenchTest {
   }
 
   @Test
+  void against_comparesTheCheckoutWithACommit() throws Exception {
+    Ended ended =
+        run(
+            "--against 42c4515d --nodes 1 --seconds 0.02 --keys 300 --rounds 2 --out "
+                + directory.resolve("out"));
+
+    assertHasRows(ended, "SET, P1", "EVAL, P1", "LPUSH, P16");
+    assertTrue(ended.output.contains("against commit 42c4515d"), ended.output);
+    assertEquals(new Ended(2, "cartwheel: unknown commit 'nope'\n"), run("--against nope"));
+  }
+
+  @Test
   void applications_runWithoutErrors_andArePlotted() throws Exception {
     Path out = directory.resolve("out");
     Ended ended =

@@ -36,9 +36,23 @@ final class CommandCosts implements Experiment {
    *
    * @param baseline the command whose CPU time at the same pipeline depth is the unit
    */
-  private record Line(String command, String baseline, String arguments, int pipeline) {
+  record Line(String command, String baseline, String arguments, int pipeline) {
     String name() {
       return nameOf(command);
+    }
+
+    Work work(int keys) {
+      return new Work(command + " " + arguments, 1, keys, pipeline);
+    }
+
+    /** Stores the keys, or brings them back into the caches. Lines at depth 1 reuse them. */
+    void prepare(RedisBenchmark client, BenchOptions options) throws IOException {
+      Work work = work(options.keys());
+      if (pipeline == PIPELINE) {
+        client.send(work, (long) REQUESTS_PER_KEY * options.keys());
+      } else {
+        client.run(work, options.millis());
+      }
     }
 
     String nameOf(String any) {
@@ -67,18 +81,22 @@ final class CommandCosts implements Experiment {
     this.sandbox = sandbox;
     this.launcher = launcher;
     this.progress = progress;
+    this.lines = lines(options);
+  }
+
+  /** In an order in which each read follows the write of its keys. */
+  static List<Line> lines(BenchOptions options) {
     String value = "x".repeat(options.valueBytes().get(0));
-    this.lines =
-        List.of(
-            new Line("SET", "SET", "k:" + ANY + " " + value, PIPELINE),
-            new Line("GET", "GET", "k:" + ANY, PIPELINE),
-            new Line("SET", "SET", "k:" + ANY + " " + value, 1),
-            new Line("GET", "GET", "k:" + ANY, 1),
-            new Line("INCR", "SET", "c:" + ANY, PIPELINE),
-            new Line("EVAL", "SET", SCRIPT + " 1 c:" + ANY, 1),
-            new Line("HSET", "SET", "h:" + ANY + " a 1 b 2 c " + value, PIPELINE),
-            new Line("HGETALL", "GET", "h:" + ANY, PIPELINE),
-            new Line("LPUSH", "SET", "q " + value, PIPELINE));
+    return List.of(
+        new Line("SET", "SET", "k:" + ANY + " " + value, PIPELINE),
+        new Line("GET", "GET", "k:" + ANY, PIPELINE),
+        new Line("SET", "SET", "k:" + ANY + " " + value, 1),
+        new Line("GET", "GET", "k:" + ANY, 1),
+        new Line("INCR", "SET", "c:" + ANY, PIPELINE),
+        new Line("EVAL", "SET", SCRIPT + " 1 c:" + ANY, 1),
+        new Line("HSET", "SET", "h:" + ANY + " a 1 b 2 c " + value, PIPELINE),
+        new Line("HGETALL", "GET", "h:" + ANY, PIPELINE),
+        new Line("LPUSH", "SET", "q " + value, PIPELINE));
   }
 
   @Override
@@ -124,20 +142,16 @@ final class CommandCosts implements Experiment {
     for (Line line : lines) {
       progress.accept(contender.deployment.name() + ", warm-up: " + line.name());
       contender.client.warmUp(
-          work(line), options.firstWarmUpMillis(contender.deployment) / lines.size());
+          line.work(options.keys()),
+          options.firstWarmUpMillis(contender.deployment) / lines.size());
     }
   }
 
   private void measure(Line line) throws IOException {
     progress.accept(line.name());
-    Work work = work(line);
+    Work work = line.work(options.keys());
     for (Contender contender : contenders) {
-      if (line.pipeline == PIPELINE) {
-        // Stores the keys, or brings them back into the caches. Lines at depth 1 reuse them.
-        contender.client.send(work, (long) REQUESTS_PER_KEY * options.keys());
-      } else {
-        contender.client.run(work, options.millis());
-      }
+      line.prepare(contender.client, options);
     }
     for (int round = 0; round < options.rounds(); round++) {
       double redisPerSecond = Double.NaN;
@@ -147,10 +161,6 @@ final class CommandCosts implements Experiment {
         contender.of(line.name()).add(run.perSecond(), run.cpuMicros(), redisPerSecond);
       }
     }
-  }
-
-  private Work work(Line line) {
-    return new Work(line.command + " " + line.arguments, 1, options.keys(), line.pipeline);
   }
 
   private Table table(Contender contender) {

@@ -60,6 +60,11 @@ public final class Servers implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMicros(nanos);
   }
 
+  /** The part of {@link #cpuMicros()} that the running threads of the JIT compilers have taken. */
+  public long compilerCpuMicros() {
+    return cpuMicros("C1 Compiler") + cpuMicros("C2 Compiler");
+  }
+
   /** Resident memory of all together; 0 where the system has no {@code /proc}. */
   public long residentBytes() {
     return residentBytesOfEach().stream().mapToLong(Long::longValue).sum();
