@@ -36,10 +36,16 @@ record BackupTool(int exitCode, String output) {
 
   /** The tool sees no AWS settings but those given here, and never asks for instance metadata. */
   static Running start(Map<String, String> environment, Object... arguments) throws IOException {
+    return start(LIB, environment, arguments);
+  }
+
+  /** The same with the jars of another build. */
+  static Running start(Path jars, Map<String, String> environment, Object... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:gc"));
-    command.addAll(List.of("-cp", LIB + "/*", "io.cartwheel.server.Main"));
+    command.addAll(List.of("-cp", jars + "/*", "io.cartwheel.server.Main"));
     Stream.of(arguments).forEach(argument -> command.add(argument.toString()));
     Path log = Files.createTempFile("backup-tool", ".log");
     ProcessBuilder builder =

@@ -34,7 +34,8 @@ final class StrictLoad implements AutoCloseable {
   private static final String INCREMENT_EACH =
       "for _, key in ipairs(KEYS) do redis.call('SET', key, (redis.call('GET', key) or 0) + 1) end";
 
-  private interface Step {
+  /** One round of a client. */
+  interface Step {
     void run(RawClient client, int round) throws IOException;
   }
 
@@ -73,9 +74,16 @@ final class StrictLoad implements AutoCloseable {
     workers.forEach(Thread::start);
   }
 
+  /** Starts one more client, which uses each of its keys once in so many rounds. */
+  void add(TestNode node, int cycleRounds, Step step) {
+    Client client = new Client(node, cycleRounds, step);
+    clients.add(client);
+    client.start();
+  }
+
   /** Waits until every client has used each of its keys once more. */
   void awaitProgress() {
-    int[] goals = clients.stream().mapToInt(client -> client.rounds + KEYS).toArray();
+    int[] goals = clients.stream().mapToInt(client -> client.rounds + client.cycleRounds).toArray();
     awaitUnlessFailed(
         "the clients go on",
         () -> IntStream.range(0, goals.length).allMatch(i -> clients.get(i).rounds >= goals[i]));
@@ -92,6 +100,11 @@ final class StrictLoad implements AutoCloseable {
       }
     }
     awaitUnlessFailed("the workers end", () -> workers.stream().noneMatch(Thread::isAlive));
+    verify(readers);
+  }
+
+  /** Checks the counts of a load that has been stopped. */
+  void verify(List<TestNode> readers) throws IOException {
     for (TestNode reader : readers) {
       try (RawClient client = new RawClient(reader.port(), TIMEOUT_MILLIS)) {
         for (Map.Entry<String, Integer> count : counts.entrySet()) {
@@ -198,7 +211,8 @@ final class StrictLoad implements AutoCloseable {
     counts.merge(read, 1, Integer::sum);
   }
 
-  private static String call(RawClient client, String... words) throws IOException {
+  /** Fails on an error, also within the reply. */
+  static String call(RawClient client, String... words) throws IOException {
     String reply = client.call(words);
     assertFalse(
         reply.startsWith("-") || reply.contains("\n-"),
@@ -217,10 +231,16 @@ final class StrictLoad implements AutoCloseable {
   /** Repeats one step on one connection. */
   private final class Client extends Thread {
     private final TestNode node;
+    private final int cycleRounds;
     private final Step step;
     private volatile int rounds;
 
     Client(TestNode node, Step step) {
+      this(node, KEYS, step);
+    }
+
+    Client(TestNode node, int cycleRounds, Step step) {
+      this.cycleRounds = cycleRounds;
       this.node = node;
       this.step = step;
     }

@@ -39,7 +39,7 @@ final class TestNode {
   private int clientPort;
   private Process process;
   private boolean endWasSeen;
-  private String classesBefore = "";
+  private String classPath = LIB + "/*";
   private List<String> config = List.of();
 
   TestNode(int port, Path dataDirectory, List<String> settings) {
@@ -70,13 +70,19 @@ final class TestNode {
 
   /** Classes that replace others from the next start on. */
   TestNode withClasses(Path directory) {
-    classesBefore = directory + File.pathSeparator;
+    classPath = directory + File.pathSeparator + LIB + "/*";
     return this;
   }
 
-  /** Undoes {@link #withClasses}. */
+  /** The jars of another build from the next start on. */
+  TestNode withJars(Path directory) {
+    classPath = directory + "/*";
+    return this;
+  }
+
+  /** Undoes {@link #withClasses} and {@link #withJars}. */
   TestNode withOwnClasses() {
-    classesBefore = "";
+    classPath = LIB + "/*";
     return this;
   }
 
@@ -152,8 +158,7 @@ final class TestNode {
     }
     command.add(ClassArchive.option());
     command.addAll(jvmOptions);
-    command.addAll(
-        List.of("-cp", classesBefore + LIB + "/*", "io.cartwheel.server.Main", "server"));
+    command.addAll(List.of("-cp", classPath, "io.cartwheel.server.Main", "server"));
     command.addAll(config);
     settings.forEach(setting -> command.add("-D" + setting));
     try {

@@ -48,35 +48,35 @@ class UpgradeTest {
     NextRelease.compile(nextRelease);
     try (TestCluster started = TestCluster.start(3, KillTest.PATIENT)) {
       cluster = started;
-      awaitWhole();
+      FaultyCluster.awaitWhole(cluster);
       restartUnderLoad(upgraded(0));
       restartUnderLoad(upgraded(1));
-      awaitStatus("version=2 state=mixed target=3");
+      PreviousRelease.awaitStatus(cluster, "version=2 state=mixed target=3");
       assertTrue(ask(0, "RING", "UPGRADE", "FINALIZE").contains("upgrade them"));
       restartUnderLoad(upgraded(2));
-      awaitStatus("version=2 state=ready target=3");
+      PreviousRelease.awaitStatus(cluster, "version=2 state=ready target=3");
       assertTrue(ask(0, "INFO", "ring").contains("upgrade_pending:1"));
       assertEquals(Set.of(OLD_HINT_BYTES), stopWithHints());
       cluster.node(0).start();
       cluster.node(2).start();
-      awaitWhole();
+      FaultyCluster.awaitWhole(cluster);
 
       restartUnderLoad(cluster.node(1).withOwnClasses());
-      awaitStatus("version=2 state=mixed target=3");
+      PreviousRelease.awaitStatus(cluster, "version=2 state=mixed target=3");
       restartUnderLoad(upgraded(1));
 
       Load load = startLoad(cluster.nodes());
       assertEquals("+OK", ask(1, "RING", "UPGRADE", "FINALIZE"));
       finish(load);
-      awaitStatus("version=3 state=finalized");
+      PreviousRelease.awaitStatus(cluster, "version=3 state=finalized");
       assertEquals(Set.of(NEW_HINT_BYTES), stopWithHints());
 
       assertOldBuildRefusesToStart(cluster.node(0));
       upgraded(0).start();
       assertOldBuildCannotJoin(cluster.node(2));
       upgraded(2).start();
-      awaitWhole();
-      awaitStatus("version=3 state=finalized");
+      FaultyCluster.awaitWhole(cluster);
+      PreviousRelease.awaitStatus(cluster, "version=3 state=finalized");
       for (TestNode node : cluster.nodes()) {
         assertFalse(node.log().contains("it sent a message of type"), node.log());
         for (Load earlier : loads) {
@@ -100,7 +100,7 @@ class UpgradeTest {
     node.stop();
     load.awaitMore(OPERATIONS);
     node.start();
-    awaitWhole();
+    FaultyCluster.awaitWhole(cluster);
     finish(load);
   }
 
@@ -168,19 +168,6 @@ class UpgradeTest {
       }
     }
     return files;
-  }
-
-  private void awaitWhole() {
-    cluster.nodes().forEach(TestNode::awaitServing);
-    FaultyCluster.awaitReachable(cluster, 3);
-    FaultyCluster.awaitCurrent(cluster);
-  }
-
-  private void awaitStatus(String summary) {
-    for (int i = 0; i < cluster.size(); i++) {
-      int index = i;
-      Await.until(summary, 30_000, () -> ask(index, "RING", "UPGRADE", "STATUS").contains(summary));
-    }
   }
 
   private String ask(int node, String... words) throws IOException {
