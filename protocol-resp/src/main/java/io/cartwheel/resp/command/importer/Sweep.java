@@ -91,7 +91,9 @@ record Sweep(
         transaction.add(
             new Plan.Read(
                 ImportState.KEY,
-                (key, state) -> Objects.requireNonNull(fence.apply(ImportState.of(state)))));
+                (key, state) ->
+                    Objects.<Reply>requireNonNullElse(
+                        fence.apply(ImportState.of(state)), Reply.OK)));
     TransactionStep isAllowed =
         keys -> UpdateResult.ofCondition(fence.apply(ImportState.of(keys.reading(0))) == null);
     transaction.require(ImportState.KEY, isAllowed);
