@@ -15,6 +15,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Raises the cluster version, in two phases and without a leader.
@@ -62,6 +63,9 @@ public final class VersionAgreement {
   private int activeElsewhere;
   private boolean isWriting;
 
+  /** False if this process has founded the ring, or has met a peer before it had one. */
+  private boolean isUpgrade = true;
+
   VersionAgreement(
       NodeName self,
       VersionStore store,
@@ -102,6 +106,7 @@ public final class VersionAgreement {
   /** This node has founded the ring. Only a restored cluster has an earlier build to go back to. */
   void onFounded() {
     if (bootstrap.identity().restoredFrom() == 0) {
+      isUpgrade = false;
       raise();
     }
   }
@@ -109,6 +114,7 @@ public final class VersionAgreement {
   /** As {@link io.cartwheel.cluster.transport.Network.Gate#admit}. */
   @Nullable String admit(NodeName peer, ClusterIdentity identity, NodeVersions theirs) {
     peers.put(peer, theirs);
+    isUpgrade &= host.view().table() != null;
     // A node without a ring may come from anywhere, and must not finalize this cluster.
     if (!identity.equals(ClusterIdentity.NONE)) {
       learn(theirs.stored());
@@ -158,13 +164,11 @@ public final class VersionAgreement {
 
   private void activateIfAgreed() {
     int required = own.stored().required();
-    if (required == wanted.active()) {
+    // Peers do not learn a version from a node without a ring, so it would refuse them for ever.
+    if (required == wanted.active() || host.view().table() == null) {
       return;
     }
-    int storedByAll =
-        host.view().table() == null
-            ? 0
-            : lowestAmongMembers(versions -> versions.stored().required());
+    int storedByAll = lowestAmongMembers(versions -> versions.stored().required());
     int version = Math.min(required, Math.max(storedByAll, activeElsewhere));
     if (version <= wanted.active() || isAnyPeerAboutToStore(version)) {
       return;
@@ -225,11 +229,14 @@ public final class VersionAgreement {
   }
 
   private void onWritten(StoredVersion version) {
+    // For a new cluster these are no news, and its start is kept to a few lines.
+    Level level = isUpgrade ? Level.INFO : Level.DEBUG;
     if (version.required() > own.stored().required()) {
-      log.info("the data directory requires cluster version {} from now on", version.required());
+      log.atLevel(level)
+          .log("the data directory requires cluster version {} from now on", version.required());
     }
     if (version.active() > own.stored().active()) {
-      log.info("cluster version {} is active", version.active());
+      log.atLevel(level).log("cluster version {} is active", version.active());
     }
     isWriting = false;
     own = new NodeVersions(own.supported(), version);
