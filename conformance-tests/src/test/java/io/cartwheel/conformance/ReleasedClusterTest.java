@@ -73,6 +73,7 @@ class ReleasedClusterTest {
     awaitInfo(b, "hints_dropped:0");
     awaitInfo(c, "members_reachable:3");
     awaitInfo(c, "ring_partitions_not_current:0");
+    assertEquals("OK", cli(c, "RING", "UPGRADE", "FINALIZE"));
     awaitInfo(c, "upgrade_pending:0");
 
     assertEquals("OK", cli(c, "RING", "KEYSPACE", "SET", "default", "R", "1", "W", "1"));

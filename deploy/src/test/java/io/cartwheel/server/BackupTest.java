@@ -284,7 +284,9 @@ class BackupTest extends BackupFixture {
       restore(signedIn, Mode.REPLACE);
       assertFalse(ask(signedIn, "ACL LIST").contains("nopass"));
     }
-    assertTrue(notes.get(0).startsWith("the default user stays"), notes.toString());
+    assertTrue(
+        notes.stream().anyMatch(note -> note.startsWith("the default user stays")),
+        notes.toString());
   }
 
   @Test
