@@ -132,6 +132,11 @@ public record CommandSpec(
     return flags.contains(flag);
   }
 
+  /** Whether MONITOR shows it. */
+  public boolean isShownToMonitors() {
+    return !has("admin") && (!has("skip_monitor") || order() == Order.SCRIPT);
+  }
+
   /** What is done to the first key, as {@link KeySpec#flags}. */
   public Set<String> keyFlags() {
     return keySpecs.isEmpty() ? Set.of() : keySpecs.get(0).flags();

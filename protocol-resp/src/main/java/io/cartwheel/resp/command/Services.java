@@ -91,8 +91,8 @@ public interface Services {
   interface MonitorFeed {
     boolean isWatched();
 
-    /** The line for a command that begins now; null if nobody watches, or it is not shown. */
-    @Nullable String lineOf(CommandSpec command, Call call, String source);
+    /** The line for a command that begins now. */
+    String lineOf(String command, byte[][] argv, int database, String source);
 
     void show(String line);
   }

@@ -116,8 +116,8 @@ class UserDistributionTest {
       at(node)
           .expect("AUTH u pw", "+OK")
           .expect("EVAL \"return redis.call('set', KEYS[1], 1)\" 1 k", "+OK")
-          .expect("EVAL \"return redis.call('incr', KEYS[1])\" 1 k", "-ERR The user executing")
-          .expect("EVAL \"return redis.call('get', 'other')\" 1 k", "-ERR The user executing")
+          .expect("EVAL \"return redis.call('incr', KEYS[1])\" 1 k", "-ERR ACL failure in script")
+          .expect("EVAL \"return redis.call('get', 'other')\" 1 k", "-ERR ACL failure in script")
           .expect("GET k", "$1 1");
       assertTrue(at(node).send("ACL LOG").reply().contains("$3 lua $6 object $4 incr"));
     }

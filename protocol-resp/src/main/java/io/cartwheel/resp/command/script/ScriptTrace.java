@@ -24,8 +24,8 @@ final class ScriptTrace {
   }
 
   synchronized void add(CommandSpec command, Call call) {
-    String line = monitors.lineOf(command, call, "lua");
-    if (line != null) {
+    if (monitors.isWatched() && command.isShownToMonitors()) {
+      String line = monitors.lineOf(command.name(), call.argv(), call.database(), "lua");
       held.add(line);
       heldBytes += line.length();
     }

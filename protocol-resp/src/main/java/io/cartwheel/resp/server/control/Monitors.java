@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that watch what this node is asked (MONITOR), and the lines that they get. Safe for
@@ -43,9 +42,8 @@ public final class Monitors implements Services.MonitorFeed {
    * @param address of the client
    */
   public void onCommand(CommandSpec command, Call call, String address) {
-    String line = lineOf(command, call, address);
-    if (line != null) {
-      show(line);
+    if (isWatched() && command.isShownToMonitors()) {
+      show(lineOf(command.name(), call.argv(), call.database(), address));
     }
   }
 
@@ -55,14 +53,8 @@ public final class Monitors implements Services.MonitorFeed {
   }
 
   @Override
-  public @Nullable String lineOf(CommandSpec command, Call call, String source) {
-    boolean isShown =
-        isWatched()
-            && !command.has("admin")
-            && (!command.has("skip_monitor") || command.order() == CommandSpec.Order.SCRIPT);
-    return isShown
-        ? line(RedactedArgs.of(command.name(), call.argv()), call.database(), source)
-        : null;
+  public String lineOf(String command, byte[][] argv, int database, String source) {
+    return line(RedactedArgs.of(command, argv), database, source);
   }
 
   @Override
