@@ -127,11 +127,12 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       // All have failed: each gets another chance.
       suspects.clear();
     }
-    long patienceNanos =
-        shard.settings().requestTimeoutNanos()
-            * (lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE);
+    int timeouts = lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE;
     failConcerned(
-        why, running, member -> now - Math.max(faultNanos, member.arrivalNanos()) >= patienceNanos);
+        why,
+        running,
+        member ->
+            shard.time().isOutOfPatience(Math.max(faultNanos, member.arrivalNanos()), timeouts));
   }
 
   private boolean lacksQuorum(@Nullable Key key) {
