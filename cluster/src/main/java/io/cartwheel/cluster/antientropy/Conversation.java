@@ -126,7 +126,8 @@ final class Conversation {
 
   private void onReply(Message.Reply reply, Consumer<Message.Reply> answer) {
     onProgress();
-    if (reply instanceof StaleEpoch) {
+    if (reply instanceof StaleEpoch stale) {
+      ports.ring().learn(stale.partition(), stale.entry());
       fail();
     } else {
       answer.accept(reply);

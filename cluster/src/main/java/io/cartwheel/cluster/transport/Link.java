@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -119,10 +118,7 @@ final class Link implements Lane.Owner {
     List<Message> all =
         message instanceof Message.Batch batch ? batch.messages() : List.of(message);
     return all.stream()
-        .filter(
-            one ->
-                state == State.DRAINING
-                    && (one instanceof Message.Merge || one instanceof MergeAll))
+        .filter(one -> state == State.DRAINING && one instanceof Message.Merge)
         .toList();
   }
 

@@ -38,9 +38,7 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
     if (reply instanceof Message.Locked) {
       return LOCKED;
     }
-    // Also if the two disagree on the owners: they soon agree, and no later node is to act
-    // meanwhile.
-    return BUSY;
+    return reply instanceof Message.Overloaded ? BUSY : NOT_SERVING;
   }
 
   /** The reply that tells a peer of a refusal. */

@@ -55,11 +55,6 @@ public abstract class Operation extends InFlightRequests.Running {
     return id;
   }
 
-  @Override
-  protected void onReachable(NodeName peer) {
-    // Most operations try again after a pause anyway.
-  }
-
   /** The reply to this call is no longer wanted. */
   protected final void closeCall(long id) {
     shard.calls().close(id);
@@ -77,13 +72,8 @@ public abstract class Operation extends InFlightRequests.Running {
 
   /** The same where the time is known. */
   protected final void setTimer(long nowNanos, long delayNanos) {
-    setTimerAt(nowNanos + Math.max(1, delayNanos));
-  }
-
-  /** The same for a moment in the future. */
-  protected final void setTimerAt(long dueNanos) {
     if (!ended) {
-      shard.underWay().setTimer(this, dueNanos);
+      shard.underWay().setTimer(this, nowNanos + Math.max(1, delayNanos));
     }
   }
 

@@ -68,9 +68,6 @@ public final class PeerRequester<R> extends Requester<R> {
   @Override
   public void onEnded(AttemptResult how) {
     shard.onForwardedEnded(shard.time().machineNanos() - begunMachineNanos);
-    if (how.isDone()) {
-      shard.time().onSucceeded(begunMachineNanos);
-    }
     Forwarded reply = reply(how);
     if (isSuppressed || !how.isDone()) {
       shard.replies().release(encoded);

@@ -73,14 +73,8 @@ public class PendingRequest {
     return deadlineNanos;
   }
 
-  /** As {@link Deadline#hasPassed(int, boolean)}, for a wait that began then. */
-  public final boolean hasTimedOut(
-      RequestTime time, long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
-    if (deadlineNanos <= time.nanos()
-        && time.grantsMoreTime(begunMachineNanos, neededNodes, mayAwaitDisk)) {
-      deadlineNanos = time.extended(deadlineNanos, Long.MAX_VALUE);
-    }
-    return deadlineNanos <= time.nanos();
+  public final void extendDeadline(long nanos) {
+    deadlineNanos = nanos;
   }
 
   public final boolean isEnded() {

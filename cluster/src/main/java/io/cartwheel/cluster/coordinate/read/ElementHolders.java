@@ -115,6 +115,11 @@ final class ElementHolders extends Operation implements Calls.Answer {
   }
 
   @Override
+  protected void onReachable(NodeName peer) {
+    // Who waits for owners has them counted again.
+  }
+
+  @Override
   protected void onTimer() {
     finish();
   }

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -145,14 +144,12 @@ public final class ScanOperation {
   private PartitionScan scanOf(int partition, PartitionScan.Range range) {
     Owners owners = shard.ring().owners(partition);
     int all = owners.copies();
-    Quorum needed =
-        shard.ring().keyspaces().all().stream()
-            .map(keyspace -> keyspace.quorums(all).scan(all, request.misses()))
-            .reduce(Quorum::and)
-            .orElseThrow();
-    long leftNanos = begunNanos + shard.settings().requestTimeoutNanos() - shard.time().nanos();
-    QuorumRead.Plan plan = QuorumRead.Plan.forClient(needed, shard.time().deadlineIn(leftNanos));
-    return new PartitionScan(shard, owners, plan, range, this::onPartition);
+    Quorum needed = new Quorum(1);
+    for (Keyspace keyspace : shard.ring().keyspaces().all()) {
+      needed = needed.and(keyspace.quorums(all).scan(all, request.misses()));
+    }
+    long deadlineNanos = begunNanos + shard.settings().requestTimeoutNanos();
+    return new PartitionScan(shard, owners, needed, range, deadlineNanos, this::onPartition);
   }
 
   private void onPartition() {

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeRing;
@@ -10,9 +9,8 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
 import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class RequestTimeTest {
@@ -39,44 +37,26 @@ class RequestTimeTest {
   @Test
   void deadline_isPutOffToATimeThatIsStillToCome() {
     ring.isWhole = true;
-    Deadline deadline = onLoop(time::deadline);
-    one.time.advanceMillis(1_000);
-    assertFalse(hasPassed(deadline));
-    assertEquals(SECOND, (long) onLoop(deadline::leftNanos));
+    long begun = onLoop(time::machineNanos);
+    long deadline = onLoop(time::nanos) + SECOND;
+    assertEquals(deadline + SECOND, onLoop(() -> time.deadlineAfter(deadline, begun)));
 
     for (int i = 0; i < 350; i++) {
       one.time.advanceMillis(10);
       onLoop(time::nanos);
     }
-    assertFalse(hasPassed(deadline));
-    long leftNanos = onLoop(deadline::leftNanos);
+    long leftNanos = onLoop(() -> time.deadlineAfter(deadline, begun) - time.nanos());
     assertTrue(leftNanos > 0 && leftNanos <= SECOND, "left: " + leftNanos);
 
     one.time.advanceMillis(5_000);
-    assertTrue(hasPassed(deadline), "for ever is too long");
+    assertEquals(
+        deadline, onLoop(() -> time.deadlineAfter(deadline, begun)), "for ever is too long");
   }
 
-  @Test
-  void deadline_isExtendedWhileSlowRequestsSucceed_forAMinuteAtMost() {
-    ring.isWhole = true;
-    Deadline deadline = onLoop(time::deadline);
-    int seconds = 0;
-    for (; !hasPassed(deadline); seconds += 2) {
-      long begun = onLoop(time::machineNanos);
-      one.time.advanceMillis(2_000);
-      one.loop.execute(() -> time.onSucceeded(begun));
-    }
-    assertEquals(60, seconds);
-  }
-
-  private boolean hasPassed(Deadline deadline) {
-    return onLoop(deadline::hasPassed);
-  }
-
-  private <T> T onLoop(Supplier<T> what) {
-    List<T> result = new ArrayList<>();
-    one.loop.execute(() -> result.add(what.get()));
+  private long onLoop(LongSupplier what) {
+    long[] result = new long[1];
+    one.loop.execute(() -> result[0] = what.getAsLong());
     one.time.settle();
-    return result.get(0);
+    return result[0];
   }
 }

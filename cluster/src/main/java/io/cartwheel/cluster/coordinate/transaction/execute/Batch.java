@@ -127,12 +127,11 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       // All have failed: each gets another chance.
       suspects.clear();
     }
-    int timeouts = lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE;
+    long patienceNanos =
+        shard.settings().requestTimeoutNanos()
+            * (lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE);
     failConcerned(
-        why,
-        running,
-        member ->
-            shard.time().isOutOfPatience(Math.max(faultNanos, member.arrivalNanos()), timeouts));
+        why, running, member -> now - Math.max(faultNanos, member.arrivalNanos()) >= patienceNanos);
   }
 
   private boolean lacksQuorum(@Nullable Key key) {

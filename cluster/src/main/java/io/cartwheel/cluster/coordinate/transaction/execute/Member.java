@@ -66,7 +66,6 @@ final class Member<R> {
    * @param owners that have stored its changes, if it has any
    */
   void succeed(RequestShard shard, int owners) {
-    shard.time().onSucceeded(arrivalNanos());
     answer(shard, new Result<>(result, null, hasChanges ? owners : Result.NOT_WRITTEN));
   }
 

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
@@ -118,7 +119,7 @@ public final class LockManager {
         && !holders.holdsAny(attempt, asked.partition())) {
       refusal = AttemptResult.BUSY;
     } else if (shard.rows().isStalled()) {
-      refusal = shard.engineRefusal();
+      refusal = AttemptResult.refused(Outcome.STALLED);
     } else if (!asked.isForReplica()) {
       refusal =
           KeyReplicas.refusal(

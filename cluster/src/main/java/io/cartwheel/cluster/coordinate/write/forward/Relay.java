@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.forward;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
-import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -23,7 +22,8 @@ final class Relay extends Operation implements Calls.TimedAnswer {
   private final WritePipeline writes;
   private final PendingWrite pending;
   private final PeerRequester<?> from;
-  private final Deadline deadline;
+  private final long begunMachineNanos;
+  private long deadlineNanos;
 
   /**
    * @param writes takes the write if this node coordinates it
@@ -33,11 +33,10 @@ final class Relay extends Operation implements Calls.TimedAnswer {
     this.from = from;
     this.writes = writes;
     this.pending = pending;
-    this.deadline =
-        shard
-            .time()
-            .deadlineIn(
-                shard.settings().requestTimeoutMillis(pending.sizeBytes()) * NANOS_PER_MILLI);
+    this.begunMachineNanos = shard.time().machineNanos();
+    this.deadlineNanos =
+        shard.time().nanos()
+            + shard.settings().requestTimeoutMillis(pending.sizeBytes()) * NANOS_PER_MILLI;
   }
 
   void start(NodeName to, Owners owners) {
@@ -60,12 +59,12 @@ final class Relay extends Operation implements Calls.TimedAnswer {
       coordinateHere();
     } else {
       shard.metrics().forwards.inc();
-      setTimer(deadline.leftNanos());
+      setTimer(deadlineNanos - shard.time().nanos());
     }
   }
 
   /**
-   * The earlier owner has no memory for the write, and to coordinate it here would bypass that
+   * There is no room for the write where it belongs, and to coordinate it here would bypass that
    * node.
    */
   private void onBusy() {
@@ -94,7 +93,9 @@ final class Relay extends Operation implements Calls.TimedAnswer {
       onBusy();
       return;
     }
-
+    if (reply instanceof Message.StaleEpoch stale) {
+      shard.ring().learn(stale.partition(), stale.entry());
+    }
     coordinateHere();
   }
 
@@ -110,12 +111,20 @@ final class Relay extends Operation implements Calls.TimedAnswer {
   }
 
   @Override
+  protected void onReachable(NodeName peer) {
+    // Nothing waits for a peer here.
+  }
+
+  @Override
   protected void onTimer() {
-    if (deadline.hasPassed()) {
+    if (shard.time().nanos() >= deadlineNanos) {
+      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
+    }
+    if (shard.time().nanos() >= deadlineNanos) {
       end();
       pending.end(AttemptResult.UNKNOWN);
     } else {
-      setTimer(deadline.leftNanos());
+      setTimer(deadlineNanos - shard.time().nanos());
     }
   }
 }

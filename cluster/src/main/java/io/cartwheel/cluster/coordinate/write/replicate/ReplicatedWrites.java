@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
-import io.cartwheel.cluster.coordinate.operation.MergeOutbox;
+import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * rows only after this node has stored them, with the reply piggybacked. It answers its client as
  * soon as it has stored them too, which saves a round trip.
  */
-public final class ReplicatedWrites implements Replication.Listener, ReplicationRound.Step {
+public final class ReplicatedWrites extends Operation implements Replication.Listener {
+  /** Up to about a second between two sends of a row. */
+  private static final int MAX_DOUBLINGS = 3;
 
   /** A longer reply is not worth holding the rows back for. */
   private static final int MAX_PIGGYBACKED_BYTES = 4 << 10;
@@ -32,8 +34,6 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   /** What this takes in memory besides the rows. */
   private static final int OVERHEAD_BYTES = 512;
 
-  private final RequestShard shard;
-  private final ReplicationRound round;
   private final List<PendingWrite> writes;
   private final Mutation mutation;
   private final Replication[] replications;
@@ -41,18 +41,15 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   private final long begunNanos;
   private boolean isStoredHere;
   private boolean lingers;
-  private boolean isFinished;
+  private int timesSent;
 
   /** The writes whose replies travel with the rows; all from one peer. */
   private List<PendingWrite> piggybacked = List.of();
 
   private @Nullable Runnable onSent;
-  private @Nullable Runnable onAnswered;
 
-  public ReplicatedWrites(
-      RequestShard shard, ReplicationRound round, List<PendingWrite> writes, Mutation mutation) {
-    this.shard = shard;
-    this.round = round;
+  public ReplicatedWrites(RequestShard shard, List<PendingWrite> writes, Mutation mutation) {
+    super(shard);
     this.writes = writes;
     this.mutation = mutation;
     this.begunMachineNanos = shard.time().machineNanos();
@@ -70,14 +67,10 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
    * @param durability of this node's copy; no owner is kept waiting for a sync
    */
   public void start(Durability durability) {
-    round.add(this);
     if (replications.length == 1 && durability == Durability.BUFFERED) {
       choosePiggybacked(replications[0]);
     }
-    for (Replication replication : replications) {
-      replication.start();
-    }
-    awaitDeadline(begunNanos);
+    awaitMore(begunNanos, sendAll(begunNanos));
   }
 
   private void choosePiggybacked(Replication replication) {
@@ -110,28 +103,24 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
     onSent = task;
   }
 
-  /** Runs a task once all writes have been answered. */
-  public void whenAnswered(Runnable task) {
-    onAnswered = task;
-    runTasks();
-  }
-
   /** The rows have been stored here. */
   public void onStoredHere() {
-    if (isFinished) {
+    if (isEnded()) {
       // The commit was held up for longer than anybody waited.
       return;
     }
     isStoredHere = true;
     for (Replication replication : replications) {
-      replication.onStored(shard.self());
+      replication.onStoredHere();
     }
     if (!piggybacked.isEmpty() && replications[0].isPiggybacking()) {
       List<Message.Forwarded> replies = new ArrayList<>(piggybacked.size());
       for (PendingWrite write : piggybacked) {
         replies.add(peerOf(write).reply(stored(write, 2)));
       }
-      replications[0].sendHeldBack(replies);
+      if (!replications[0].sendHeldBack(replies)) {
+        awaitMore(shard.time().nanos(), false);
+      }
     }
     onProgress();
   }
@@ -151,20 +140,15 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   }
 
   @Override
-  public void send(NodeName to, Message.Merge merge, MergeOutbox.Part part) {
-    shard.merges().add(round, to, merge, part);
-  }
-
-  @Override
-  public void wakeAt(long nanos) {
-    round.wakeAt(nanos);
+  public long begunNanos() {
+    return begunNanos;
   }
 
   /** Acknowledges the writes whose quorums are met, and ends if nothing is left to do. */
   @Override
   public void onProgress() {
-    runTasks();
-    if (!isStoredHere || isFinished) {
+    reportSent();
+    if (!isStoredHere || isEnded()) {
       return;
     }
     boolean isAnyOpen = false;
@@ -177,21 +161,15 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
       }
       isAnyOpen |= !write.isEnded();
     }
-    if (!isAnyOpen && !isFinished && (isComplete() || !mayLinger())) {
+    if (!isAnyOpen && (isComplete() || !mayLinger())) {
       finish();
     }
-    runTasks();
   }
 
-  private void runTasks() {
+  private void reportSent() {
     Runnable task = onSent;
-    if (task != null && (hasSent() || isFinished)) {
+    if (task != null && (hasSent() || isEnded())) {
       onSent = null;
-      task.run();
-    }
-    task = onAnswered;
-    if (task != null && writes.stream().allMatch(PendingWrite::isEnded)) {
-      onAnswered = null;
       task.run();
     }
   }
@@ -205,7 +183,7 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   /** A replica set in which too few have stored the write; null if there is none. */
   private @Nullable Replication shortOfQuorum(PendingWrite write) {
     for (Replication replication : replications) {
-      if (!replication.meets(replication.quorum(write.write().w()))) {
+      if (!replication.isMet(write.write().w())) {
         return replication;
       }
     }
@@ -219,7 +197,7 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   private int fewestOwners() {
     int fewest = Integer.MAX_VALUE;
     for (Replication replication : replications) {
-      fewest = Math.min(fewest, replication.storedOwners());
+      fewest = Math.min(fewest, replication.acks().countOwners());
     }
     return fewest;
   }
@@ -239,7 +217,25 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
     return lingers;
   }
 
-  private void awaitDeadline(long nowNanos) {
+  /** Returns false if the rows could not be sent to an owner that is reachable. */
+  private boolean sendAll(long nowNanos) {
+    boolean hasLeft = true;
+    for (Replication replication : replications) {
+      hasLeft &= replication.send(nowNanos);
+    }
+    return hasLeft;
+  }
+
+  /** Sets the timer for the next attempt to send what is missing somewhere. */
+  private void awaitMore(long nowNanos, boolean hasLeft) {
+    long pauseNanos = shard.settings().retryPauseNanos();
+    if (hasLeft) {
+      // More messages do not help a busy node: exponential back-off.
+      pauseNanos =
+          shard.settings().replicaTimeoutNanos(mutation.sizeBytes())
+              << Math.min(timesSent, MAX_DOUBLINGS);
+      timesSent++;
+    }
     long nextDeadline = lastDeadlineNanos();
     for (int i = 0; i < writes.size(); i++) {
       PendingWrite write = writes.get(i);
@@ -248,7 +244,7 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
               ? Math.min(nextDeadline, write.deadlineNanos())
               : nextDeadline;
     }
-    wakeAt(Math.max(nowNanos + 1, nextDeadline));
+    setTimer(nowNanos, Math.min(pauseNanos, nextDeadline - nowNanos));
   }
 
   /** Rows without a write are those of an earlier attempt, and get as long as any others. */
@@ -259,46 +255,41 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   }
 
   @Override
-  public void onTime(long nowNanos) {
-    for (int i = 0; i < writes.size() && !isFinished; i++) {
-      if (!writes.get(i).isEnded() && writes.get(i).deadlineNanos() <= nowNanos) {
-        onDeadline(writes.get(i));
+  protected void onTimer() {
+    long now = shard.time().nanos();
+    for (Replication replication : replications) {
+      replication.stopPiggybacking();
+    }
+    onProgress();
+    for (PendingWrite write : writes) {
+      if (!write.isEnded() && write.deadlineNanos() <= now) {
+        int needed = write.hasRows() ? replications[0].quorum(write.write().w()).size() : 1;
+        write.extendDeadline(
+            shard
+                .time()
+                .deadlineAfter(write.deadlineNanos(), begunMachineNanos, needed, !isStoredHere));
+      }
+      if (!write.isEnded() && write.hasRows() && write.deadlineNanos() <= now) {
+        Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
+        write.end(
+            AttemptResult.of(
+                Outcome.NO_QUORUM, worst.acks().count(), worst.quorum(write.write().w()).size()));
       }
     }
-    if (isFinished) {
+    if (isEnded()) {
       return;
     }
-    if (lastDeadlineNanos() <= nowNanos) {
+    if (lastDeadlineNanos() <= now) {
       finish();
-      return;
-    }
-    for (Replication replication : replications) {
-      replication.onTime(nowNanos);
-    }
-    awaitDeadline(nowNanos);
-    onProgress();
-  }
-
-  private void onDeadline(PendingWrite write) {
-    if (isPiggybacked(write)) {
-      // The other owners may be a quorum without the forwarder.
-      replications[0].stopPiggybacking();
+    } else {
+      awaitMore(now, sendAll(now));
       onProgress();
-    }
-    int w = write.write().w();
-    int needed = write.hasRows() ? replications[0].quorum(w).size() : 1;
-    if (!write.isEnded()
-        && write.hasTimedOut(shard.time(), begunMachineNanos, needed, !isStoredHere)
-        && write.hasRows()) {
-      Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
-      write.end(AttemptResult.of(Outcome.NO_QUORUM, worst.acks.count(), worst.quorum(w).size()));
     }
   }
 
   /** Leaves the rest to hints. */
   private void finish() {
-    isFinished = true;
-    round.onStepFinished();
+    end();
     if (lingers) {
       shard.onLingered(OVERHEAD_BYTES + mutation.sizeBytes());
     }
@@ -309,13 +300,13 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
       // Only a write without rows can be left, if this node's commit has not come in time.
       writes.get(i).end(AttemptResult.UNKNOWN);
     }
-    runTasks();
+    reportSent();
   }
 
   @Override
-  public void onReachable(NodeName peer) {
-    for (int i = 0; i < replications.length && !isFinished; i++) {
-      replications[i].onReachable(peer);
+  protected void onReachable(NodeName peer) {
+    for (Replication replication : replications) {
+      replication.onReachable(peer);
     }
   }
 }

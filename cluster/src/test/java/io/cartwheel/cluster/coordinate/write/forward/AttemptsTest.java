@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.coordinate.operation;
+package io.cartwheel.cluster.coordinate.write.forward;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
