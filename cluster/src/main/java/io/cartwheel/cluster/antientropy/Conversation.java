@@ -126,8 +126,7 @@ final class Conversation {
 
   private void onReply(Message.Reply reply, Consumer<Message.Reply> answer) {
     onProgress();
-    if (reply instanceof StaleEpoch stale) {
-      ports.ring().learn(stale.partition(), stale.entry());
+    if (reply instanceof StaleEpoch) {
       fail();
     } else {
       answer.accept(reply);

@@ -17,7 +17,7 @@ import io.cartwheel.cluster.coordinate.write.execute.CollectionMaintenance;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardOperation;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardedWrites;
-import io.cartwheel.cluster.coordinate.write.replicate.ReplicatedWrites;
+import io.cartwheel.cluster.coordinate.write.replicate.ReplicationRound;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
@@ -256,7 +256,7 @@ public final class CoordinatorShard implements ShardService {
             () ->
                 loop()
                     .schedule(
-                        1, () -> await(shard.underWay().watchAll(ReplicatedWrites.class), task)));
+                        1, () -> await(shard.underWay().watchAll(ReplicationRound.class), task)));
   }
 
   private void await(BooleanSupplier condition, Runnable task) {

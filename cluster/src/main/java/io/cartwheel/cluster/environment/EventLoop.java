@@ -16,6 +16,8 @@ public interface EventLoop {
     TAKE,
     /** Writes that have arrived are stamped, all together. */
     STAMP,
+    /** Their rows become one message for each of the other owners. */
+    REPLICATE,
     /** What has been collected for each peer becomes one message. */
     BATCH_REQUESTS,
     /**
@@ -27,6 +29,8 @@ public interface EventLoop {
     COMMIT,
     /** What waited for the commit goes on: acknowledgements, replies. */
     RELEASE,
+    /** The same for the rows and acknowledgements that have waited for the commit. */
+    ACKNOWLEDGE,
     /** What has been collected for each peer since then becomes one message. */
     BATCH_REPLIES,
     /** Sockets written to since are flushed, once each. */
@@ -67,6 +71,12 @@ public interface EventLoop {
 
   /** The phase that runs now, null while the turn takes its input; only on the loop. */
   @Nullable Phase running();
+
+  /** Whichever of two phases comes next, in this turn or the following one. */
+  default Phase sooner(Phase first, Phase second) {
+    Phase now = running();
+    return now != null && now.compareTo(first) >= 0 && now.compareTo(second) < 0 ? second : first;
+  }
 
   /** A scheduled task. */
   interface Timer {

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.handoff;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Merged;
-import io.cartwheel.cluster.message.Message.StaleEpoch;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -165,9 +164,7 @@ final class RowSender {
       letGo(sent, merged.keptFor());
       return true;
     }
-    if (reply instanceof StaleEpoch stale) {
-      ports.ring().learn(stale.partition(), stale.entry());
-    }
+
     return false;
   }
 

@@ -81,6 +81,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public long silentNanos(NodeName peer) {
+    return membership.silentNanos(peer);
+  }
+
+  @Override
   public long metNanos() {
     return membership.view().metNanos();
   }

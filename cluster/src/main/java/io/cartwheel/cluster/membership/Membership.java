@@ -284,6 +284,11 @@ public final class Membership {
     return heardAgain.contains(peer);
   }
 
+  /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
+  long silentNanos(NodeName peer) {
+    return links == null ? Long.MAX_VALUE : links.silentNanos(peer);
+  }
+
   /** A peer tells or asks something. */
   public void onMessage(NodeName from, Control message) {
     if (message instanceof Heartbeat heartbeat) {

@@ -25,6 +25,7 @@ public sealed interface Message
     permits Message.Request,
         Message.Reply,
         Message.Batch,
+        MergeAll,
         Control,
         Message.Count,
         Message.RandomKey,
@@ -172,6 +173,12 @@ public sealed interface Message
           hintFor,
           toDisk,
           List.of());
+    }
+
+    /** The same under another id. */
+    public Merge as(long otherId) {
+      return new Merge(
+          otherId, partition, epoch, rows, readTime, passesOver, hintFor, toDisk, replies);
     }
 
     /** Of the first row. */
@@ -565,6 +572,37 @@ public sealed interface Message
     @Override
     public long batchedBytes() {
       return HEADER_BYTES;
+    }
+  }
+
+  /**
+   * Answers some parts of a {@link MergeAll}. Each bit stands for the part with that id.
+   *
+   * @param stored the parts that an owner has stored, and of which there is nothing else to tell
+   * @param current those of them in whose partition the sender is in sync
+   * @param others the replies to further parts, under their ids: refusals, and a {@link Merged}
+   *     that tells more
+   */
+  record MergedAll(long id, long stored, long current, List<Reply> others) implements Reply {
+    /** All parts that it answers. */
+    public long answered() {
+      long parts = stored;
+      for (int i = 0; i < others.size(); i++) {
+        parts |= 1L << others.get(i).id();
+      }
+      return parts;
+    }
+
+    /** The reply to one of those, as if that had come alone. */
+    public Reply replyTo(int part) {
+      return (stored & 1L << part) != 0
+          ? new Merged(part, (current & 1L << part) != 0, true, List.of(), false, Row.EMPTY)
+          : others.stream().filter(other -> other.id() == part).findFirst().orElseThrow();
+    }
+
+    @Override
+    public long batchedBytes() {
+      return others.isEmpty() ? HEADER_BYTES : Long.MAX_VALUE;
     }
   }
 

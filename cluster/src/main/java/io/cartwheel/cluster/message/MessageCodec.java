@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ public final class MessageCodec {
   private static final List<Format<?>> FORMATS =
       Stream.of(
               RowFormats.ALL,
+              MergeFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,
               ClusterEventFormats.ALL,
@@ -107,13 +109,13 @@ public final class MessageCodec {
     return message;
   }
 
-  /** Reads one of the messages of a batch. */
-  private static Message readInBatch(ByteReader in) {
+  /** Reads a message that is a part of another. */
+  static Message readNested(ByteReader in, Predicate<Class<?>> isAllowed) {
     if (in.skipIf(BATCH_TAG)) {
       throw new MalformedException("a batch with a Batch");
     }
     Format<?> format = format(in);
-    if (Control.class.isAssignableFrom(format.type())) {
+    if (!isAllowed.test(format.type())) {
       throw new MalformedException("a batch with a " + format.type().getSimpleName());
     }
     return format.read().apply(in);
@@ -140,7 +142,7 @@ public final class MessageCodec {
     }
     List<Message> messages = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      messages.add(readInBatch(in));
+      messages.add(readNested(in, type -> !Control.class.isAssignableFrom(type)));
     }
     return new Message.Batch(messages);
   }

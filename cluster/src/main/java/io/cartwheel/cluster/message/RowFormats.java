@@ -281,7 +281,7 @@ final class RowFormats {
         in.readBoolean());
   }
 
-  private static void forwarded(ByteWriter out, Forwarded answer) {
+  static void forwarded(ByteWriter out, Forwarded answer) {
     out.writeLong(answer.id())
         .writeByte(placeOf(answer.outcome(), OUTCOMES))
         .writeBytes(answer.reply())
@@ -290,7 +290,7 @@ final class RowFormats {
         .writeLong(answer.clock());
   }
 
-  private static Forwarded readForwarded(ByteReader in) {
+  static Forwarded readForwarded(ByteReader in) {
     return new Forwarded(
         in.readLong(),
         oneOf(in, OUTCOMES),

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
@@ -18,6 +19,7 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Merges the rows that peers send into those of one shard, and answers once they are stored. On the
@@ -52,9 +54,9 @@ final class PeerMerges {
   }
 
   /** A peer asks to merge rows into ours. */
-  void onMerge(NodeName from, Merge asked) {
-    if (!admits(from, asked) || !new Merging(from, asked).begin()) {
-      shard.send(from, new Overloaded(asked.id()));
+  void onMerge(NodeName from, Merge asked, Consumer<Message.Reply> reply) {
+    if (!admits(from, asked) || !new Merging(from, asked, reply).begin()) {
+      reply.accept(new Overloaded(asked.id()));
     }
   }
 
@@ -89,11 +91,13 @@ final class PeerMerges {
   private final class Merging implements PeerUpdates.Step, Runnable {
     private final NodeName from;
     private final Merge asked;
+    private final Consumer<Message.Reply> reply;
     private boolean lacksSpace;
     private boolean heldMore;
     private Row held = Row.EMPTY;
 
-    Merging(NodeName from, Merge asked) {
+    Merging(NodeName from, Merge asked, Consumer<Message.Reply> reply) {
+      this.reply = reply;
       this.from = from;
       this.asked = asked;
     }
@@ -160,7 +164,7 @@ final class PeerMerges {
     public void run() {
       if (lacksSpace) {
         disk.metrics().noSpace.inc();
-        shard.send(from, new Overloaded(asked.id()));
+        reply.accept(new Overloaded(asked.id()));
       } else if (hints.isDeparting(asked.entry())) {
         hints.whenTaken(asked.rows().stream().map(KeyedRow::entry).toList(), this::acknowledge);
       } else {
@@ -172,8 +176,7 @@ final class PeerMerges {
       if (asked.passesOver()) {
         inSync.onPassedOverStored(from, asked.partition());
       }
-      shard.send(
-          from,
+      reply.accept(
           new Merged(
               asked.id(),
               inSync.isCurrent(asked.partition()),

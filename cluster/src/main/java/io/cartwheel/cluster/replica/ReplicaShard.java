@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.CheckRow;
 import io.cartwheel.cluster.message.Message.Merge;
@@ -22,6 +23,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.LocalRows;
+import io.cartwheel.cluster.shard.MergeAcks;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.RowBound;
 import io.cartwheel.cluster.shard.Shard;
@@ -174,6 +176,10 @@ public final class ReplicaShard implements ShardService, LocalRows {
 
   @Override
   public void onBatch(List<Message> batch) {
+    prefetch(batch);
+  }
+
+  private void prefetch(List<? extends Message> batch) {
     List<EntryId> ids = new ArrayList<>(batch.size());
     for (Message message : batch) {
       if (message instanceof Merge merge && merge.rows().size() == 1) {
@@ -190,7 +196,9 @@ public final class ReplicaShard implements ShardService, LocalRows {
   @Override
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Merge asked) {
-      onMerge(from, asked);
+      onMerge(from, asked, reply -> shard.send(from, reply));
+    } else if (message instanceof MergeAll asked) {
+      onMergeAll(from, asked);
     } else if (message instanceof CheckRow asked) {
       onCheckRow(from, asked);
     } else if (message instanceof ReadRow asked) {
@@ -252,9 +260,20 @@ public final class ReplicaShard implements ShardService, LocalRows {
         ours.row().holdsOnly(asked.actor(), asked.counter()));
   }
 
+  /** A coordinator sends the writes of one turn. */
+  private void onMergeAll(NodeName from, MergeAll asked) {
+    prefetch(asked.parts());
+    MergeAcks acks = new MergeAcks(shard, from, asked.id());
+    asked.parts().forEach(part -> onMerge(from, part, acks));
+  }
+
   /** A peer asks to merge rows into ours. */
-  private void onMerge(NodeName from, Merge asked) {
-    if (refuses(from, asked) || asked.rows().isEmpty()) {
+  private void onMerge(NodeName from, Merge asked, Consumer<Message.Reply> reply) {
+    Message.Reply refusal = ring.refusal(from, asked);
+    if (refusal != null) {
+      reply.accept(refusal);
+    }
+    if (refusal != null || asked.rows().isEmpty()) {
       return;
     }
     for (int i = 0; i < asked.rows().size(); i++) {
@@ -263,7 +282,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
         return;
       }
     }
-    merges.onMerge(from, asked);
+    merges.onMerge(from, asked, reply);
   }
 
   /** A client waits for its writes to be on the disk. */

@@ -22,6 +22,15 @@ public interface Update<R> {
     return false;
   }
 
+  /**
+   * Whether it depends on nothing but the bytes and the expiry of one string. It may then go on
+   * from the {@link Change.Edit} of the request before it, and the two share one copy and one
+   * version.
+   */
+  default boolean onlyEditsString() {
+    return false;
+  }
+
   /** Whether it needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
   default boolean usesUndeclaredKeys() {
     return false;
@@ -126,6 +135,13 @@ public interface Update<R> {
       public static Put expiring(Sibling current, long expiryMillis) {
         return new Put(
             current.value(), current.type(), expiryMillis, current.type() == Sibling.STRING);
+      }
+    }
+
+    /** A {@link Put} of a string that has not been copied yet. */
+    record Edit(EditedString value, long expiryMillis) implements Change {
+      public Put toPut() {
+        return new Put(value.toBytes(), Sibling.STRING, expiryMillis);
       }
     }
 

@@ -139,7 +139,7 @@ public final class WorkingSet {
     Value value = values[key];
     return value.change instanceof Change.None
         ? value.original
-        : new Reading(value.original.context(), liveAfter(value.change));
+        : new Reading(value.original.context(), liveAfter(change(key)));
   }
 
   /** What all keys hold now. */
@@ -172,6 +172,8 @@ public final class WorkingSet {
       values[key].change = Change.both(values[key].change, change);
     } else if (change instanceof Change.Put put) {
       put(drafts().get(key), put);
+    } else if (change instanceof Change.Edit edit) {
+      put(drafts().get(key), edit.toPut());
     } else if (change instanceof Change.Delete) {
       drafts().get(key).delete();
     }
@@ -187,9 +189,18 @@ public final class WorkingSet {
     }
   }
 
-  /** The net change of a key; only for a set {@link #ofValues}. */
+  /** The net change of a key, with an edit as a put; only for a set {@link #ofValues}. */
   public Change change(int key) {
-    return Objects.requireNonNull(values)[key].change;
+    Value value = Objects.requireNonNull(values)[key];
+    if (value.change instanceof Change.Edit edit) {
+      value.change = edit.toPut();
+    }
+    return value.change;
+  }
+
+  /** The key's last change if that is an edit, and nobody has needed the whole string since. */
+  public Change.@Nullable Edit openEdit(int key) {
+    return values != null && values[key].change instanceof Change.Edit edit ? edit : null;
   }
 
   /** The bytes of the values that have been put. Drafts count and limit theirs by themselves. */
@@ -197,6 +208,7 @@ public final class WorkingSet {
     long bytes = 0;
     for (int k = 0; values != null && k < values.length; k++) {
       bytes += values[k].change instanceof Change.Put put ? put.value().length : 0;
+      bytes += values[k].change instanceof Change.Edit edit ? edit.value().length() : 0;
     }
     return bytes;
   }

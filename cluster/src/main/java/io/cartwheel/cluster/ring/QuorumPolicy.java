@@ -73,6 +73,13 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
     return new Quorum(owners - n + (mayMiss ? read() : strictRead()).size());
   }
 
+  /**
+   * The write quorum that a commit record names, for a partition that has so many owners by now.
+   */
+  public static Quorum recorded(int w, int owners) {
+    return new Quorum(Math.min(w, owners));
+  }
+
   /** Every owner. */
   public Quorum all() {
     return new Quorum(n);

@@ -85,18 +85,9 @@ public final class Batcher {
     }
     if (!isFlushDue) {
       isFlushDue = true;
-      loop.atTurnEnd(nextPhase(), flush);
+      loop.atTurnEnd(loop.sooner(Phase.BATCH_REQUESTS, Phase.BATCH_REPLIES), flush);
     }
     return true;
-  }
-
-  private Phase nextPhase() {
-    Phase running = loop.running();
-    boolean isBetween =
-        running != null
-            && running.compareTo(Phase.BATCH_REQUESTS) >= 0
-            && running.compareTo(Phase.BATCH_REPLIES) < 0;
-    return isBetween ? Phase.BATCH_REPLIES : Phase.BATCH_REQUESTS;
   }
 
   private void flush() {

@@ -24,6 +24,11 @@ public final class Calls {
      * The call stays open: a reply may yet come over another connection.
      */
     default void onDisconnected(long id, NodeName peer) {}
+
+    /** Whether the call stays open after this reply, because the answer comes in parts. */
+    default boolean awaitsMoreThan(Message.Reply reply) {
+      return false;
+    }
   }
 
   /**
@@ -55,7 +60,7 @@ public final class Calls {
 
   private int recent;
 
-  private final NodeName self;
+  private final Ring ring;
   private final int shard;
   private final Sender sender;
   private final LongSupplier nanos;
@@ -67,8 +72,8 @@ public final class Calls {
    *     process must find nothing here
    * @param nanos a monotonic clock
    */
-  Calls(NodeName self, int shard, Sender sender, long firstNumber, LongSupplier nanos) {
-    this.self = self;
+  Calls(Ring ring, int shard, Sender sender, long firstNumber, LongSupplier nanos) {
+    this.ring = ring;
     this.shard = shard;
     this.sender = sender;
     this.sequence = firstNumber;
@@ -162,21 +167,36 @@ public final class Calls {
       if (peers[place].equals(from)) {
         Answer answer = answers[place];
         long opened = openedNanos[place];
-        clear(place);
+        if (!answer.awaitsMoreThan(reply)) {
+          clear(place);
+        }
         answer(from, reply, answer, opened);
       }
     } else if (!lasting.isEmpty()) {
       Call call = lasting.get(number);
       if (call != null && call.to.equals(from)) {
-        lasting.remove(number);
+        if (!call.answer.awaitsMoreThan(reply)) {
+          lasting.remove(number);
+        }
         answer(from, reply, call.answer, call.openedNanos);
       }
     }
   }
 
   private void answer(NodeName from, Message.Reply reply, Answer answer, long opened) {
-    if (answer instanceof TimedAnswer && !from.equals(self)) {
+    if (answer instanceof TimedAnswer && !from.equals(ring.self())) {
       onTook.accept(nanos.getAsLong() - opened);
+    }
+    deliver(from, reply, answer);
+  }
+
+  /**
+   * Hands a reply, or one part of it, to its caller. The entry that a {@link Message.StaleEpoch}
+   * brings is in the ring by then, so the caller only has to look the owners up again.
+   */
+  public void deliver(NodeName from, Message.Reply reply, Answer answer) {
+    if (reply instanceof Message.StaleEpoch stale) {
+      ring.learn(stale.partition(), stale.entry());
     }
     answer.onReply(from, reply);
   }

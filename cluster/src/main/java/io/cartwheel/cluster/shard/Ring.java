@@ -54,6 +54,14 @@ public interface Ring {
     return isReachable(node) || isGone(node);
   }
 
+  /**
+   * For how long nothing has come from a peer, not even a heartbeat; {@link Long#MAX_VALUE} without
+   * a connection.
+   */
+  default long silentNanos(NodeName peer) {
+    return Long.MAX_VALUE;
+  }
+
   /** Whether an unreachable peer has been heard from, and {@link #isReachable} is yet to say so. */
   boolean isAboutToBeReachable(NodeName peer);
 
@@ -177,7 +185,7 @@ public interface Ring {
   }
 
   /** The answer to a request if this node and the asker know different entries, else null. */
-  default @Nullable Message refusal(NodeName from, Message.Request asked) {
+  default Message.@Nullable Reply refusal(NodeName from, Message.Request asked) {
     PartitionTable table = table();
     if (table != null && asked.partition() >= 0 && asked.partition() < table.partitions()) {
       long ours = table.epochOf(asked.partition());

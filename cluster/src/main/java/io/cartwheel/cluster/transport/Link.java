@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -118,7 +119,10 @@ final class Link implements Lane.Owner {
     List<Message> all =
         message instanceof Message.Batch batch ? batch.messages() : List.of(message);
     return all.stream()
-        .filter(one -> state == State.DRAINING && one instanceof Message.Merge)
+        .filter(
+            one ->
+                state == State.DRAINING
+                    && (one instanceof Message.Merge || one instanceof MergeAll))
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -33,6 +34,9 @@ public interface Transport {
     if (message instanceof Message.Batch batch) {
       return shardOf(batch.messages().get(0), shards);
     }
+    if (message instanceof MergeAll all) {
+      return shardOf(all.parts().get(0), shards);
+    }
     if (message instanceof Message.Request request) {
       return Share.shardOf(request.partition(), shards);
     }
@@ -46,28 +50,44 @@ public interface Transport {
   }
 
   /**
-   * A batch as one batch for each of the receiver's shards that it concerns; any other as it is.
+   * A message of several parts as one for each of the receiver's shards that it concerns; any other
+   * as it is.
    */
   static List<Message> split(Message message, int shards) {
-    if (shards == 1 || !(message instanceof Message.Batch batch) || isForOneShard(batch, shards)) {
+    if (shards == 1 || isForShard(message, shardOf(message, shards), shards)) {
       return List.of(message);
     }
     Map<Integer, List<Message>> byShard = new LinkedHashMap<>();
-    for (Message one : batch.messages()) {
-      byShard.computeIfAbsent(shardOf(one, shards), shard -> new ArrayList<>()).add(one);
+    for (Message part : partsOf(message)) {
+      for (Message one : split(part, shards)) {
+        byShard.computeIfAbsent(shardOf(one, shards), shard -> new ArrayList<>()).add(one);
+      }
     }
-    return byShard.values().stream().<Message>map(Message.Batch::new).toList();
+    return byShard.values().stream().map(parts -> withParts(message, parts)).toList();
   }
 
-  /** So it is between nodes that have equally many. */
-  private static boolean isForOneShard(Message.Batch batch, int shards) {
-    int first = shardOf(batch, shards);
-    for (int i = 1; i < batch.messages().size(); i++) {
-      if (shardOf(batch.messages().get(i), shards) != first) {
+  /** So it is between nodes that have equally many shards. */
+  private static boolean isForShard(Message message, int shard, int shards) {
+    List<? extends Message> parts = partsOf(message);
+    for (int i = 0; i < parts.size(); i++) {
+      if (!isForShard(parts.get(i), shard, shards)) {
         return false;
       }
     }
-    return true;
+    return !parts.isEmpty() || shardOf(message, shards) == shard;
+  }
+
+  private static List<? extends Message> partsOf(Message message) {
+    if (message instanceof Message.Batch batch) {
+      return batch.messages();
+    }
+    return message instanceof MergeAll all ? all.parts() : List.of();
+  }
+
+  private static Message withParts(Message whole, List<Message> parts) {
+    return whole instanceof MergeAll all
+        ? new MergeAll(all.id(), parts.stream().map(Message.Merge.class::cast).toList())
+        : new Message.Batch(parts);
   }
 
   /** What the transport reports. */

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
@@ -14,6 +15,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.MergeAcks;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** One process of a test cluster; a node that returns is a new one on the same rows. */
 public final class CoordinatorNode extends FakeRing {
@@ -107,6 +110,20 @@ public final class CoordinatorNode extends FakeRing {
     };
   }
 
+  private void onRequest(NodeName from, Message.Request request, Consumer<Message.Reply> answer) {
+    if (request instanceof Message.Merge merge && merge.passesOver()) {
+      onPassedOver(from, merge.partition());
+    }
+    rows.onRequest(
+        request,
+        reply -> {
+          answer.accept((Message.Reply) reply);
+          if (reply instanceof Message.Merged && request instanceof Message.Merge merge) {
+            merge.replies().forEach(forwarded -> floor.calls().onReply(from, forwarded));
+          }
+        });
+  }
+
   void onMessage(NodeName from, Message message) {
     if (message instanceof Message.Reply reply) {
       floor.calls().onReply(from, reply);
@@ -114,18 +131,11 @@ public final class CoordinatorNode extends FakeRing {
       shard.onMessage(from, message);
     } else if (message instanceof Message.PassedOver told) {
       freshness.onMissed(told.partition());
+    } else if (message instanceof MergeAll all) {
+      MergeAcks acks = new MergeAcks(floor, from, all.id());
+      all.parts().forEach(part -> onRequest(from, part, acks));
     } else if (message instanceof Message.Request request) {
-      if (message instanceof Message.Merge merge && merge.passesOver()) {
-        onPassedOver(from, merge.partition());
-      }
-      rows.onRequest(
-          request,
-          reply -> {
-            send(0, from, reply);
-            if (reply instanceof Message.Merged && request instanceof Message.Merge merge) {
-              merge.replies().forEach(answer -> floor.calls().onReply(from, answer));
-            }
-          });
+      onRequest(from, request, reply -> send(0, from, reply));
     } else if (message instanceof Message.Count count) {
       rows.count(
           count.partitions(),

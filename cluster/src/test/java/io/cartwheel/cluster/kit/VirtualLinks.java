@@ -299,13 +299,14 @@ final class VirtualLinks implements Network.Links {
     VirtualNetwork.Passage shared = null;
     for (Message one :
         message instanceof Message.Batch batch ? batch.messages() : List.of(message)) {
+      List<Message> parts = Wire.parts(one);
       VirtualNetwork.Passage passage =
-          network.weather.passage(self.peerAddress(), target.self.peerAddress(), one, fairNanos);
-      network.observer.onSent(
-          self.name(),
-          target.self.name(),
-          one,
-          link.open && !isMuted && !passage.delaysNanos().isEmpty());
+          network.weather.passage(
+              self.peerAddress(), target.self.peerAddress(), parts.get(0), fairNanos);
+      boolean arrives = link.open && !isMuted && !passage.delaysNanos().isEmpty();
+      for (int i = 0; i < parts.size(); i++) {
+        network.observer.onSent(self.name(), target.self.name(), parts.get(i), arrives);
+      }
       if (shared != null && !shared.equals(passage)) {
         travel(flight, together, shared);
         together = new ArrayList<>();

@@ -1,9 +1,12 @@
 package io.cartwheel.cluster.kit;
 
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** Messages in the form in which they travel. */
 public final class Wire {
@@ -17,7 +20,39 @@ public final class Wire {
 
   /** Whether the message brings rows to be merged. */
   public static boolean bringsRows(Message message) {
-    return message instanceof Message.Merge;
+    return message instanceof Message.Merge || message instanceof MergeAll;
+  }
+
+  /** Each part of a turn's writes, or of their acknowledgement, as if it travelled alone. */
+  public static List<Message> parts(Message message) {
+    if (message instanceof MergeAll all) {
+      return all.parts().stream()
+          .<Message>map(part -> part.as(partId(all.id(), part.id())))
+          .toList();
+    }
+    if (!(message instanceof Message.MergedAll all)) {
+      return List.of(message);
+    }
+    return IntStream.range(0, MergeAll.MAX_PARTS)
+        .filter(part -> (all.answered() & 1L << part) != 0)
+        .mapToObj(all::replyTo)
+        .<Message>map(
+            reply ->
+                reply instanceof Message.Merged it
+                    ? new Message.Merged(
+                        partId(all.id(), it.id()),
+                        it.current(),
+                        it.owner(),
+                        it.keptFor(),
+                        it.heldMore(),
+                        it.held())
+                    : reply)
+        .toList();
+  }
+
+  /** Negative, unlike the id of any call. */
+  private static long partId(long call, long part) {
+    return -(call * MergeAll.MAX_PARTS + part);
   }
 
   /** The message that stands in these bytes, and nothing after it. */

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Messages of every type there is, made from the components of their records. */
 final class RandomMessages {
@@ -62,6 +63,23 @@ final class RandomMessages {
   }
 
   Message message(Class<?> type) {
+    if (type == MergeAll.class) {
+      return new MergeAll(
+          random.nextLong(),
+          IntStream.rangeClosed(0, random.nextInt(4))
+              .mapToObj(part -> ((Message.Merge) record(Message.Merge.class)).as(part))
+              .toList());
+    }
+    if (type == Message.MergedAll.class) {
+      return new Message.MergedAll(
+          random.nextLong(),
+          random.nextLong(),
+          random.nextLong(),
+          random
+              .ints(random.nextInt(3), 0, MergeAll.MAX_PARTS)
+              .<Message.Reply>mapToObj(Message.Overloaded::new)
+              .toList());
+    }
     if (type != Message.Batch.class) {
       return (Message) record(type);
     }

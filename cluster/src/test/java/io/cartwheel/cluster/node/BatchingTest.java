@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -47,7 +48,7 @@ class BatchingTest extends OneCollection {
     cluster.startAll();
     cluster.time.advanceMillis(5_000);
     List<Message> sent = new ArrayList<>();
-    cluster.onMessage = sent::add;
+    cluster.onMessage = message -> sent.addAll(Wire.parts(message));
     writeAll(Kind.PLAIN, TestUpdates.set("v"), 3);
     assertEquals(2 * KEYS, sent.stream().filter(Message.Merge.class::isInstance).count());
     for (int i = 0; i < KEYS; i++) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -145,7 +147,9 @@ class SlowLinksTest {
             boolean fromFirst = from.equals(cluster.machine(first).address());
             boolean toFirst = to.equals(cluster.machine(first).address());
             boolean toThird = to.equals(cluster.machine(third).address());
-            long slowMillis = fromSecond && toFirst ? 446 : fromFirst && toThird ? millis : 0;
+            // Both ways: an owner whose heartbeats arrive counts as busy, and is not passed over.
+            boolean isBetweenTheTwo = (fromSecond && toFirst) || (fromFirst && !toThird);
+            long slowMillis = isBetweenTheTwo ? 446 : fromFirst && toThird ? millis : 0;
             return new VirtualNetwork.Passage(List.of(fairNanos + slowMillis * MILLI), false);
           });
       assertNull(cluster.set(second, "k", "first").failure());
@@ -154,6 +158,26 @@ class SlowLinksTest {
       heal(cluster);
       cluster.time.advanceMillis(3_000);
       return cluster.values(third, "k").stream().sorted().toList();
+    }
+  }
+
+  @Test
+  void coordinatorThatAnswersLate_isNotReplacedWhileItsHeartbeatsArrive() {
+    try (SimulatedCluster cluster = new SimulatedCluster(directory, 3, 3, 1)) {
+      cluster.startAll();
+      cluster.time.advanceMillis(3_000);
+      List<Integer> owners = owners(cluster, "k");
+      List<Message> sent = new ArrayList<>();
+      cluster.onMessage = message -> sent.addAll(Wire.parts(message));
+      slow(cluster, owners.get(1), owners.get(0), 446);
+      assertNull(cluster.set(owners.get(1), "k", "v").failure());
+      assertEquals(
+          List.of(false),
+          sent.stream()
+              .filter(Message.Merge.class::isInstance)
+              .map(merge -> ((Message.Merge) merge).passesOver())
+              .distinct()
+              .toList());
     }
   }
 

@@ -2,6 +2,8 @@ package io.cartwheel.cluster.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cartwheel.cluster.kit.FakeRing;
+import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
@@ -15,7 +17,13 @@ class CallsTest {
   /** More than are kept in place. */
   private static final int MANY = 5_000;
 
-  private final Calls calls = new Calls(SELF, 1, (shard, to, message) -> true, 7, () -> 0);
+  private final Calls calls =
+      new Calls(
+          new FakeRing(SELF, null, OneShard.KEYSPACES),
+          1,
+          (shard, to, message) -> true,
+          7,
+          () -> 0);
   private final List<String> heard = new ArrayList<>();
 
   private long ask(String name) {

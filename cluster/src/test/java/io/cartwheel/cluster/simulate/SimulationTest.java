@@ -61,6 +61,15 @@ class SimulationTest {
         .run(FIRST, FIRST + REPEATED_SEEDS - 1, collect);
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT)
         .run(FIRST + REPEATED_SEEDS, FIRST + SEEDS - 1, collect);
+    // A busy coordinator is not replaced, so few seeds repeat a write of elements.
+    for (long seed = FIRST + SEEDS;
+        reached.of(Fault.ELEMENTS_RETRIED) == 0 && seed < FIRST + 20 * SEEDS;
+        seed++) {
+      if (Plan.draw(seed, Plan.Given.NOTHING).collections()) {
+        new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT)
+            .run(seed, seed, collect);
+      }
+    }
     System.out.println(
         SEEDS + " seeds from " + FIRST + "; reached: " + reached + "; excused: " + excused);
     assertTrue(

@@ -38,7 +38,9 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
     if (reply instanceof Message.Locked) {
       return LOCKED;
     }
-    return reply instanceof Message.Overloaded ? BUSY : NOT_SERVING;
+    // Also if the two disagree on the owners: they soon agree, and no later node is to act
+    // meanwhile.
+    return BUSY;
   }
 
   /** The reply that tells a peer of a refusal. */

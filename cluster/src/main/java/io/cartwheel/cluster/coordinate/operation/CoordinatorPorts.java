@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
  * @param rows of this shard
  * @param elements its collections
  * @param freshness of this node's replicas
- * @param minter of the shard's dots
+ * @param dots of the shard's dots
  * @param random the shard's own random stream
  * @param events takes those of the writes
  */
@@ -23,6 +23,6 @@ public record CoordinatorPorts(
     LocalRows rows,
     LocalElements elements,
     InSyncState freshness,
-    DotAllocator minter,
+    DotAllocator dots,
     SplittableRandom random,
     RequestEvents events) {}

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.ByteBudget;
 
 /**
@@ -33,6 +34,7 @@ public record CoordinatorSettings(
   /** A coordinator answers a twentieth of the timeout before the node waiting for it gives up. */
   private static final int ANSWER_EARLY = 20;
 
+  private static final int MAX_RESEND_FACTOR = 8;
   private static final int RETRIES_PER_TIMEOUT = 8;
   private static final int LOCK_POLLS_PER_TIMEOUT = 5;
 
@@ -78,6 +80,22 @@ public record CoordinatorSettings(
 
   public long replicaTimeoutNanos() {
     return replicaTimeoutMillis * NANOS_PER_MILLI;
+  }
+
+  public long attemptTimeoutNanos() {
+    return attemptTimeoutMillis * NANOS_PER_MILLI;
+  }
+
+  /** No attempt at a write may be executed later than this after it was sent. */
+  public long longestAttemptMillis() {
+    return Math.max(
+        RequestTime.BUSY_TIMEOUTS * requestTimeoutMillis, requestTimeoutMillis(rowLimitBytes));
+  }
+
+  /** When to send so many bytes again. More messages do not help a busy node, so it backs off. */
+  public long resendNanos(long bytes, int timesResent) {
+    long firstNanos = replicaTimeoutNanos(bytes);
+    return Backoff.doubled(firstNanos, timesResent, MAX_RESEND_FACTOR * firstNanos);
   }
 
   /** The timeout of a replica that is sent this many bytes. */
@@ -158,7 +176,7 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Room for bytes, shared by all shards.
+   * Byte budgets, shared by all shards.
    *
    * @param writes that wait to be stamped or stored; when full, writes are refused as busy
    * @param lingering answered writes; when full, their last owners are left to repair

@@ -42,6 +42,11 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
     return narrowest;
   }
 
+  /** The same, by the present table. */
+  public static KeyReplicas narrowest(Ring ring, List<? extends EntryId> entries) {
+    return entries.size() == 1 ? of(ring, entries.get(0)) : narrowest(of(ring, entries));
+  }
+
   /** Whether these are distinct entries of the partition, as a peer's must be. */
   public static boolean areValid(Ring ring, List<? extends EntryId> entries, int partition) {
     for (int k = 0; k < entries.size(); k++) {

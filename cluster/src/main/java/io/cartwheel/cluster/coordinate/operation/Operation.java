@@ -55,6 +55,11 @@ public abstract class Operation extends InFlightRequests.Running {
     return id;
   }
 
+  @Override
+  protected void onReachable(NodeName peer) {
+    // Most operations try again after a pause anyway.
+  }
+
   /** The reply to this call is no longer wanted. */
   protected final void closeCall(long id) {
     shard.calls().close(id);
@@ -72,8 +77,13 @@ public abstract class Operation extends InFlightRequests.Running {
 
   /** The same where the time is known. */
   protected final void setTimer(long nowNanos, long delayNanos) {
+    setTimerAt(nowNanos + Math.max(1, delayNanos));
+  }
+
+  /** The same for a moment in the future. */
+  protected final void setTimerAt(long dueNanos) {
     if (!ended) {
-      shard.underWay().setTimer(this, nowNanos + Math.max(1, delayNanos));
+      shard.underWay().setTimer(this, dueNanos);
     }
   }
 

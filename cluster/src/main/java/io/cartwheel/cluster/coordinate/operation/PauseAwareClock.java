@@ -29,6 +29,9 @@ final class PauseAwareClock {
   /** Own time never runs slower than by this factor, however long answers take. */
   static final int MAX_PATIENCE = 4;
 
+  /** After a longer gap, what peers have sent meanwhile may still lie unread in the sockets. */
+  private static final long PAUSE_NANOS = 5 * GREATEST_STEP_NANOS;
+
   private static final double UP = 1.04;
   private static final double DOWN = 1 / (UP * UP * UP);
   private static final double LEAST_QUICK_NANOS = 10_000;
@@ -39,6 +42,7 @@ final class PauseAwareClock {
   private boolean hasBeenRead;
   private long latestNanos;
   private long ownNanos;
+  private long resumedNanos = Long.MIN_VALUE;
 
   /**
    * @param usualNanos the most that the quicker answers take, unless everybody is busy
@@ -62,10 +66,16 @@ final class PauseAwareClock {
     }
     hasBeenRead = true;
     long counted = watched ? Math.min(step, GREATEST_STEP_NANOS) : step;
+    resumedNanos = watched && step > PAUSE_NANOS ? machineNanos : resumedNanos;
     boolean slows = isWhole && quickNanos > usualNanos;
     ownNanos += slows ? (long) (counted / patience()) : counted;
     latestNanos = machineNanos;
     return ownNanos;
+  }
+
+  /** When the loop last went on after a pause, by the machine's clock. */
+  long resumedNanos() {
+    return resumedNanos;
   }
 
   /** How many times slower than the machine's clock own time runs, 1 or more. */

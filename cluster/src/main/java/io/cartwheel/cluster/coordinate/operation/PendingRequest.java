@@ -73,8 +73,14 @@ public class PendingRequest {
     return deadlineNanos;
   }
 
-  public final void extendDeadline(long nanos) {
-    deadlineNanos = nanos;
+  /** As {@link Deadline#hasPassed(int, boolean)}, for a wait that began then. */
+  public final boolean hasTimedOut(
+      RequestTime time, long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
+    if (deadlineNanos <= time.nanos()
+        && time.grantsMoreTime(begunMachineNanos, neededNodes, mayAwaitDisk)) {
+      deadlineNanos = time.extended(deadlineNanos, Long.MAX_VALUE);
+    }
+    return deadlineNanos <= time.nanos();
   }
 
   public final boolean isEnded() {

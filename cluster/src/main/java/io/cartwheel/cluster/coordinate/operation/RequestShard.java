@@ -21,14 +21,12 @@ import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A shard as its coordinator's requests see it. On the shard's loop only. */
 public final class RequestShard {
   /** A node that does not know the latest owners yet is asked again after so long. */
   public static final int LEARNING_MILLIS = 2;
-
-  /** A request gives up after waiting for locks for so long. */
-  private static final long MAX_LOCK_WAIT_MILLIS = 60_000;
 
   private final Shard shard;
   private final CoordinatorPorts ports;
@@ -41,6 +39,7 @@ public final class RequestShard {
   private final Predicate<NodeName> isReachable;
   private final Predicate<NodeName> mayCoordinate;
   private final PeerReplies replies;
+  private final MergeOutbox merges;
 
   /** Writes and queries that have been admitted here, and have not ended. */
   private int admitted;
@@ -60,6 +59,7 @@ public final class RequestShard {
     this.underWay = new InFlightRequests(shard.loop(), time);
     this.reports = new ReplicaReports(shard, ports.freshness());
     this.replies = new PeerReplies(shard, settings);
+    this.merges = new MergeOutbox(shard);
     this.isReachable = ring()::isReachable;
     this.mayCoordinate = node -> ring().takesValues(node) && !ring().isStopping(node);
   }
@@ -90,9 +90,18 @@ public final class RequestShard {
     locks().await(key, KeyLocks.FIRST, settings.lockPollMillis(), onUnlocked, onStillLocked);
   }
 
-  /** Whether a request that began then, and has met a lock, is to go on waiting. */
-  public boolean mayAwaitLock(long begunMachineNanos) {
-    return time.waitedMillis(begunMachineNanos) < MAX_LOCK_WAIT_MILLIS;
+  /**
+   * Why this node takes no writes while its engine is behind; null if it is not. In a healthy
+   * cluster writes wait for an engine that makes progress, because a second coordinator would make
+   * siblings.
+   */
+  public @Nullable AttemptResult engineRefusal() {
+    if (!rows().isStalled()) {
+      return null;
+    }
+    return ring().isHealthy() && !rows().isStalledForLong()
+        ? AttemptResult.BUSY
+        : AttemptResult.refused(Outcome.STALLED);
   }
 
   /** Whether this node is about to end. */
@@ -128,8 +137,8 @@ public final class RequestShard {
     return ports.events();
   }
 
-  public DotAllocator minter() {
-    return ports.minter();
+  public DotAllocator dots() {
+    return ports.dots();
   }
 
   public SplittableRandom random() {
@@ -157,6 +166,11 @@ public final class RequestShard {
   /** A request that another node has forwarded has taken so long here. */
   public void onForwardedEnded(long nanos) {
     shard.admission().onRequest(nanos);
+  }
+
+  /** The rows that this turn sends to the other owners. */
+  public MergeOutbox merges() {
+    return merges;
   }
 
   /** The replies to peers' requests. */
@@ -252,8 +266,8 @@ public final class RequestShard {
   }
 
   /**
-   * Which nodes may coordinate writes: all reachable ones that have room on their disks, and are
-   * not about to end. If there is none, all reachable ones, so that deletes can go on.
+   * Which nodes may coordinate writes: all reachable ones that have free disk space, and are not
+   * about to end. If there is none, all reachable ones, so that deletes can go on.
    */
   public Predicate<NodeName> coordinators(Owners owners) {
     return owners.coordinatorAfter(null, mayCoordinate) == null ? isReachable : mayCoordinate;

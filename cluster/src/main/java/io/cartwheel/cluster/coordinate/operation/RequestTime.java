@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -9,8 +10,11 @@ import io.cartwheel.cluster.shard.Shard;
  * PauseAwareClock} for when it runs more slowly than the machine's. On the shard's loop only.
  */
 public final class RequestTime {
-  /** In a busy cluster a request may take up to this many request timeouts. */
-  private static final int BUSY_TIMEOUTS = 8;
+  /** A healthy cluster that shows no progress gets this many request timeouts. */
+  static final int BUSY_TIMEOUTS = 8;
+
+  /** No request waits longer for a lock. */
+  static final long MAX_WAIT_MILLIS = 60_000;
 
   /** Peers usually answer within the replica timeout divided by this. */
   private static final int USUAL_SHARE = 3;
@@ -65,41 +69,58 @@ public final class RequestTime {
     pauseAwareClock.watch(yes);
   }
 
-  /**
-   * The next deadline of a request that has reached its last one. While no peer has failed, the
-   * request gets more time again and again, up to a limit: a silent peer is then only busy, and
-   * will answer. It gets none while this node's own engine has taken no writes for long, because
-   * waiting would not help.
-   *
-   * @param begunMachineNanos when the request began
-   * @return the same deadline if the request should be given up
-   */
-  public long deadlineAfter(long deadlineNanos, long begunMachineNanos) {
-    return deadlineAfter(deadlineNanos, begunMachineNanos, 1, false);
+  /** A deadline that starts now. */
+  public Deadline deadlineIn(long timeoutNanos) {
+    return new Deadline(this, timeoutNanos);
+  }
+
+  /** A deadline one request timeout from now. */
+  public Deadline deadline() {
+    return deadlineIn(settings.requestTimeoutNanos());
+  }
+
+  /** Whether a wait that began then has lasted so many request timeouts. */
+  public boolean isOutOfPatience(long begunMachineNanos, int timeouts) {
+    return machineNanos() - begunMachineNanos >= timeouts * settings.requestTimeoutNanos();
   }
 
   /**
-   * The same, for a request with a quorum of its own.
+   * Whether a node that has not answered is only busy: no member has failed, and something has come
+   * from this one within an attempt timeout. A node that is paused or cut off fails this test well
+   * before it counts as unreachable.
+   */
+  public boolean isBusy(NodeName node) {
+    long silentNanos = node.equals(shard.self()) ? 0 : shard.ring().silentNanos(node);
+    long limitNanos = (long) (settings.attemptTimeoutNanos() * pauseAwareClock.patience());
+    boolean wasDeaf = pauseAwareClock.resumedNanos() > machineNanos() - limitNanos;
+    return (silentNanos < limitNanos || (wasDeaf && silentNanos != Long.MAX_VALUE))
+        && shard.ring().isReachable(node)
+        && shard.ring().isHealthy();
+  }
+
+  /**
+   * The one rule for extending deadlines. While no peer has failed, a request that has reached its
+   * deadline gets more time: a silent peer is then only busy, and will answer. It gets none while
+   * this node's own engine has taken no writes for long, because waiting would not help.
    *
    * @param neededNodes size of the quorum; waiting does not help if fewer nodes are reachable
    * @param mayAwaitDisk whether it also gets more time while this node's own disk is slow
    */
-  public long deadlineAfter(
-      long deadlineNanos, long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
+  boolean grantsMoreTime(long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
     Ring ring = shard.ring();
     boolean willPeersAnswer =
         ring.isWhole() || (neededNodes <= 1 + ring.reachable().size() && ring.isHealthy());
-    long tookNanos = machineNanos() - begunMachineNanos;
-    boolean isBusy =
-        (willPeersAnswer || (mayAwaitDisk && rows.isDiskSlow()))
-            && !rows.isStalledForLong()
-            && tookNanos < BUSY_TIMEOUTS * settings.requestTimeoutNanos();
-    if (!isBusy) {
-      return deadlineNanos;
-    }
-    // Nobody may have looked for longer than that.
-    long missed = Math.max(0, nanos() - deadlineNanos) / settings.requestTimeoutNanos();
-    return deadlineNanos + (missed + 1) * settings.requestTimeoutNanos();
+    return (willPeersAnswer || (mayAwaitDisk && rows.isDiskSlow()))
+        && !rows.isStalledForLong()
+        && !isOutOfPatience(begunMachineNanos, BUSY_TIMEOUTS);
+  }
+
+  /** Moves a deadline that has passed into the future, by steps of at most a request timeout. */
+  long extended(long deadlineNanos, long timeoutNanos) {
+    long stepNanos =
+        Math.min(
+            Math.max(timeoutNanos, settings.replicaTimeoutNanos()), settings.requestTimeoutNanos());
+    return deadlineNanos + ((nanos() - deadlineNanos) / stepNanos + 1) * stepNanos;
   }
 
   /** How long a request that began then has waited. */

@@ -11,7 +11,6 @@ import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.WorkingSet;
-import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
@@ -34,6 +33,9 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   private static final int STEP_ELEMENTS = 16_384;
 
   private static final int STEP_BYTES = 256 << 10;
+
+  /** Copying so much takes about as long as handling one element. */
+  private static final int BYTES_PER_ELEMENT = 4 << 10;
 
   private static final Logger log = LoggerFactory.getLogger(CollectionOperation.class);
 
@@ -62,7 +64,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
     this.coordinator =
         new ExecutionContext.Coordinator(
-            shard.minter(), shard.hybrid(), place, maxBytes, shard.ring().clusterVersion());
+            shard.dots(), shard.hybrid(), place, maxBytes, shard.ring().clusterVersion());
   }
 
   /**
@@ -214,6 +216,11 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     }
   }
 
+  /** A write has made so many bytes of rows, which counts as work of this step. */
+  protected final void onCopied(long bytes) {
+    stepElements += bytes / BYTES_PER_ELEMENT;
+  }
+
   /** The limit of one request's result, and of its new rows. */
   protected final long maxBytes() {
     return coordinator.maxBytes();
@@ -224,11 +231,6 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     keys.release();
     onFinished();
     left.forEach(request -> request.end(ofTheRest));
-  }
-
-  @Override
-  protected final void onReachable(NodeName peer) {
-    // The read-check asks again by itself.
   }
 
   /** The disk takes long, or many deleted elements must be skipped. */

@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
-import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
@@ -74,22 +73,23 @@ public final class CollectionReadCheck extends ReadCheck {
 
   @Override
   void ask(int k, Quorum quorum) {
-    long patienceNanos =
-        shard.settings().attemptTimeoutMillis() * CoordinatorSettings.NANOS_PER_MILLI;
-    long untilNanos = Math.min(deadlineNanos, shard.time().nanos() + patienceNanos);
+    long timeoutNanos =
+        Math.min(shard.settings().attemptTimeoutNanos(), deadlineNanos - shard.time().nanos());
     new CollectionReadRepair(
             shard,
             held.get(k),
-            quorum,
-            untilNanos,
+            planOf(quorum, essential(keys.get(k)), timeoutNanos),
             locker,
             repair -> onRepaired(keys.get(k), repair))
         .start(purpose != Purpose.LOCAL_READ);
   }
 
+  private Quorum essential(KeyReplicas key) {
+    return locker == null ? key.policy().read() : key.policy().read().and(key.policy().write(0));
+  }
+
   private void onRepaired(KeyReplicas key, CollectionReadRepair repair) {
-    Quorum read =
-        locker == null ? key.policy().read() : key.policy().read().and(key.policy().write(0));
+    Quorum read = essential(key);
     isLocked |= repair.isLocked();
     hasPulled |= repair.hasPulled();
     if (round() == 1 && !read.isOne()) {

@@ -1,14 +1,12 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.shard.LocalElements;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sees to it that this node knows of a key, with all its elements, what enough replicas do. It asks
- * them as {@link QuorumRead} does, but for a digest; from one that knows more, it pulls the
- * difference into its own rows. Then any command can be answered from these alone.
+ * them for a digest; from one that knows more, it pulls the difference into its own rows. Then any
+ * command can be answered from these alone.
  */
-public final class CollectionReadRepair extends Operation implements Calls.TimedAnswer {
+public final class CollectionReadRepair extends QuorumRead {
   private final LocalElements.Held key;
-  private final Owners owners;
-  private final ReadTracker tracker;
-  private final long deadlineNanos;
+
   private final @Nullable Lock locker;
   private final Consumer<CollectionReadRepair> done;
 
@@ -39,38 +35,37 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   private boolean isLocked;
 
   /**
-   * @param quorum of the replicas to be heard, this one included
-   * @param deadlineNanos it ends then, with those that have been
    * @param locker for which each replica that is asked sets its lock; null for none
    */
   public CollectionReadRepair(
       RequestShard shard,
       LocalElements.Held key,
-      Quorum quorum,
-      long deadlineNanos,
+      Plan plan,
       @Nullable Lock locker,
       Consumer<CollectionReadRepair> done) {
-    super(shard);
+    this(shard, key, shard.ring().ownersOf(key.key()), plan, locker, done);
+  }
+
+  private CollectionReadRepair(
+      RequestShard shard,
+      LocalElements.Held key,
+      Owners owners,
+      Plan plan,
+      @Nullable Lock locker,
+      Consumer<CollectionReadRepair> done) {
+    super(shard, owners, locker == null ? owners.selfFirst() : lockable(shard, owners), plan);
     this.locker = locker;
     this.key = key;
-    this.owners = shard.ring().ownersOf(key.key());
-    this.deadlineNanos = deadlineNanos;
     this.done = done;
-    this.tracker =
-        new ReadTracker(
-            locker == null ? owners.selfFirst() : lockable(),
-            owners.copies(),
-            quorum,
-            node -> shard.reports().isCurrent(owners.partition(), node));
   }
 
   /**
    * A fallback is locked only in place of an owner that is down. In place of one that is merely
    * slow, it would leave a quorum of owners that know nothing of the lock.
    */
-  private List<NodeName> lockable() {
+  private static List<NodeName> lockable(RequestShard shard, Owners owners) {
     List<NodeName> nodes = new ArrayList<>(owners.selfFirst().subList(0, owners.copies()));
-    nodes.addAll(owners.fallbacksInUse(reachable()));
+    nodes.addAll(owners.fallbacksInUse(shard.ring()::isReachable));
     return nodes;
   }
 
@@ -100,11 +95,6 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
         : areOwnersEnough && ahead.isEmpty();
   }
 
-  /** Whether all owners have answered. */
-  public boolean hasHeardAllOwners() {
-    return tracker.haveOwnersAnswered();
-  }
-
   /** Whether any replica knew something else. */
   public boolean hasPulled() {
     return hasPulled;
@@ -128,25 +118,17 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
     step();
   }
 
-  private void step() {
-    tracker.holdFallbacks(shard.isConnecting());
-    for (NodeName node = tracker.next(reachable());
-        node != null;
-        node = tracker.next(reachable())) {
-      tracker.onAsked(node, shard.time().nanos());
-      if (node.equals(shard.self())) {
-        onKnown(node, shard.freshness().isCurrent(owners.partition()));
-      } else if (call(node, this, this::question) == 0) {
-        tracker.onFailed(node);
-      }
+  @Override
+  protected boolean ask(NodeName node) {
+    if (!node.equals(shard.self())) {
+      return call(node, this, this::question) != 0;
     }
-    if (pulls == 0
-        && (tracker.isEnough(reachable())
-            || (!tracker.mayYetAnswer(reachable()) && !tracker.isAnySilent()))) {
-      finish();
-    } else {
-      setTimer(Math.min(silenceNanos(), deadlineNanos - shard.time().nanos()));
-    }
+    onKnown(node, isInSync());
+    return true;
+  }
+
+  private boolean isInSync() {
+    return shard.freshness().isCurrent(owners.partition());
   }
 
   private Message question(long id) {
@@ -162,10 +144,6 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
             true);
   }
 
-  private long silenceNanos() {
-    return shard.settings().replicaTimeoutNanos() / 2;
-  }
-
   private void onKnown(NodeName node, boolean isCurrent) {
     ownersHeard += tracker.isOwner(node) && !tracker.hasAnswered(node) ? 1 : 0;
     ahead.removeIf(node::equals);
@@ -173,46 +151,39 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
   }
 
   @Override
-  public void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.ElementsChecked checked) {
-      shard.reports().onTold(owners.partition(), from, checked.current());
-      ahead.add(from);
-      pulls++;
-      latestTime = Math.max(latestTime, checked.head().latestTime());
-      compare(from, checked);
-      return;
-    }
-    if (reply instanceof Message.Locked) {
-      isLocked = true;
-      finish();
-      return;
-    }
-    if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-    }
-    // An owner that does not know yet that it is one may hold what nobody else does.
+  protected boolean takeAnswer(NodeName from, Message.Reply reply) {
+    // Also after a refusal: an owner that does not know yet that it is one may hold what nobody
+    // else does.
     ahead.add(from);
-    if (reply instanceof Message.NotServing && mayLearn(from)) {
-      shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> askAgain(from));
-      return;
+    if (!(reply instanceof Message.ElementsChecked checked)) {
+      return false;
     }
-    tracker.onFailed(from);
-    step();
+    shard.reports().onTold(owners.partition(), from, checked.current());
+    pulls++;
+    latestTime = Math.max(latestTime, checked.head().latestTime());
+    compare(from, checked);
+    return true;
   }
 
-  /**
-   * Whether an owner is only behind on the partition's entry, which it has asked for. To give up on
-   * it could fail this coordinator, and bring in a second one while both are healthy.
-   */
-  private boolean mayLearn(NodeName node) {
-    return tracker.isOwner(node) && tracker.isAwaited(node) && shard.ring().isReachable(node);
+  @Override
+  protected boolean isFetching() {
+    return pulls > 0;
   }
 
-  private void askAgain(NodeName owner) {
-    if (!isEnded() && mayLearn(owner) && call(owner, this, this::question) == 0) {
-      tracker.onFailed(owner);
-      step();
-    }
+  @Override
+  protected boolean isComplete() {
+    return pulls == 0;
+  }
+
+  @Override
+  protected boolean isWorthWaiting() {
+    return (isInSync() || !hasPulled) && super.isWorthWaiting();
+  }
+
+  /** A node that lacks much of the key leaves it to the other owners. One in sync lacks little. */
+  private boolean isFarBehind(NodeName peer) {
+    return key.pullingNanos(peer) > shard.settings().attemptTimeoutNanos()
+        && !(isInSync() && shard.time().isBusy(peer));
   }
 
   private void compare(NodeName from, Message.ElementsChecked checked) {
@@ -227,9 +198,8 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
       return;
     }
     if (!isKnown && !mayPull) {
-      finish();
-    } else if (isKnown
-        || key.pullingNanos(from) > shard.settings().attemptTimeoutMillis() * NANOS_PER_MILLI) {
+      finish(End.TOO_FEW);
+    } else if (isKnown || isFarBehind(from)) {
       onCompared(from, checked, isKnown);
     } else {
       hasPulled = true;
@@ -245,37 +215,14 @@ public final class CollectionReadRepair extends Operation implements Calls.Timed
     if (isKnown) {
       onKnown(from, checked.current());
     } else {
-      tracker.onFailed(from);
+      onFailed(from);
     }
     step();
   }
 
   @Override
-  public void onDisconnected(long id, NodeName peer) {
-    closeCall(id);
-    tracker.onFailed(peer);
-    step();
-  }
-
-  @Override
-  protected void onReachable(NodeName peer) {
-    tracker.onReachable(peer);
-    step();
-  }
-
-  @Override
-  protected void onTimer() {
-    long now = shard.time().nanos();
-    if (now >= deadlineNanos) {
-      finish();
-    } else {
-      tracker.onTimeout(now - silenceNanos());
-      step();
-    }
-  }
-
-  private void finish() {
-    end();
+  protected void onEnded(End end) {
+    isLocked = end == End.LOCKED;
     done.accept(this);
   }
 }

@@ -1,7 +1,9 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.request.Coordinator;
@@ -57,7 +59,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   private final Consumer<Result<Copies>> done;
   private final Owners owners;
   private final LatestVersions latest;
-  private final long begunMachineNanos;
+  private final Deadline deadline;
   private final Set<NodeName> awaited = new TreeSet<>();
   private final Map<NodeName, List<KeyedRow>> pages = new TreeMap<>();
   private final Map<NodeName, Integer> repeats = new TreeMap<>();
@@ -68,7 +70,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
 
   private int comparisons;
   private State state = State.ASKING_OWNERS;
-  private long deadlineNanos;
+
   private int holders;
 
   public CopiesOperation(RequestShard shard, CopiesRequest request, Consumer<Result<Copies>> done) {
@@ -81,8 +83,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
     this.owners = shard.ring().owners(partition, span.n());
     this.latest =
         new LatestVersions(StorageKey.earlier(span.to(), StorageKey.endOf(partition, partitions)));
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    this.deadline = shard.time().deadline();
   }
 
   public void start() {
@@ -134,8 +135,6 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
       onPage(from, page.rows().stream().filter(this::isMeant).toList());
     } else if (reply instanceof Message.Synced) {
       holders++;
-    } else if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
     }
     advance();
   }
@@ -224,7 +223,11 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
     int repeat = repeats.merge(owner, 1, Integer::sum);
     if (repeat <= MAX_REPEATS) {
       awaited.add(owner);
-      shard.loop().schedule(1L << (repeat - 1), () -> askAgain(owner));
+      shard
+          .loop()
+          .schedule(
+              Backoff.doubled(1, repeat - 1, shard.settings().replicaTimeoutMillis()),
+              () -> askAgain(owner));
     }
   }
 
@@ -254,15 +257,11 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
 
   @Override
   protected void onTimer() {
-    long now = shard.time().nanos();
-    if (now >= deadlineNanos) {
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
-    }
-    if (now >= deadlineNanos) {
+    if (deadline.hasPassed()) {
       finish();
       return;
     }
-    setTimer(Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - now));
+    setTimer(Math.min(shard.settings().replicaTimeoutNanos(), deadline.leftNanos()));
     if (mayCount()) {
       // Silent owners are not needed to know what is to be held.
       count();

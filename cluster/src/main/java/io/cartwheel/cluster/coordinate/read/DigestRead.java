@@ -16,7 +16,7 @@ import java.util.List;
 /**
  * Asks other owners whether they hold the same of an entry as this node does: so it is with almost
  * every read, and then neither values nor versions have to travel. Whatever else is found, or
- * nothing in time, is for {@link QuorumRead} to clear up.
+ * nothing in time, is for {@link RowQuorumRead} to clear up.
  */
 final class DigestRead extends Operation implements Calls.TimedAnswer {
   /** Is told how it ended. */
@@ -145,11 +145,6 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
   @Override
   public void onDisconnected(long id, NodeName peer) {
     finish(false);
-  }
-
-  @Override
-  protected void onReachable(NodeName peer) {
-    // Those that were asked are awaited.
   }
 
   @Override

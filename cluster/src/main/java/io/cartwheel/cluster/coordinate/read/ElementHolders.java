@@ -115,11 +115,6 @@ final class ElementHolders extends Operation implements Calls.Answer {
   }
 
   @Override
-  protected void onReachable(NodeName peer) {
-    // Who waits for owners has them counted again.
-  }
-
-  @Override
   protected void onTimer() {
     finish();
   }

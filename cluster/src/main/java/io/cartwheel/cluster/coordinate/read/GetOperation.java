@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.read;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One read: answers with what R replicas say together, and repairs those that are stale. In the
- * usual case this node has the row at hand, and others only have to confirm it.
+ * usual case this node has the row cached, and others only have to confirm it.
  */
 public final class GetOperation {
   private final RequestShard shard;
@@ -31,8 +32,7 @@ public final class GetOperation {
   private final int r;
   private final Keyspace keyspace;
   private final Consumer<Result<Reading>> done;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
+  private final Deadline deadline;
 
   /** Hybrid time before anything of the row was read that may be stored somewhere. */
   private long readTime;
@@ -43,8 +43,7 @@ public final class GetOperation {
     this.r = request.r();
     this.keyspace = shard.ring().keyspaces().of(entry);
     this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    this.deadline = shard.time().deadline();
   }
 
   /**
@@ -98,7 +97,7 @@ public final class GetOperation {
     }
   }
 
-  /** The row at this node, if that is a current owner and has it at hand; else null. */
+  /** The row at this node, if that is a current owner and has it cached; else null. */
   private @Nullable Row currentRow(Owners owners) {
     if (owners.ownPlace() < 0
         || !shard.freshness().isCurrent(owners.partition())
@@ -112,11 +111,11 @@ public final class GetOperation {
   private void gather() {
     readTime = shard.hybrid().now();
     KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
-    QuorumRead.Plan plan = new QuorumRead.Plan(key.policy().read(r), true, true, deadlineNanos);
-    new QuorumRead(shard, entry, key.owners(), plan, this::onGathered).step();
+    QuorumRead.Plan plan = QuorumRead.Plan.forClient(key.policy().read(r), deadline);
+    new RowQuorumRead(shard, key, plan, true, this::onGathered).start();
   }
 
-  private void onGathered(QuorumRead gather, QuorumRead.End end) {
+  private void onGathered(RowQuorumRead gather, QuorumRead.End end) {
     switch (end) {
       case MOVED -> gather();
       case LOCKED -> onLocked();
@@ -124,25 +123,26 @@ public final class GetOperation {
         shard.metrics().noQuorums.inc();
         int needed = gather.needed();
         int answered = Math.min(gather.answered(), needed - 1);
-        long waitedMillis = shard.time().waitedMillis(begunMachineNanos);
+        long waitedMillis = deadline.waitedMillis();
         finish(new Result<>(null, new Failure.NoQuorum(answered, needed, waitedMillis, false)));
       }
       case ENOUGH -> {
-        if (!gather.quorum().hasOwner()) {
+        if (!gather.answers().hasOwner()) {
           shard.events().onReadWithoutOwners(entry);
         }
-        answer(gather.merged());
+        answer(gather.answers().merged());
         repair(gather, shard.hybrid().expiry().nowMillis());
       }
     }
   }
 
   private void onLocked() {
-    if (shard.mayAwaitLock(begunMachineNanos)) {
-      deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    if (deadline.restartAfterLock()) {
       gather();
     } else {
-      finish(new Result<>(null, shard.failureOf(AttemptResult.LOCKED, begunMachineNanos, false)));
+      finish(
+          new Result<>(
+              null, shard.failureOf(AttemptResult.LOCKED, deadline.begunMachineNanos(), false)));
     }
   }
 
@@ -159,13 +159,14 @@ public final class GetOperation {
   }
 
   private void finish(Result<Reading> result) {
-    shard.onAnswered(shard.metrics().getMicros, shard.time().machineNanos() - begunMachineNanos);
+    shard.onAnswered(
+        shard.metrics().getMicros, shard.time().machineNanos() - deadline.begunMachineNanos());
     done.accept(result);
   }
 
-  private void repair(QuorumRead gather, long nowMillis) {
-    ReadResolver quorum = gather.quorum();
-    Owners owners = gather.owners();
+  private void repair(RowQuorumRead gather, long nowMillis) {
+    ReadResolver quorum = gather.answers();
+    Owners owners = gather.owners;
     long youngestMillis = shard.hybrid().nowMillis() - shard.settings().requestTimeoutMillis();
     List<NodeName> stale = quorum.stale(nowMillis, youngestMillis);
     if (stale.isEmpty()) {

@@ -1,28 +1,29 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;
-import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.Sibling;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks replicas for one row until enough have answered: one replica for the whole row, the others
- * only for its versions. Values that turn out to be missing are fetched from a replica that holds
- * them. A replica that fails, or is silent for the replica timeout, is replaced by the next
- * candidate.
+ * Asks the replicas of a partition until a quorum has answered: for a row, for the digest of a
+ * collection, or for a page of a scan. A replica that fails, or is silent for too long, is replaced
+ * by the next candidate, and asked again when none is left.
  */
-public final class QuorumRead extends Operation implements Calls.TimedAnswer {
+public abstract class QuorumRead extends Operation implements Calls.TimedAnswer {
+  /** In a busy cluster, the wait before replicas are asked again grows by up to this factor. */
+  private static final int MAX_BACKOFF = 16;
+
   /** How it ended. */
   public enum End {
-    /** Enough have answered, and all wanted values are at hand. */
+    /** Enough have answered. */
     ENOUGH,
     /** Too few answered in time. */
     TOO_FEW,
@@ -32,332 +33,167 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
     LOCKED
   }
 
-  /** Is told when it ends. */
-  public interface Done {
-    void onGathered(QuorumRead quorumRead, End end);
+  /**
+   * @param quorum of the replicas to be heard
+   * @param essential without these the request fails or moves to another coordinator, so busy
+   *     replicas are awaited for them past the deadline; null if any answers will do
+   * @param awaitsReturns whether to wait until the deadline for lost replicas; if not, it ends as
+   *     soon as nobody is left to ask
+   */
+  public record Plan(
+      Quorum quorum, @Nullable Quorum essential, boolean awaitsReturns, Deadline deadline) {
+    /** For a read whose failure is an error for a client. */
+    public static Plan forClient(Quorum quorum, Deadline deadline) {
+      return new Plan(quorum, quorum, true, deadline);
+    }
   }
 
+  protected final Owners owners;
+  protected final Plan plan;
+  protected final ReadTracker tracker;
+  private int timesAskedAgain;
+
   /**
-   * @param quorum of the replicas that must answer
-   * @param wantsValues whether all live values must be at hand
-   * @param isPatient whether to wait until the deadline for replicas to come back; if not, it ends
-   *     as soon as nobody is left to ask
-   * @param deadlineNanos by {@code RequestTime}, which may run slower than the clock
+   * @param candidates in the order in which to ask them: the owners, then perhaps fallbacks
    */
-  public record Plan(Quorum quorum, boolean wantsValues, boolean isPatient, long deadlineNanos) {}
-
-  private final EntryId entry;
-  private final Owners owners;
-  private final Plan plan;
-  private final Done done;
-  private final ReadTracker tracker;
-  private final ReadResolver quorum;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
-  private boolean ownWasRead;
-  private boolean hasAskedAgain;
-
-  /** When to ask another replica in place of a slow one; happens once. */
-  private long hedgeAtNanos;
-
-  /** The replica that was asked for the whole row and has not failed, or null. */
-  private @Nullable NodeName rowFrom;
-
-  /** The replica that is being asked for a missing value, or null. */
-  private @Nullable NodeName fetchFrom;
-
-  /** The call that asks it; an answer to an earlier call may still arrive. */
-  private long fetchId;
-
-  private long fetchedAtNanos;
-
-  /** Room that the values here take while other replicas are awaited. */
-  private long keptBytes;
-
-  public QuorumRead(RequestShard shard, EntryId entry, Owners owners, Plan plan, Done done) {
+  protected QuorumRead(RequestShard shard, Owners owners, List<NodeName> candidates, Plan plan) {
     super(shard);
-    this.entry = entry;
     this.owners = owners;
     this.plan = plan;
-    this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = plan.deadlineNanos;
     this.tracker =
         new ReadTracker(
-            owners.selfFirst(),
+            candidates,
             owners.copies(),
             plan.quorum,
             node -> shard.reports().isCurrent(owners.partition(), node));
-    this.quorum = new ReadResolver(tracker);
-    long hedgeNanos = shard.hedgeDelay().nanos();
-    this.hedgeAtNanos =
-        hedgeNanos < shard.settings().replicaTimeoutNanos()
-            ? shard.time().nanos() + hedgeNanos
-            : Long.MAX_VALUE;
   }
 
-  ReadResolver quorum() {
-    return quorum;
+  /** Sends a replica the question; returns false if it has certainly not left. */
+  protected abstract boolean ask(NodeName node);
+
+  /** Returns false if the reply is a refusal. After an answer, it calls {@link #step}. */
+  protected abstract boolean takeAnswer(NodeName from, Message.Reply reply);
+
+  protected abstract void onEnded(End end);
+
+  /** Whether data is being fetched from a replica that has answered. The read goes on meanwhile. */
+  protected boolean isFetching() {
+    return false;
   }
 
-  Owners owners() {
-    return owners;
-  }
-
-  /** How many replicas must answer. */
-  int needed() {
-    return plan.quorum.size();
-  }
-
-  /** Whether the replicas that have answered meet a quorum. */
-  boolean hasMet(Quorum other) {
-    return tracker.hasMet(other);
-  }
-
-  /** How many replicas have answered. */
-  public int answered() {
-    return tracker.answered();
-  }
-
-  /** Whether all owners have answered. */
-  public boolean hasHeardAllOwners() {
-    return tracker.haveOwnersAnswered();
+  /** Whether the answers so far lack nothing that would have to be fetched. */
+  protected boolean isComplete() {
+    return true;
   }
 
   /**
-   * What has been learned. If it ended too early, answers that lack a wanted value are left out.
+   * Begins to fetch what they lack, or withdraws those that are no use, and calls {@link #step}.
    */
-  public Row merged() {
-    return quorum.merged();
-  }
+  protected void fetchMissing() {}
 
-  /** Whether others have told something that this node has not said itself. */
-  public boolean hasNews() {
-    return quorum.hasNewsFor(shard.self());
+  /** Whether fallbacks are not to be asked yet, because more owners may be about to connect. */
+  protected boolean holdsFallbacks() {
+    return shard.isConnecting();
   }
 
   /** Begins, or goes on: asks whoever must be asked now, and ends if enough have answered. */
-  public void step() {
-    tracker.holdFallbacks(plan.isPatient && shard.isConnecting());
+  public final void step() {
+    tracker.holdFallbacks(holdsFallbacks());
     for (NodeName node = next(); node != null; node = next()) {
-      ask(node);
+      tracker.onAsked(node, shard.time().nanos());
+      if (!ask(node)) {
+        onOverloaded(node);
+      }
     }
     if (isEnded()) {
       return;
     }
-    if (tracker.isEnough(reachable())) {
-      Sibling missing = missing();
-      if (missing == null) {
-        finish(End.ENOUGH);
-        return;
-      }
-      if (fetchFrom == null) {
-        fetch(missing);
-        return;
-      }
-    } else if (!plan.isPatient && !tracker.mayYetAnswer(reachable()) && !tracker.isAnySilent()) {
+    boolean isEnough = tracker.isEnough(reachable());
+    if (isEnough && isComplete()) {
+      finish(End.ENOUGH);
+    } else if (isEnough && !isFetching()) {
+      fetchMissing();
+    } else if (plan.awaitsReturns
+        || isFetching()
+        || tracker.mayYetAnswer(reachable())
+        || tracker.isAnySilent()) {
+      setTimer(Math.min(silenceNanos(), plan.deadline.leftNanos()));
+    } else {
       finish(End.TOO_FEW);
-      return;
     }
-    setTimer(
-        Math.min(silenceNanos(), Math.min(deadlineNanos, hedgeAtNanos) - shard.time().nanos()));
-  }
-
-  /**
-   * How long a replica may be silent before the next candidate is asked as well. Doubles once all
-   * have been asked again, because more messages do not help a busy replica. It is only half the
-   * replica timeout if that is all the time there is, so that one silent replica does not hide what
-   * another knows.
-   */
-  private long silenceNanos() {
-    long nanos =
-        plan.isPatient
-            ? shard.settings().replicaTimeoutNanos()
-            : shard.settings().replicaTimeoutNanos() / 2;
-    return hasAskedAgain ? 2 * nanos : nanos;
   }
 
   private @Nullable NodeName next() {
     return isEnded() ? null : tracker.next(reachable());
   }
 
-  private void ask(NodeName node) {
-    tracker.onAsked(node, shard.time().nanos());
-    if (node.equals(shard.self())) {
-      rowFrom = rowFrom == null ? node : rowFrom;
-      if (shard.locks().get(entry) == null) {
-        readOwn();
-      } else {
-        shard.awaitUnlock(entry, this::readOwn, this::onLocked);
-      }
-      return;
-    }
-    boolean whole = plan.wantsValues && rowFrom == null;
-    if (call(node, this, id -> readRow(id, !whole)) == 0) {
-      tracker.onFailed(node);
-    } else if (whole) {
-      rowFrom = node;
-    }
-  }
-
-  private void readOwn() {
-    shard.rows().read(entry, stored -> onOwn(stored.row()));
-  }
-
   /**
-   * No other replica may answer in its place: it may be the only one that knows of the transaction.
+   * How long a replica may be silent before the next candidate is asked as well. A read-check may
+   * have only one replica timeout, and takes half of it, so that one silent replica does not hide
+   * what another knows.
    */
-  private void onLocked() {
-    if (!isEnded()) {
-      finish(End.LOCKED);
-    }
-  }
-
-  private void onOwn(Row row) {
-    if (!isEnded() && !ownWasRead) {
-      ownWasRead = true;
-      quorum.add(shard.self(), row, isCurrent());
-      step();
-      keepOrOmitValues();
-    }
-  }
-
-  private boolean isCurrent() {
-    return shard.freshness().isCurrent(owners.partition());
-  }
-
-  /**
-   * Keeps large values while other replicas are awaited only if there is room; otherwise many reads
-   * at once would fill the memory. Values without room are read again at the end.
-   */
-  private void keepOrOmitValues() {
-    if (isEnded() || keptBytes > 0 || !plan.wantsValues) {
-      return;
-    }
-    long bytes = quorum.merged().sizeBytes();
-    if (bytes > ByteBudget.SMALL_BYTES) {
-      if (shard.settings().limits().budgets().reads().take(bytes)) {
-        keptBytes = bytes;
-      } else {
-        quorum.omitValues();
-      }
-    }
-  }
-
-  private void fetch(Sibling missing) {
-    for (NodeName holder : quorum.holders(missing.dot())) {
-      if (holder.equals(shard.self())) {
-        fetchOwn();
-        return;
-      }
-      long id = call(holder, this, i -> readRow(i, false));
-      if (id != 0) {
-        fetchFrom = holder;
-        fetchId = id;
-        fetchedAtNanos = shard.time().nanos();
-        if (!plan.isPatient) {
-          deadlineNanos = fetchedAtNanos + shard.settings().replicaTimeoutNanos();
-        }
-        setTimer(Math.min(silenceNanos(), deadlineNanos - shard.time().nanos()));
-        return;
-      }
-      quorum.withdraw(holder);
-    }
-    step();
-  }
-
-  private void fetchOwn() {
-    fetchFrom = shard.self();
-    fetchedAtNanos = shard.time().nanos();
-    shard
-        .rows()
-        .read(
-            entry,
-            stored -> {
-              if (!isEnded() && shard.self().equals(fetchFrom)) {
-                fetchFrom = null;
-                quorum.addFetched(shard.self(), stored.row(), isCurrent());
-                step();
-              }
-            });
-    if (!isEnded() && fetchFrom != null) {
-      setTimer(Math.min(silenceNanos(), deadlineNanos - shard.time().nanos()));
-    }
-  }
-
-  private Message readRow(long id, boolean versionsOnly) {
-    return new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly);
+  protected final long silenceNanos() {
+    long nanos = shard.settings().replicaTimeoutNanos() / (plan.awaitsReturns ? 1 : 2);
+    return Backoff.doubled(
+        nanos, timesAskedAgain, nanos * (plan.deadline.isExtended() ? MAX_BACKOFF : 2));
   }
 
   @Override
-  public void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.RowRead read) {
-      shard.reports().onTold(owners.partition(), from, read.current());
-      if (fetchFrom != null && read.id() == fetchId) {
-        fetchFrom = null;
-        quorum.addFetched(from, read.row(), read.current());
-      } else {
-        shard.hedgeDelay().onAnswered(shard.time().nanos() - tracker.askedAtNanos(from));
-        quorum.add(from, read.row(), read.current());
-      }
-    } else if (reply instanceof Message.Locked) {
-      onLocked();
+  public final void onReply(NodeName from, Message.Reply reply) {
+    if (takeAnswer(from, reply)) {
       return;
-    } else if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-      if (shard.ring().epochOf(owners.partition()) != owners.epoch()) {
-        finish(End.MOVED);
-        return;
-      }
-      onFailed(from);
-    } else if (reply instanceof Message.NotServing && mayLearn(from)) {
-      shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> askAgain(from));
-      return;
-    } else {
-      onFailed(from);
     }
-    step();
-    keepOrOmitValues();
+    if (reply instanceof Message.Locked) {
+      // No other replica may answer in its place: it may be the only one that knows of the lock.
+      finish(End.LOCKED);
+    } else if (shard.ring().epochOf(owners.partition()) != owners.epoch()) {
+      finish(End.MOVED);
+    } else if (reply instanceof Message.NotServing && isLearning(from)) {
+      shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> askAgain(from));
+    } else {
+      onOverloaded(from);
+      step();
+    }
   }
 
   /**
-   * Whether an owner only does not know yet that it is one, or who the others are. It has asked for
-   * that; to go on without it would be to go on without what it holds.
+   * Whether an owner is only behind on the partition's entry, which it has asked for. To go on
+   * without it could miss what it holds, or bring in a second coordinator while both are healthy.
    */
-  private boolean mayLearn(NodeName from) {
-    return tracker.isOwner(from) && tracker.isAwaited(from) && shard.ring().isReachable(from);
+  private boolean isLearning(NodeName node) {
+    return tracker.isOwner(node) && tracker.isAwaited(node) && shard.ring().isReachable(node);
   }
 
   private void askAgain(NodeName owner) {
-    if (!isEnded()
-        && mayLearn(owner)
-        && call(owner, this, id -> readRow(id, !owner.equals(rowFrom))) == 0) {
-      onFailed(owner);
+    if (!isEnded() && isLearning(owner) && !ask(owner)) {
+      onOverloaded(owner);
       step();
     }
   }
 
+  /** A replica has refused, or its send queue is full. If it is only busy, it is not given up. */
+  private void onOverloaded(NodeName node) {
+    onFailed(node);
+    if (plan.essential != null && !tracker.hasAnswered(node) && shard.time().isBusy(node)) {
+      tracker.onBusy(node);
+    }
+  }
+
+  protected void onFailed(NodeName node) {
+    if (!tracker.hasAnswered(node)) {
+      tracker.onFailed(node);
+    }
+  }
+
   @Override
-  public void onDisconnected(long id, NodeName peer) {
+  public final void onDisconnected(long id, NodeName peer) {
     closeCall(id);
     onFailed(peer);
     step();
   }
 
-  private void onFailed(NodeName peer) {
-    if (peer.equals(fetchFrom)) {
-      fetchFrom = null;
-      quorum.withdraw(peer);
-    } else if (!tracker.hasAnswered(peer)) {
-      tracker.onFailed(peer);
-    }
-    if (peer.equals(rowFrom)) {
-      rowFrom = null;
-    }
-  }
-
   @Override
-  protected void onReachable(NodeName peer) {
+  protected final void onReachable(NodeName peer) {
     tracker.onReachable(peer);
     step();
   }
@@ -365,69 +201,53 @@ public final class QuorumRead extends Operation implements Calls.TimedAnswer {
   @Override
   protected void onTimer() {
     long now = shard.time().nanos();
-    if (now >= hedgeAtNanos) {
-      hedge();
-    }
-    long since = now - silenceNanos();
-    tracker.onTimeout(since);
-    if (tracker.isSilent(rowFrom)) {
-      rowFrom = null;
-    }
-    if (fetchFrom != null && fetchedAtNanos <= since) {
-      onFailed(fetchFrom);
-    }
-    if (now >= deadlineNanos) {
-      tracker.onTimeout(now);
-      boolean isEnough = tracker.hasMet(plan.quorum) && missing() == null;
-      if (!isEnough && plan.isPatient) {
-        deadlineNanos =
-            shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, plan.quorum.size(), false);
+    tracker.onTimeout(now - silenceNanos());
+    if (plan.deadline.leftNanos() <= 0) {
+      if (tracker.hasMet(plan.quorum) && isComplete()) {
+        finish(End.ENOUGH);
+        return;
       }
-      if (isEnough || now >= deadlineNanos) {
-        finish(isEnough ? End.ENOUGH : End.TOO_FEW);
+      if (!isWorthWaiting() || plan.deadline.hasPassed(plan.quorum.size(), false)) {
+        finish(End.TOO_FEW);
         return;
       }
     }
-    if (!tracker.mayYetAnswer(reachable()) && !tracker.isEnough(reachable())) {
+    if (!isFetching() && !tracker.mayYetAnswer(reachable()) && !tracker.isEnough(reachable())) {
       tracker.askAgain();
-      hasAskedAgain = true;
+      timesAskedAgain++;
     }
     step();
   }
 
-  /** A sibling whose wanted value is not at hand, or null. */
-  private @Nullable Sibling missing() {
-    return plan.wantsValues ? quorum.missing(nowMillis()) : null;
+  /** Whether to go on past the deadline, if the cluster is healthy. */
+  protected boolean isWorthWaiting() {
+    Quorum essential = plan.essential;
+    if (plan.awaitsReturns || essential == null) {
+      return plan.awaitsReturns;
+    }
+    List<NodeName> all = owners.committed();
+    return !(tracker.hasMet(essential) && isComplete())
+        && essential.isMetBy(all, i -> shard.time().isBusy(all.get(i)));
   }
 
-  private void hedge() {
-    hedgeAtNanos = Long.MAX_VALUE;
-    if (tracker.replaceSlowest(reachable()) != null) {
-      shard.hedgeDelay().onHedged();
-      shard.metrics().hedgedReads.inc();
+  protected final void finish(End end) {
+    if (!isEnded()) {
+      end();
+      onEnded(end);
     }
   }
 
-  private void finish(End end) {
-    if (plan.wantsValues && end == End.TOO_FEW) {
-      for (Sibling s = quorum.missing(nowMillis()); s != null; s = quorum.missing(nowMillis())) {
-        quorum.holders(s.dot()).forEach(quorum::withdraw);
-      }
-    }
-    end();
-    if (keptBytes > 0) {
-      shard.settings().limits().budgets().reads().giveBack(keptBytes);
-      keptBytes = 0;
-    }
-    done.onGathered(this, end);
+  /** How many replicas must answer. */
+  public final int needed() {
+    return plan.quorum.size();
   }
 
-  private long nowMillis() {
-    return shard.hybrid().expiry().nowMillis();
+  /** How many replicas have answered. */
+  public final int answered() {
+    return tracker.answered();
   }
 
-  /** Whether the answers show that this node has missed a write. */
-  public boolean hasMissed() {
-    return quorum().hasMissed(shard.self(), shard.hybrid().expiry().nowMillis());
+  public final boolean hasHeardAllOwners() {
+    return tracker.haveOwnersAnswered();
   }
 }

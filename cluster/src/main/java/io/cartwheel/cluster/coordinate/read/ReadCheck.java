@@ -85,6 +85,7 @@ public abstract class ReadCheck {
       } else {
         awaited++;
         hasAsked = true;
+        shard.merges().sendBeforeReadOf(keys.get(k).entry());
         ask(k, quorum);
       }
     }
@@ -109,6 +110,17 @@ public abstract class ReadCheck {
   /** As {@link #quorumOf}. */
   @Nullable Quorum quorumFor(KeyReplicas key) {
     return quorumOf(shard, key, purpose);
+  }
+
+  /**
+   * How to ask about one key.
+   *
+   * @param essential the replicas without which the requests could not run here
+   */
+  final QuorumRead.Plan planOf(Quorum quorum, Quorum essential, long timeoutNanos) {
+    boolean canDoWithout = purpose == Purpose.BLIND_WRITE || purpose == Purpose.LOCAL_READ;
+    return new QuorumRead.Plan(
+        quorum, canDoWithout ? null : essential, false, shard.time().deadlineIn(timeoutNanos));
   }
 
   /** A round begins. */

@@ -215,6 +215,11 @@ public final class ReadTracker {
     states[indexOf(node)] = State.FAILED;
   }
 
+  /** The node has refused for now: it counts as silent, and is asked again with those. */
+  void onBusy(NodeName node) {
+    states[indexOf(node)] = State.SILENT;
+  }
+
   /** Whoever was asked by {@code sinceNanos} and has not answered has been silent for too long. */
   public void onTimeout(long sinceNanos) {
     for (int i = 0; i < states.length; i++) {

@@ -102,26 +102,32 @@ public final class RowReadCheck extends ReadCheck {
 
   private void readRows(int k, Quorum quorum) {
     KeyReplicas key = keys.get(k);
-    long untilNanos =
-        shard.time().nanos() + plan.patienceMillis * CoordinatorSettings.NANOS_PER_MILLI;
-    QuorumRead.Plan read =
-        new QuorumRead.Plan(
-            quorum, plan.wantsValues, false, Math.min(untilNanos, plan.deadlineNanos));
-    new QuorumRead(
-            shard, key.entry(), key.owners(), read, (quorumRead, end) -> onRows(k, quorumRead, end))
-        .step();
+    long timeoutNanos =
+        Math.min(
+            plan.patienceMillis * CoordinatorSettings.NANOS_PER_MILLI,
+            plan.deadlineNanos - shard.time().nanos());
+    new RowQuorumRead(
+            shard,
+            key,
+            planOf(quorum, key.policy().read(), timeoutNanos),
+            plan.wantsValues,
+            (read, end) -> onRows(k, read, end))
+        .start();
   }
 
-  private void onRows(int k, QuorumRead quorumRead, QuorumRead.End end) {
+  private void onRows(int k, RowQuorumRead quorumRead, QuorumRead.End end) {
     hasMoved |= end == QuorumRead.End.MOVED;
     isLocked |= end == QuorumRead.End.LOCKED;
-    boolean isRead = quorumRead.hasMet(keys.get(k).policy().read());
+    boolean isRead = quorumRead.tracker.hasMet(keys.get(k).policy().read());
+    ReadResolver answers = quorumRead.answers();
+    Row merged = answers.merged();
     onLearned(
         k,
-        new Learned(quorumRead.merged(), quorumRead.answered(), isRead),
-        quorumRead.merged(),
-        quorumRead.hasNews());
-    hasMissedWrite |= hasNews && quorumRead.hasMissed();
+        new Learned(merged, quorumRead.answered(), isRead),
+        merged,
+        answers.hasNewsFor(shard.self()));
+    hasMissedWrite |=
+        hasNews && answers.hasMissed(shard.self(), shard.hybrid().expiry().nowMillis());
     onAnswered(quorumRead.hasHeardAllOwners());
   }
 

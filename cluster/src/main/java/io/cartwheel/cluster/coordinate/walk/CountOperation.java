@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.walk;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -28,8 +29,8 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   private final PartitionSet wanted;
   private final Consumer<Result<List<KeyCount>>> done;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
+  private final Deadline deadline;
+
   private final Map<Long, Question> asked = new LinkedHashMap<>();
   private final Set<NodeName> failed = new HashSet<>();
 
@@ -48,8 +49,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     super(shard);
     this.wanted = wanted;
     this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    this.deadline = shard.time().deadline();
   }
 
   public void start() {
@@ -74,8 +74,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     if (left.isEmpty() && asked.isEmpty()) {
       finish(new Result<>(KeyCount.byDatabase(counts), null));
     } else {
-      setTimer(
-          Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
+      setTimer(Math.min(shard.settings().replicaTimeoutNanos(), deadline.leftNanos()));
     }
   }
 
@@ -156,17 +155,14 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
 
   @Override
   protected void onTimer() {
-    if (shard.time().nanos() >= deadlineNanos && !stillCounting) {
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
-    }
-    if (shard.time().nanos() >= deadlineNanos) {
-      long waitedMillis = shard.time().waitedMillis(begunMachineNanos);
+    if (stillCounting ? deadline.leftNanos() <= 0 : deadline.hasPassed()) {
+
       finish(
           new Result<>(
               null,
               stillCounting
                   ? new Failure.NotReady("the keys are still being counted")
-                  : new Failure.NoQuorum(0, 1, waitedMillis, false)));
+                  : new Failure.NoQuorum(0, 1, deadline.waitedMillis(), false)));
       return;
     }
     passOverSilentNodes();

@@ -1,17 +1,14 @@
 package io.cartwheel.cluster.coordinate.walk;
 
-import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.read.ReadTracker;
+import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.NoLiveKeys;
 import io.cartwheel.cluster.message.Message.ScanIfLive;
 import io.cartwheel.cluster.message.Message.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.ring.StorageKey;
-import io.cartwheel.cluster.shard.Calls;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * empty one. If another owner sends rows, the first is asked again for its page, because its
  * tombstones may supersede those rows.
  */
-final class PartitionScan extends Operation implements Calls.TimedAnswer {
+final class PartitionScan extends QuorumRead {
   /** A node that serves too many scans at once is done with some of them after this long. */
   private static final long BUSY_NANOS = 5 * NANOS_PER_MILLI;
 
@@ -33,39 +30,22 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
    */
   record Range(int database, StorageKey from, StorageKey to, int limit) {}
 
-  private final Owners owners;
   private final Range range;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
+
   private final Runnable done;
-  private final ReadTracker tracker;
+
   private final Scanned[] pages;
 
   /** The owners whose answer so far is {@link NoLiveKeys}. */
   private final List<NodeName> withoutLiveKeys = new ArrayList<>();
 
   private boolean needsTombstones;
-  private boolean moved;
-  private boolean isEnough;
+  private @Nullable End end;
 
-  PartitionScan(
-      RequestShard shard,
-      Owners owners,
-      Quorum needed,
-      Range range,
-      long deadlineNanos,
-      Runnable done) {
-    super(shard);
-    this.owners = owners;
+  PartitionScan(RequestShard shard, Owners owners, Plan plan, Range range, Runnable done) {
+    super(shard, owners, owners.selfFirst().subList(0, owners.copies()), plan);
     this.range = range;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = deadlineNanos;
     this.done = done;
-    this.tracker =
-        new ReadTracker(
-            owners.selfFirst().subList(0, owners.copies()),
-            needed,
-            node -> shard.reports().isCurrent(owners.partition(), node));
     this.pages = new Scanned[tracker.candidates().size()];
   }
 
@@ -75,20 +55,12 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
 
   /** Whether the partition's entry has changed, so that it must be asked again. */
   boolean hasMoved() {
-    return moved;
+    return end == End.MOVED;
   }
 
   /** Whether it ended with as many answers as it needs. */
   boolean isEnough() {
-    return isEnough;
-  }
-
-  int answered() {
-    return tracker.answered();
-  }
-
-  int needed() {
-    return tracker.quorum().size();
+    return end == End.ENOUGH;
   }
 
   List<Scanned> pages() {
@@ -101,31 +73,9 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
     return answered;
   }
 
-  void step() {
-    for (NodeName node = next(); node != null; node = next()) {
-      ask(node);
-    }
-    if (isEnded()) {
-      return;
-    }
-    isEnough = tracker.isEnough(reachable());
-    if (isEnough) {
-      finish();
-    } else {
-      setTimer(
-          Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
-    }
-  }
-
-  private @Nullable NodeName next() {
-    return isEnded() ? null : tracker.next(reachable());
-  }
-
-  private void ask(NodeName node) {
-    tracker.onAsked(node, shard.time().nanos());
-    if (call(node, this, this::request) == 0) {
-      tracker.onFailed(node);
-    }
+  @Override
+  protected boolean ask(NodeName node) {
+    return call(node, this, this::request) != 0;
   }
 
   private Message request(long id) {
@@ -156,71 +106,28 @@ final class PartitionScan extends Operation implements Calls.TimedAnswer {
   }
 
   @Override
-  public void onReply(NodeName from, Message.Reply reply) {
+  protected boolean takeAnswer(NodeName from, Message.Reply reply) {
     if (reply instanceof Scanned page && page.until().compareTo(range.from) > 0) {
       pages[tracker.candidates().indexOf(from)] = page;
       needsTombstones |= !page.rows().isEmpty();
       onAnswer(from, page.current());
-      return;
+      return true;
     }
     if (reply instanceof NoLiveKeys none) {
       withoutLiveKeys.add(from);
       onAnswer(from, none.current());
-      return;
+      return true;
     }
-    if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-      if (shard.ring().epochOf(owners.partition()) != owners.epoch()) {
-        moved = true;
-        finish();
-        return;
-      }
-    }
-    tracker.onFailed(from);
-    step();
     if (reply instanceof Message.Overloaded && from.equals(shard.self())) {
-      // Others may be asked in its place; where there are none, it soon has room again.
+      // Others may be asked in its place; where there are none, it can soon take the scan.
       setTimer(BUSY_NANOS);
     }
+    return false;
   }
 
   @Override
-  public void onDisconnected(long id, NodeName peer) {
-    closeCall(id);
-    tracker.onFailed(peer);
-    step();
-  }
-
-  @Override
-  protected void onReachable(NodeName peer) {
-    tracker.onReachable(peer);
-    step();
-  }
-
-  @Override
-  protected void onTimer() {
-    long now = shard.time().nanos();
-    tracker.onTimeout(now - shard.settings().replicaTimeoutNanos());
-    if (now >= deadlineNanos) {
-      tracker.onTimeout(now);
-      isEnough = tracker.hasMet(tracker.quorum());
-      if (!isEnough) {
-        deadlineNanos =
-            shard.time().deadlineAfter(deadlineNanos, begunMachineNanos, needed(), false);
-      }
-      if (isEnough || now >= deadlineNanos) {
-        finish();
-        return;
-      }
-    }
-    if (!tracker.mayYetAnswer(reachable()) && !tracker.isEnough(reachable())) {
-      tracker.askAgain();
-    }
-    step();
-  }
-
-  private void finish() {
-    end();
+  protected void onEnded(End how) {
+    end = how;
     done.run();
   }
 }

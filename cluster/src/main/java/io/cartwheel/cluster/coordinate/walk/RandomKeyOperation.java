@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.walk;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
@@ -47,8 +48,8 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   private final int database;
   private final List<Integer> partitions;
   private final Consumer<Result<byte @Nullable []>> done;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
+  private final Deadline deadline;
+
   private final Deque<NodeName> toAsk = new ArrayDeque<>();
   private final Set<NodeName> answered = new HashSet<>();
 
@@ -66,8 +67,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     this.coordinator = coordinator;
     this.database = database;
     this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    this.deadline = shard.time().deadline();
   }
 
   public void start() {
@@ -90,7 +90,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     if (node == null) {
       end();
       scanFrom(0, inDoubt());
-    } else if (isOver()) {
+    } else if (deadline.hasPassed()) {
       giveUp();
     } else if (!shard.ring().isReachable(node)
         || call(node, this, id -> new Message.RandomKey(id, database, partitions)) == 0) {
@@ -132,8 +132,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   }
 
   private void awaitAnswer() {
-    setTimer(
-        Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
+    setTimer(Math.min(shard.settings().replicaTimeoutNanos(), deadline.leftNanos()));
   }
 
   private void skip(NodeName node) {
@@ -190,30 +189,18 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
   }
 
   @Override
-  protected void onReachable(NodeName peer) {
-    // A node that was skipped is not asked again.
-  }
-
-  @Override
   protected void onTimer() {
     // The node, or the read of the key that it named, is slow; the read has a deadline of its own.
-    if (isOver()) {
+    if (deadline.hasPassed()) {
       giveUp();
     } else {
       awaitAnswer();
     }
   }
 
-  private boolean isOver() {
-    if (shard.time().nanos() >= deadlineNanos) {
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
-    }
-    return shard.time().nanos() >= deadlineNanos;
-  }
-
   private void giveUp() {
-    long waitedMillis = shard.time().waitedMillis(begunMachineNanos);
-    finish(new Result<>(null, new Failure.NoQuorum(0, 1, waitedMillis, false)));
+
+    finish(new Result<>(null, new Failure.NoQuorum(0, 1, deadline.waitedMillis(), false)));
   }
 
   private void finish(Result<byte @Nullable []> result) {

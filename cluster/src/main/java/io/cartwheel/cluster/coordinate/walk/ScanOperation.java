@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.walk;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -144,12 +145,14 @@ public final class ScanOperation {
   private PartitionScan scanOf(int partition, PartitionScan.Range range) {
     Owners owners = shard.ring().owners(partition);
     int all = owners.copies();
-    Quorum needed = new Quorum(1);
-    for (Keyspace keyspace : shard.ring().keyspaces().all()) {
-      needed = needed.and(keyspace.quorums(all).scan(all, request.misses()));
-    }
-    long deadlineNanos = begunNanos + shard.settings().requestTimeoutNanos();
-    return new PartitionScan(shard, owners, needed, range, deadlineNanos, this::onPartition);
+    Quorum needed =
+        shard.ring().keyspaces().all().stream()
+            .map(keyspace -> keyspace.quorums(all).scan(all, request.misses()))
+            .reduce(Quorum::and)
+            .orElseThrow();
+    long leftNanos = begunNanos + shard.settings().requestTimeoutNanos() - shard.time().nanos();
+    QuorumRead.Plan plan = QuorumRead.Plan.forClient(needed, shard.time().deadlineIn(leftNanos));
+    return new PartitionScan(shard, owners, plan, range, this::onPartition);
   }
 
   private void onPartition() {
@@ -213,7 +216,7 @@ public final class ScanOperation {
     } else if (whole) {
       windowSize *= 2;
       if (crossed > 0 && passedRows / crossed < SMALL_PARTITION_ROWS / 2) {
-        // A large limit would otherwise leave room for only one partition at a time.
+        // A large limit would otherwise leave memory for only one partition at a time.
         rowLimit = Math.min(rowLimit, SMALL_PARTITION_ROWS);
       }
     } else {

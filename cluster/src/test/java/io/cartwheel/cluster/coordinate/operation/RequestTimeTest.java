@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.FakeRing;
@@ -9,8 +10,9 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Shard;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class RequestTimeTest {
@@ -37,26 +39,31 @@ class RequestTimeTest {
   @Test
   void deadline_isPutOffToATimeThatIsStillToCome() {
     ring.isWhole = true;
-    long begun = onLoop(time::machineNanos);
-    long deadline = onLoop(time::nanos) + SECOND;
-    assertEquals(deadline + SECOND, onLoop(() -> time.deadlineAfter(deadline, begun)));
+    Deadline deadline = onLoop(time::deadline);
+    one.time.advanceMillis(1_000);
+    assertFalse(hasPassed(deadline));
+    assertEquals(SECOND, (long) onLoop(deadline::leftNanos));
 
     for (int i = 0; i < 350; i++) {
       one.time.advanceMillis(10);
       onLoop(time::nanos);
     }
-    long leftNanos = onLoop(() -> time.deadlineAfter(deadline, begun) - time.nanos());
+    assertFalse(hasPassed(deadline));
+    long leftNanos = onLoop(deadline::leftNanos);
     assertTrue(leftNanos > 0 && leftNanos <= SECOND, "left: " + leftNanos);
 
     one.time.advanceMillis(5_000);
-    assertEquals(
-        deadline, onLoop(() -> time.deadlineAfter(deadline, begun)), "for ever is too long");
+    assertTrue(hasPassed(deadline), "for ever is too long");
   }
 
-  private long onLoop(LongSupplier what) {
-    long[] result = new long[1];
-    one.loop.execute(() -> result[0] = what.getAsLong());
+  private boolean hasPassed(Deadline deadline) {
+    return onLoop(deadline::hasPassed);
+  }
+
+  private <T> T onLoop(Supplier<T> what) {
+    List<T> result = new ArrayList<>();
+    one.loop.execute(() -> result.add(what.get()));
     one.time.settle();
-    return result[0];
+    return result.get(0);
   }
 }

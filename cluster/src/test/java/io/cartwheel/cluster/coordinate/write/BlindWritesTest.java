@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.MergeAll;
 import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
@@ -81,7 +82,7 @@ class BlindWritesTest {
 
     awaitAll(burst(1, 20));
 
-    assertEquals(40, cluster.sent.size(), "for each, a merge at the second owner and its answer");
+    assertEquals(2, cluster.sent.size(), "for all, one merge at the second owner and its answer");
     for (int i = 0; i < 20; i++) {
       assertEquals(List.of("v" + i), cluster.held(2, "k" + i));
       assertTrue(cluster.kept.contains("n1 keeps k" + i + " for n3"), cluster.kept::toString);
@@ -162,7 +163,8 @@ class BlindWritesTest {
     awaitAll(burst(1, 20));
 
     assertTrue(cluster.time.monotonicNanos() - begunNanos < cluster.settings.replicaTimeoutNanos());
-    assertEquals(21, cluster.sentCount(s -> s.is(Merge.class, "n3")));
+    assertEquals(1, cluster.sentCount(s -> s.is(Merge.class, "n3")), "the first write");
+    assertEquals(1, cluster.sentCount(s -> s.is(MergeAll.class, "n3")));
     assertEquals(2, cluster.held(3, "k7").size());
   }
 

@@ -65,7 +65,8 @@ class BusyWritesTest {
     CoordinatorCluster small = withShortQueues();
     small.lost = s -> s.is(ReadRow.class);
     List<Later<Result<byte[]>>> all = new ArrayList<>();
-    for (int i = 0; i < 20; i++) {
+    // More than can pass through the queue in the time that a healthy cluster is given.
+    for (int i = 0; i < 500; i++) {
       all.add(small.incr(2, "k"));
     }
     int busy = 0;

@@ -66,6 +66,11 @@ public record FieldOperation(
     return offset + bits;
   }
 
+  /** The same on a string that begins with the byte which holds its highest bit. */
+  FieldOperation fromItsFirstByte() {
+    return new FieldOperation(action, offset & 7, bits, signed, operand, overflow);
+  }
+
   /**
    * Carries it out, and answers.
    *

@@ -1,17 +1,15 @@
 package io.cartwheel.resp.command.bitmap;
 
+import io.cartwheel.cluster.request.EditedString;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.version.Sibling;
-import io.cartwheel.resp.command.strings.StringValue;
-import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.command.strings.StringEdit;
 import io.cartwheel.resp.command.update.Opcode;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * BITFIELD, and SETBIT, which is one operation on an integer of one bit. The value is first made
@@ -21,27 +19,24 @@ import org.jspecify.annotations.Nullable;
  * @param newExpiryMillis of a key that does not exist yet
  */
 public record FieldsUpdate(List<FieldOperation> operations, boolean bare, long newExpiryMillis)
-    implements KeyUpdate {
+    implements StringEdit {
   public static final Opcode OPCODE = new Opcode(30, FieldsUpdate::read);
 
   @Override
-  public Outcome decide(@Nullable Sibling current, long nowMillis) {
-    Reply wrongType = StringValue.wrongType(current);
-    if (wrongType != null) {
-      return Outcome.reply(wrongType);
-    }
-    byte[] before = StringValue.bytes(current);
-    byte[] after = Arrays.copyOf(before, Math.max(before.length, neededBytes()));
+  public Edited edit(EditedString before) {
+    int needed = neededBytes();
+    EditedString after = needed > before.length() ? before.with(needed, new byte[0]) : before;
     List<Reply> replies = new ArrayList<>(operations.size());
     for (FieldOperation operation : operations) {
-      replies.add(operation.apply(after));
+      int from = (int) (operation.offset() >>> 3);
+      FieldOperation inWindow = operation.fromItsFirstByte();
+      byte[] old = after.read(from, (int) ((inWindow.end() + 7) >>> 3));
+      byte[] window = old.clone();
+      replies.add(inWindow.apply(window));
+      after = Arrays.equals(old, window) ? after : after.with(from, window);
     }
-    Reply reply = bare ? replies.get(0) : new Reply.Array(replies);
-    if (Arrays.equals(before, after)) {
-      return Outcome.reply(reply);
-    }
-    long expiry = StringValue.keptExpiry(current, newExpiryMillis);
-    return new Outcome(StringValue.put(after, expiry, nowMillis), reply);
+    return new Edited(
+        after == before ? null : after, bare ? replies.get(0) : new Reply.Array(replies));
   }
 
   private int neededBytes() {

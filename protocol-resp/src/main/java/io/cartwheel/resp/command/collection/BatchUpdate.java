@@ -81,6 +81,11 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
   }
 
   @Override
+  public boolean onlyEditsString() {
+    return commands.stream().allMatch(CommandUpdate::onlyEditsString);
+  }
+
+  @Override
   public int place() {
     return QueryRequest.ANY_OWNER;
   }

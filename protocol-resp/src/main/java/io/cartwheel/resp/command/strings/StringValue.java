@@ -33,7 +33,7 @@ public final class StringValue {
         : new Change.Put(sum, Sibling.STRING, expiryMillis, true);
   }
 
-  private static boolean hasPassed(long expiryMillis, long nowMillis) {
+  static boolean hasPassed(long expiryMillis, long nowMillis) {
     return expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= nowMillis;
   }
 

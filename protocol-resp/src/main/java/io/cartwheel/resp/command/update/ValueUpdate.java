@@ -52,7 +52,7 @@ public interface ValueUpdate extends CommandUpdate {
     for (int key = 0; key < current.size(); key++) {
       Change change = decision.changes().get(key);
       boolean existed = current.get(key).exists();
-      if (change instanceof Change.Put) {
+      if (change instanceof Change.Put || change instanceof Change.Edit) {
         if (!existed) {
           events.add(KeyEvent.NEW.of(key));
         }

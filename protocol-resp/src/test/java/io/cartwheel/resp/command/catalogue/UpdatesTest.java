@@ -146,6 +146,9 @@ class UpdatesTest {
   }
 
   private static String text(Update.Change change) {
+    if (change instanceof Update.Change.Edit edit) {
+      return Arrays.toString(edit.value().toBytes()) + edit.expiryMillis();
+    }
     return change instanceof Update.Change.Put put
         ? new String(put.value(), ISO_8859_1) + " until " + put.expiryMillis()
         : change.toString();

@@ -1,28 +1,32 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.write.replicate.QuorumWrite;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.ring.QuorumPolicy;
 import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the rows of a committed record to their owners, which ends its locks. Each owner gets the
- * slices of a share in order. For an owner that is down, or silent for long, a fallback keeps them
- * as hints; if there is no fallback, another owner does, which adds no acknowledgement.
+ * slices of a share in order.
  */
 public final class RecordDelivery extends Operation {
   /**
@@ -31,7 +35,6 @@ public final class RecordDelivery extends Operation {
   private static final int PATIENCE = 2;
 
   private static final int SHARES_AT_ONCE = 32;
-  private static final int MAX_DOUBLINGS = 3;
 
   /** Is told how far it has come. */
   public interface Listener {
@@ -92,7 +95,7 @@ public final class RecordDelivery extends Operation {
   }
 
   public void start() {
-    setTimer(shard.settings().retryPauseNanos());
+
     advance();
   }
 
@@ -100,7 +103,10 @@ public final class RecordDelivery extends Operation {
     while (!waiting.isEmpty() && running.size() < SHARES_AT_ONCE) {
       CommitRecord.Share share = waiting.remove();
       if (share.hasRows()) {
-        new ShareDelivery(share).begin();
+        ShareDelivery delivery = new ShareDelivery(share);
+        running.add(delivery);
+        delivery.start();
+        delivery.onProgress();
       } else {
         unlock(shard, attemptId, share);
       }
@@ -114,89 +120,104 @@ public final class RecordDelivery extends Operation {
   @Override
   protected void onTimer() {
     long now = shard.time().nanos();
-    setTimer(now, shard.settings().retryPauseNanos());
     for (ShareDelivery share : List.copyOf(running)) {
-      List.copyOf(share.legs).forEach(leg -> leg.onTime(now));
+      share.onTime(now);
+      share.onProgress();
     }
     advance();
   }
 
-  @Override
-  protected void onReachable(NodeName peer) {
-    // It gets what it has missed as hints.
-  }
-
-  private final class ShareDelivery {
+  private final class ShareDelivery extends QuorumWrite {
     private final CommitRecord.Share share;
-    private final List<Leg> legs = new ArrayList<>(3);
+    private final long sliceBytes;
+    private final Deadline deadline;
 
-    /** Owners that have the rows, or a fallback in their place. */
-    private final List<NodeName> kept = new ArrayList<>(3);
+    /** By owner, while its rows are on their way. */
+    private final Map<NodeName, Leg> legs = new LinkedHashMap<>(4);
 
-    /** Nodes that have failed, and fallbacks that stand in for an owner already. */
-    private final List<NodeName> used = new ArrayList<>(0);
-
-    private Owners owners;
-    private int storedOwners;
+    private final List<NodeName> failed = new ArrayList<>(0);
     private boolean hasQuorum;
 
     ShareDelivery(CommitRecord.Share share) {
+      super(
+          RecordDelivery.this.shard,
+          RecordDelivery.this.shard.ring().owners(share.partition(), share.copies()),
+          share.copies());
       this.share = share;
-      this.owners = shard.ring().owners(share.partition(), share.copies());
+      this.sliceBytes =
+          Collections.max(share.slices(), Comparator.comparingLong(Slice::sizeBytes)).sizeBytes();
+      this.deadline =
+          shard
+              .time()
+              .deadlineIn(
+                  PATIENCE * shard.settings().requestTimeoutMillis(sliceBytes) * NANOS_PER_MILLI);
     }
 
-    void begin() {
-      running.add(this);
-      owners.committed().forEach(owner -> legs.add(new Leg(this, owner)));
-      List.copyOf(legs).forEach(Leg::begin);
+    @Override
+    protected void start() {
+      legs.clear();
+      failed.clear();
+      super.start();
     }
 
-    /** What the former owners have stored no longer counts. */
-    void onStaleEpoch(Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-      Owners now = shard.ring().owners(share.partition(), share.copies());
-      if (now.epoch() != owners.epoch()) {
-        owners = now;
-        legs.forEach(Leg::closeCalls);
-        legs.clear();
-        kept.clear();
-        used.clear();
-        storedOwners = 0;
-        begin();
-      }
+    @Override
+    protected void send(NodeName to, NodeName owner) {
+      begin(new Leg(owner, to, 0));
     }
 
-    /**
-     * The next node to keep an owner's rows: a fallback, else another owner; null if none is left.
-     */
-    @Nullable NodeName standIn() {
-      for (NodeName fallback : owners.fallbacks()) {
-        if (!used.contains(fallback) && shard.ring().isReachable(fallback)) {
-          used.add(fallback);
-          return fallback;
+    private void begin(Leg leg) {
+      legs.put(leg.owner, leg);
+      deadline.restart();
+      restartBackoff();
+      leg.send();
+    }
+
+    @Override
+    protected void sendAgain(NodeName node) {
+      legs.values().stream().filter(leg -> leg.target.equals(node)).forEach(Leg::send);
+    }
+
+    @Override
+    protected void keepHint(NodeName owner) {
+      owners.committed().stream()
+          .filter(other -> !failed.contains(other) && mayTake(other))
+          .findFirst()
+          .ifPresent(keeper -> send(keeper, owner));
+    }
+
+    @Override
+    protected void onSilence() {
+      // To give up on busy owners would leave a committed transaction in doubt.
+      boolean areLate = hasQuorum ? deadline.leftNanos() <= 0 : deadline.hasPassed();
+      for (Leg leg : List.copyOf(legs.values())) {
+        if (areLate || !mayTake(leg.target)) {
+          onFailed(leg);
+        } else {
+          leg.send();
         }
       }
-      return owners.committed().stream()
-          .filter(owner -> !used.contains(owner) && shard.ring().isReachable(owner))
-          .findFirst()
-          .orElse(null);
     }
 
-    /**
-     * @param keeper that has stored all slices for the leg's owner; null if nobody has
-     */
-    void onEnded(Leg leg, @Nullable NodeName keeper) {
-      legs.remove(leg);
-      storedOwners += leg.owner.equals(keeper) ? 1 : 0;
-      if (leg.owner.equals(keeper) || (keeper != null && !owners.include(keeper))) {
-        kept.add(leg.owner);
-      }
-      List<NodeName> all = owners.committed();
-      if (!hasQuorum
-          && new Quorum(Math.min(share.w(), all.size()))
-              .isMetBy(all, i -> kept.contains(all.get(i)))) {
+    private void onFailed(Leg leg) {
+      legs.remove(leg.owner);
+      failed.add(leg.target);
+      replace(leg.owner);
+    }
+
+    @Override
+    protected void wakeAt(long nanos) {
+      setTimerAt(nanos);
+    }
+
+    @Override
+    protected long sizeBytes() {
+      return sliceBytes;
+    }
+
+    void onProgress() {
+      if (!hasQuorum && meets(QuorumPolicy.recorded(share.w(), owners.copies()))) {
         hasQuorum = true;
-        fewestOwners = Math.min(fewestOwners, storedOwners);
+        fewestOwners = Math.min(fewestOwners, storedOwners());
         if (--belowQuorum == 0) {
           listener.onQuorum(fewestOwners);
         }
@@ -205,120 +226,68 @@ public final class RecordDelivery extends Operation {
         running.remove(this);
       }
     }
-  }
 
-  /** Brings a share to one owner, or to a node that keeps it for that owner. */
-  private final class Leg implements Calls.Answer {
-    private final ShareDelivery delivery;
-    private final NodeName owner;
+    /** One slice on its way to an owner, or to a node that keeps it for that owner. */
+    private final class Leg implements Calls.Answer {
+      private final NodeName owner;
+      private final NodeName target;
+      private final int index;
 
-    /** Those that offer the present slice. */
-    private final List<Long> calls = new ArrayList<>(1);
-
-    private NodeName target;
-    private int index;
-    private long dueNanos;
-    private long giveUpNanos;
-    private long progressMachineNanos;
-
-    Leg(ShareDelivery delivery, NodeName owner) {
-      this.delivery = delivery;
-      this.owner = owner;
-      this.target = owner;
-    }
-
-    void begin() {
-      if (shard.ring().isReachable(target)) {
-        beginSlice(0);
-      } else {
-        replace();
+      Leg(NodeName owner, NodeName target, int index) {
+        this.owner = owner;
+        this.target = target;
+        this.index = index;
       }
-    }
 
-    private void beginSlice(int next) {
-      index = next;
-      progressMachineNanos = shard.time().machineNanos();
-      long bytes = delivery.share.slices().get(index).sizeBytes();
-      giveUpNanos =
-          shard.time().nanos()
-              + PATIENCE * shard.settings().requestTimeoutMillis(bytes) * NANOS_PER_MILLI;
-      send();
-    }
-
-    private void send() {
-      Slice slice = delivery.share.slices().get(index);
-      Owners owners = delivery.owners;
-      NodeName hintFor = target.equals(owner) ? null : owner;
-      long id =
-          shard
-              .calls()
-              .ask(
-                  target,
-                  call ->
-                      new Apply(
-                          call,
-                          owners.partition(),
-                          owners.epoch(),
-                          attemptId,
-                          slice,
-                          shard.hybrid().now(),
-                          hintFor),
-                  this);
-      dueNanos = shard.time().nanos();
-      if (id != 0) {
-        dueNanos +=
-            shard.settings().replicaTimeoutNanos(slice.sizeBytes())
-                << Math.min(calls.size(), MAX_DOUBLINGS);
-        calls.add(id);
+      void send() {
+        if (call(target, this, this::message) == 0) {
+          sendAgainIn(target, shard.settings().retryPauseNanos());
+        }
       }
-    }
 
-    void onTime(long nowNanos) {
-      if (nowNanos >= giveUpNanos && !delivery.hasQuorum) {
-        // To give up on busy owners would leave a committed transaction in doubt.
-        giveUpNanos = shard.time().deadlineAfter(giveUpNanos, progressMachineNanos);
+      private Message message(long id) {
+        return new Apply(
+            id,
+            owners.partition(),
+            owners.epoch(),
+            attemptId,
+            share.slices().get(index),
+            shard.hybrid().now(),
+            target.equals(owner) ? null : owner);
       }
-      if (nowNanos >= giveUpNanos || !shard.ring().isReachable(target)) {
-        replace();
-      } else if (nowNanos >= dueNanos) {
-        send();
-      }
-    }
 
-    @Override
-    public void onReply(NodeName from, Message.Reply reply) {
-      if (reply instanceof Message.StaleEpoch stale) {
-        delivery.onStaleEpoch(stale);
-      } else if (!(reply instanceof Verdict stored)) {
-        calls.remove(reply.id());
-        dueNanos = shard.time().nanos();
-      } else if (!stored.yes()) {
-        replace();
-      } else if (index + 1 < delivery.share.slices().size()) {
-        closeCalls();
-        beginSlice(index + 1);
-      } else {
-        closeCalls();
-        delivery.onEnded(this, target);
+      @Override
+      public void onReply(NodeName from, Message.Reply reply) {
+        closeCall(reply.id());
+        if (legs.get(owner) != this) {
+          return;
+        }
+        if (reply instanceof Verdict stored) {
+          onVerdict(stored.yes());
+        } else if (!followMove(from, reply)) {
+          sendAgainIn(from, shard.settings().retryPauseNanos());
+        }
+        onProgress();
+        advance();
       }
-      advance();
-    }
 
-    private void replace() {
-      closeCalls();
-      delivery.used.add(target);
-      NodeName next = delivery.standIn();
-      if (next == null) {
-        delivery.onEnded(this, null);
-      } else {
-        target = next;
-        beginSlice(0);
+      private void onVerdict(boolean isStored) {
+        if (!isStored) {
+          onFailed(this);
+        } else if (index + 1 < share.slices().size()) {
+          begin(new Leg(owner, target, index + 1));
+        } else {
+          legs.remove(owner);
+          if (target.equals(owner) || !owners.include(target)) {
+            onStored(target);
+          }
+        }
       }
-    }
 
-    void closeCalls() {
-      calls.forEach(shard.calls()::close);
-      calls.clear();
+      @Override
+      public void onDisconnected(long id, NodeName peer) {
+        onReply(peer, new Verdict(id, false));
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.transaction.commit;
 
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
@@ -20,8 +21,6 @@ import java.util.function.Consumer;
 public final class RecordSender extends Operation {
   /** It gives up after so many request timeouts without progress, or later in a busy cluster. */
   private static final int PATIENCE = 2;
-
-  private static final int MAX_DOUBLINGS = 3;
 
   private final class Copy {
     private final NodeName witness;
@@ -51,12 +50,12 @@ public final class RecordSender extends Operation {
                       shard.hybrid().tick(),
                       toDisk));
       long now = shard.time().nanos();
-      long waitNanos =
-          shard.settings().replicaTimeoutNanos(chunk.length) << Math.min(timesSent, MAX_DOUBLINGS);
-      deadlineNanos +=
-          timesSent == 0 && id != 0
-              ? CoordinatorSettings.transferMillis(chunk.length) * NANOS_PER_MILLI
-              : 0;
+      long waitNanos = shard.settings().resendNanos(chunk.length, timesSent);
+      if (timesSent == 0 && id != 0) {
+        deadline.allow(
+            deadline.leftNanos()
+                + CoordinatorSettings.transferMillis(chunk.length) * NANOS_PER_MILLI);
+      }
       timesSent += id == 0 ? 0 : 1;
       dueNanos = now + (id == 0 ? shard.settings().retryPauseNanos() : waitNanos);
       setTimer(now, dueNanos - now);
@@ -76,7 +75,7 @@ public final class RecordSender extends Operation {
         finish(true);
       } else {
         timesSent = 0;
-        onProgress();
+        deadline.restart();
         send();
       }
     }
@@ -87,8 +86,7 @@ public final class RecordSender extends Operation {
   private final boolean toDisk;
   private final Consumer<Boolean> done;
   private final List<Copy> copies = new ArrayList<>(2);
-  private long progressMachineNanos;
-  private long deadlineNanos;
+  private final Deadline deadline;
   private int encodedIndex = -1;
   private byte[] encoded = {};
 
@@ -107,17 +105,12 @@ public final class RecordSender extends Operation {
     this.record = record;
     this.toDisk = toDisk;
     this.done = done;
+    this.deadline = shard.time().deadlineIn(PATIENCE * shard.settings().requestTimeoutNanos());
     attempt.witnesses().forEach(witness -> copies.add(new Copy(witness)));
   }
 
   public void start() {
-    onProgress();
     copies.forEach(Copy::send);
-  }
-
-  private void onProgress() {
-    progressMachineNanos = shard.time().machineNanos();
-    deadlineNanos = shard.time().nanos() + PATIENCE * shard.settings().requestTimeoutNanos();
   }
 
   /** The witnesses usually want the same chunk one after the other. */
@@ -132,14 +125,11 @@ public final class RecordSender extends Operation {
   @Override
   protected void onTimer() {
     long now = shard.time().nanos();
-    if (now >= deadlineNanos) {
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, progressMachineNanos);
-    }
-    if (now >= deadlineNanos) {
+    if (deadline.hasPassed()) {
       finish(false);
       return;
     }
-    setTimer(now, deadlineNanos - now);
+    setTimer(now, deadline.leftNanos());
     for (Copy copy : copies) {
       if (copy.hasRefused) {
         continue;
@@ -150,11 +140,6 @@ public final class RecordSender extends Operation {
         setTimer(now, copy.dueNanos - now);
       }
     }
-  }
-
-  @Override
-  protected void onReachable(NodeName peer) {
-    // What could not be sent is tried again after a short pause.
   }
 
   private void finish(boolean isCommitted) {

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.request.Failure;
@@ -71,13 +72,13 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   }
 
   /** Only a failure keeps other work from releasing its memory, so the wait has a limit. */
-  private void attemptLarge(ExecutorMemory.Account memory, long sinceNanos) {
+  private void attemptLarge(ExecutorMemory.Account memory, Deadline deadline) {
     if (!executor.memory().isDraining()) {
       attempt(memory);
-    } else if (shard.mayAwaitLock(sinceNanos)) {
+    } else if (deadline.restartAfterLock()) {
       shard
           .loop()
-          .schedule(shard.settings().lockPollMillis(), () -> attemptLarge(memory, sinceNanos));
+          .schedule(shard.settings().lockPollMillis(), () -> attemptLarge(memory, deadline));
     } else {
       memory.close();
       members.forEach(
@@ -110,8 +111,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       executor
           .memory()
           .openLarge(
-              memory ->
-                  shard.loop().execute(() -> attemptLarge(memory, shard.time().machineNanos())));
+              memory -> shard.loop().execute(() -> attemptLarge(memory, shard.time().deadline())));
     } else if (why.cause() == Abort.Cause.FAULT) {
       setTimer(shard.settings().retryPauseNanos());
     } else {
@@ -127,11 +127,12 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       // All have failed: each gets another chance.
       suspects.clear();
     }
-    long patienceNanos =
-        shard.settings().requestTimeoutNanos()
-            * (lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE);
+    int timeouts = lacksQuorum(why.key()) ? PATIENCE : QUORUM_PATIENCE;
     failConcerned(
-        why, running, member -> now - Math.max(faultNanos, member.arrivalNanos()) >= patienceNanos);
+        why,
+        running,
+        member ->
+            shard.time().isOutOfPatience(Math.max(faultNanos, member.arrivalNanos()), timeouts));
   }
 
   private boolean lacksQuorum(@Nullable Key key) {

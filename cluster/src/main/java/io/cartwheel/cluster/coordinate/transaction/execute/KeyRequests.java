@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
-import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
@@ -16,15 +16,12 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Gets what a workspace misses from the keys' coordinators, in parallel: locks, and parts of
  * snapshots. It waits for other transactions' locks, and aborts the workspace if a node fails.
  */
-final class KeyRequests extends Operation {
+final class KeyRequests {
   private static final int AT_ONCE = 128;
-
-  /**
-   * While no node is missing, a silent coordinator is only busy, and gets so many request timeouts.
-   */
-  private static final int BUSY_TIMEOUTS = 4;
 
   /** What stays the same in all rounds of an attempt. */
   record Scope(
@@ -50,26 +42,26 @@ final class KeyRequests extends Operation {
   private final Scope scope;
   private final Workspace workspace;
   private final Runnable done;
-  private final long begunMachineNanos;
+  private final RequestShard shard;
   private final ArrayDeque<Ask> waiting = new ArrayDeque<>();
   private final Set<Ask> running = new LinkedHashSet<>();
+  private boolean isDone;
 
   /**
    * @param done run when all is there, or the workspace is aborted; never before {@link #start}
    *     returns
    */
   KeyRequests(RequestShard shard, Scope scope, Runnable done) {
-    super(shard);
+    this.shard = shard;
     this.scope = scope;
     this.workspace = scope.workspace;
     this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
   }
 
   void start() {
     workspace.takeKeysToLock().forEach(key -> waiting.add(new LockAsk(key)));
     workspace.takeKeysToFetch().forEach(key -> waiting.add(new FetchAsk(key)));
-    setTimer(shard.settings().retryPauseNanos());
+
     advance();
   }
 
@@ -78,134 +70,113 @@ final class KeyRequests extends Operation {
     while (workspace.aborted() == null && !waiting.isEmpty() && running.size() < AT_ONCE) {
       Ask next = waiting.remove();
       running.add(next);
-      next.begin();
+      next.start();
     }
-    if (!isEnded() && (running.isEmpty() || workspace.aborted() != null)) {
-      running.forEach(Ask::closeCalls);
-      end();
+    if (!isDone && (running.isEmpty() || workspace.aborted() != null)) {
+      isDone = true;
+      running.forEach(Ask::cancel);
+      waiting.forEach(Ask::cancel);
       shard.loop().execute(done);
     }
   }
 
-  @Override
-  protected void onTimer() {
-    long now = shard.time().nanos();
-    setTimer(now, shard.settings().retryPauseNanos());
-    running.forEach(ask -> ask.onTime(now));
-    advance();
-  }
-
-  @Override
-  protected void onReachable(NodeName peer) {
-    // A coordinator that was lost has aborted the attempt.
-  }
-
-  /** A question about one key, which is repeated until it is answered. */
-  private abstract class Ask implements Calls.Answer {
+  /**
+   * A question to one key's coordinator. The attempt may hold that node's lock, so it cannot turn
+   * to another one: it is aborted instead, and the next attempt does.
+   */
+  private abstract class Ask extends CoordinatorCall {
     final Key key;
-    private final List<Long> calls = new ArrayList<>(1);
-    NodeName coordinator = shard.self();
+    private int timesResent;
 
-    /** Since when there has been no progress. */
-    private long sinceNanos;
-
-    private long dueNanos;
-    private @Nullable AttemptResult refusal;
+    /** Runs while the coordinator refuses as busy. */
+    private @Nullable Deadline busy;
 
     Ask(Key key) {
+      super(KeyRequests.this.shard, KeyRequests.this.shard.settings().requestTimeoutMillis(), true);
       this.key = key;
     }
 
-    /** Sets {@link #coordinator}, and returns the question. */
-    abstract LongFunction<Message> question();
+    abstract Message question(long id);
 
-    /** Returns whether the question is answered for good. */
-    abstract boolean take(Message.TransactionReply reply);
+    abstract void take(Message.TransactionReply reply);
 
-    void begin() {
-      closeCalls();
-      sinceNanos = shard.time().nanos();
-      refusal = null;
-      send();
+    @Override
+    protected Quorum quorum() {
+      return route.policy().write(0);
     }
 
-    private void send() {
-      LongFunction<Message> question = question();
-      long id = shard.calls().ask(coordinator, question, this);
-      dueNanos = shard.time().nanos();
-      if (id != 0) {
-        dueNanos += (shard.settings().attemptTimeoutMillis() * NANOS_PER_MILLI) << calls.size();
-        calls.add(id);
-      }
-    }
-
-    void onTime(long nowNanos) {
-      CoordinatorSettings settings = shard.settings();
-      long waitedNanos = nowNanos - sinceNanos;
-      if (!shard.ring().isReachable(coordinator)) {
-        fail(AttemptResult.NOT_SERVING, false);
-      } else if (refusal != null
-          && calls.isEmpty()
-          && waitedNanos >= settings.attemptTimeoutMillis() * NANOS_PER_MILLI) {
-        // The partition may be waiting for the locks of an attempt that waits for ours.
-        fail(refusal, false);
-      } else if (waitedNanos
-          >= settings.requestTimeoutNanos() * (shard.ring().isHealthy() ? BUSY_TIMEOUTS : 1)) {
-        fail(AttemptResult.NOT_SERVING, true);
-      } else if (nowNanos >= dueNanos) {
-        send();
+    @Override
+    protected void attempt() {
+      if (shard.ring().isReachable(target)) {
+        send(this::question, shard.settings().resendNanos(0, 1 + timesResent));
+      } else {
+        failOver();
       }
     }
 
     @Override
-    public void onReply(NodeName from, Message.Reply reply) {
-      calls.remove(reply.id());
-      if (reply instanceof Message.TransactionReply answer && from.equals(coordinator)) {
-        if (take(answer)) {
-          closeCalls();
-          running.remove(this);
-        } else {
-          begin();
-        }
-      } else if (reply instanceof Message.StaleEpoch stale) {
-        shard.ring().learn(stale.partition(), stale.entry());
-        onBusy();
-      } else {
-        onRefused(
-            reply instanceof Message.NotServing ? AttemptResult.BUSY : AttemptResult.of(reply));
+    protected boolean takeResult(NodeName from, Message.Reply reply) {
+      if (!(reply instanceof Message.TransactionReply answer) || !from.equals(target)) {
+        return false;
       }
+      end();
+      running.remove(this);
+      take(answer);
+      advance();
+      return true;
+    }
+
+    @Override
+    protected void onRefused(AttemptResult how) {
+      if (how.outcome() != Outcome.BUSY) {
+        busy = null;
+      } else if (busy == null) {
+        busy = shard.time().deadlineIn(shard.settings().attemptTimeoutNanos());
+      } else if (busy.leftNanos() <= 0) {
+        // The partition may be waiting for the locks of an attempt that waits for ours.
+        abort(Abort.Cause.FAULT, how, false);
+        return;
+      }
+      super.onRefused(how);
+    }
+
+    /** Other keys stay locked meanwhile, and asking again costs the coordinator little. */
+    @Override
+    protected boolean awaitsSilentTarget() {
+      return false;
+    }
+
+    @Override
+    protected void onSilence() {
+      timesResent++;
+      if (hasTargetHung()) {
+        abort(Abort.Cause.FAULT, lastRefusal(), true);
+      } else {
+        attemptAfter(null);
+      }
+    }
+
+    @Override
+    protected void failOver() {
+      abort(
+          Abort.Cause.FAULT,
+          lastRefusal(),
+          this instanceof LockAsk && shard.ring().isReachable(target));
+    }
+
+    @Override
+    protected void giveUp(AttemptResult lastRefusal) {
+      boolean isLocked = lastRefusal.outcome() == Outcome.LOCKED && deadline.leftNanos() > 0;
+      abort(isLocked ? Abort.Cause.LOCKED : Abort.Cause.FAULT, lastRefusal, !isLocked);
+    }
+
+    private void abort(Abort.Cause cause, AttemptResult why, boolean suspectsTarget) {
+      workspace.abort(new Abort(cause, key, suspectsTarget ? target : null, why));
       advance();
     }
 
-    private void onRefused(AttemptResult how) {
-      if (how.outcome() == Outcome.BUSY) {
-        onBusy();
-      } else if (how.outcome() != Outcome.LOCKED) {
-        fail(how, this instanceof LockAsk);
-      } else if (shard.mayAwaitLock(begunMachineNanos)) {
-        begin();
-      } else {
-        workspace.abort(new Abort(Abort.Cause.LOCKED, key, null, how));
-      }
-    }
-
-    private void onBusy() {
-      refusal = AttemptResult.BUSY;
-      dueNanos = shard.time().nanos();
-    }
-
-    private void fail(AttemptResult why, boolean passesOver) {
-      AttemptResult told =
-          why.outcome() == Outcome.NOT_SERVING
-              ? AttemptResult.of(
-                  Outcome.UNREAD, 0, KeyReplicas.of(shard.ring(), key).policy().write(0).size())
-              : why;
-      workspace.abort(new Abort(Abort.Cause.FAULT, key, passesOver ? coordinator : null, told));
-    }
-
-    void closeCalls() {
-      calls.forEach(shard.calls()::close);
-      calls.clear();
+    void cancel() {
+      end();
     }
   }
 
@@ -213,6 +184,7 @@ final class KeyRequests extends Operation {
     /** Looked up once: its n names the share of the commit record that ends the lock. */
     private final Keyspace keyspace;
 
+    /** As of when the coordinator was chosen. */
     private @Nullable KeyReplicas replicas;
 
     LockAsk(Key key) {
@@ -221,16 +193,25 @@ final class KeyRequests extends Operation {
     }
 
     @Override
-    LongFunction<Message> question() {
-      KeyReplicas now = KeyReplicas.of(shard.ring(), key, keyspace);
-      Owners owners = now.owners();
-      if (replicas == null || replicas.owners().epoch() != owners.epoch()) {
-        replicas = now;
-        coordinator = coordinatorOf(owners);
-        scope.onAsked.accept(now, coordinator);
+    protected KeyReplicas lookUp() {
+      return KeyReplicas.of(shard.ring(), key, keyspace);
+    }
+
+    @Override
+    protected NodeName coordinatorAfter(@Nullable NodeName last) {
+      if (replicas != null && replicas.owners().epoch() == route.owners().epoch()) {
+        return target;
       }
-      return id ->
-          new Lock(id, owners.partition(), owners.epoch(), key, scope.attempt, keyspace.n(), false);
+      replicas = route;
+      NodeName chosen = coordinatorOf(route.owners());
+      scope.onAsked.accept(route, chosen);
+      return chosen;
+    }
+
+    @Override
+    Message question(long id) {
+      return new Lock(
+          id, route.partition(), route.owners().epoch(), key, scope.attempt, keyspace.n(), false);
     }
 
     /**
@@ -250,9 +231,8 @@ final class KeyRequests extends Operation {
     }
 
     @Override
-    boolean take(Message.TransactionReply reply) {
-      workspace.onGranted(Objects.requireNonNull(replicas), coordinator, (Granted) reply);
-      return true;
+    void take(Message.TransactionReply reply) {
+      workspace.onGranted(Objects.requireNonNull(replicas), target, (Granted) reply);
     }
   }
 
@@ -262,27 +242,37 @@ final class KeyRequests extends Operation {
     FetchAsk(LockedKey locked) {
       super(locked.key());
       this.locked = locked;
-      this.coordinator = locked.coordinator();
     }
 
     @Override
-    LongFunction<Message> question() {
+    protected KeyReplicas lookUp() {
+      return KeyReplicas.of(shard.ring(), key, locked.replicas().keyspace());
+    }
+
+    @Override
+    protected NodeName coordinatorAfter(@Nullable NodeName last) {
+      return locked.coordinator();
+    }
+
+    @Override
+    Message question(long id) {
       shard.metrics().transactions.fetches.inc();
       Owners owners = locked.replicas().owners();
-      return id ->
-          new Fetch(
-              id,
-              owners.partition(),
-              owners.epoch(),
-              key,
-              scope.attempt.id(),
-              workspace.wanted(locked));
+      return new Fetch(
+          id,
+          owners.partition(),
+          owners.epoch(),
+          key,
+          scope.attempt.id(),
+          workspace.wanted(locked));
     }
 
     @Override
-    boolean take(Message.TransactionReply reply) {
+    void take(Message.TransactionReply reply) {
       workspace.onFetched(locked, ((Fetched) reply).excerpt());
-      return locked.copy().missing() == 0 || workspace.aborted() != null;
+      if (locked.copy().missing() > 0) {
+        waiting.addFirst(new FetchAsk(locked));
+      }
     }
   }
 }

@@ -180,7 +180,7 @@ final class Grant {
     ExecutionContext context =
         new ExecutionContext(
             new ExecutionContext.Coordinator(
-                shard.minter(), shard.hybrid(), 0, Long.MAX_VALUE, shard.ring().clusterVersion()),
+                shard.dots(), shard.hybrid(), 0, Long.MAX_VALUE, shard.ring().clusterVersion()),
             asked.attempt().id(),
             shard.hybrid().expiry().nowMillis());
     StoredRow.Mint mint = new Draft(pin(), replicas.keyspace(), context).mint();

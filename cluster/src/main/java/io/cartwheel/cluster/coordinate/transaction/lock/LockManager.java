@@ -7,7 +7,6 @@ import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
@@ -119,7 +118,7 @@ public final class LockManager {
         && !holders.holdsAny(attempt, asked.partition())) {
       refusal = AttemptResult.BUSY;
     } else if (shard.rows().isStalled()) {
-      refusal = AttemptResult.refused(Outcome.STALLED);
+      refusal = shard.engineRefusal();
     } else if (!asked.isForReplica()) {
       refusal =
           KeyReplicas.refusal(

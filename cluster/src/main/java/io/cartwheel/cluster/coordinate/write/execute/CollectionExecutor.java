@@ -118,7 +118,10 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     if (noSpace != null || !write.requester().reserveReply()) {
       return noSpace != null ? noSpace : AttemptResult.BUSY;
     }
-    stepBytes += bytes;
+    // A message has a key's own row once, however many writes of the step have replaced it.
+    Changed head = made.size() == 1 && bytes > 0 ? changed.get(keys.get(0).key()) : null;
+    stepBytes += bytes - (head == null ? 0 : head.after.sizeBytes());
+    onCopied(bytes);
     return null;
   }
 
@@ -140,7 +143,9 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
 
   @Override
   protected long stepBytes() {
-    return stepBytes;
+    // Only a group on one key has several writes, and the limit of each includes that key's row.
+    Changed head = changed.get(keys.get(0).key());
+    return stepBytes - (head == null ? 0 : head.after.sizeBytes());
   }
 
   @Override

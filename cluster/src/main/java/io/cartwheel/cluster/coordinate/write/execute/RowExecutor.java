@@ -9,6 +9,7 @@ import io.cartwheel.cluster.coordinate.read.RowReadCheck;
 import io.cartwheel.cluster.coordinate.read.RowReadCheck.Learned;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * is the short way through: it needs no read-check, and not even the value that it overwrites.
  */
 final class RowExecutor {
+  /** Once its writes have copied so much, a step leaves the others to a later turn of the loop. */
+  private static final long STEP_COPIED_BYTES = 64 << 20;
+
   private final RequestShard shard;
   private final WriteOperation operation;
   private final List<KeyReplicas> keys;
@@ -133,6 +137,9 @@ final class RowExecutor {
 
   /** Turns the rows that this node holds into the new ones. */
   private List<StoredRow> step(List<StoredRow> own) {
+    if (!reserveRewrite(own)) {
+      return own;
+    }
     boolean isSealed = shard.rows().isSealed(keys.get(0).partition());
     boolean hasHeardAllOwners =
         readCheck != null ? readCheck.hasHeardAllOwners() : keys.get(0).owners().copies() == 1;
@@ -141,6 +148,10 @@ final class RowExecutor {
     long hybridTime = shard.hybrid().now();
     for (int i = 0; i < writes.size(); i++) {
       PendingWrite write = writes.get(i);
+      if (versioner.copiedBytes() > STEP_COPIED_BYTES) {
+        defer(() -> operation.startAgain(write));
+        continue;
+      }
       AttemptResult refusal;
       if (isSealed || FailbackGuard.holdsUp(shard, write, keys, hasHeardAllOwners)) {
         refusal = AttemptResult.BUSY;
@@ -170,6 +181,26 @@ final class RowExecutor {
     return after;
   }
 
+  /** Returns false if large rows have to wait; they are dropped meanwhile, and all begins again. */
+  private boolean reserveRewrite(List<StoredRow> own) {
+    long bytes = 0;
+    for (int k = 0; k < own.size(); k++) {
+      bytes += own.get(k).row().sizeBytes();
+    }
+    return bytes <= ByteBudget.SMALL_BYTES
+        || operation.purpose() == ReadCheck.Purpose.BLIND_WRITE
+        || operation.reserveRewrite(bytes, this::resume);
+  }
+
+  private void resume() {
+    AttemptResult refusal = operation.refusal(writes);
+    if (refusal == null) {
+      new RowExecutor(shard, operation).start(operation.purpose());
+    } else {
+      operation.refuseAll(refusal);
+    }
+  }
+
   private WriteVersioner versioner(List<StoredRow> own) {
     boolean isFresh = readCheck == null || shard.isRecent(readTime);
     WriteVersioner.Known[] known = new WriteVersioner.Known[keys.size()];
@@ -183,21 +214,26 @@ final class RowExecutor {
               keys.get(k).showsNewest());
     }
     WriteVersioner.Ports ports =
-        new WriteVersioner.Ports(shard.minter(), shard.hybrid(), shard.events(), shard.settings());
+        new WriteVersioner.Ports(shard.dots(), shard.hybrid(), shard.events(), shard.settings());
     return new WriteVersioner(ports, Arrays.asList(known));
   }
 
   private void onRefused(PendingWrite write, AttemptResult why) {
-    refusals = refusals.isEmpty() ? new ArrayList<>() : refusals;
+
     if (why.outcome() == Outcome.UNREAD
         && !write.needsRead()
         && (readCheck == null || !readCheck.hasAsked())) {
       write.onOnlyReads();
-      refusals.add(() -> operation.startAgain(write));
+      defer(() -> operation.startAgain(write));
     } else {
       AttemptResult told = withCounts(write, why);
-      refusals.add(() -> write.end(told));
+      defer(() -> write.end(told));
     }
+  }
+
+  private void defer(Runnable refusal) {
+    refusals = refusals.isEmpty() ? new ArrayList<>() : refusals;
+    refusals.add(refusal);
   }
 
   /** Adds to a failed quorum how many replicas have answered, and how many were needed. */

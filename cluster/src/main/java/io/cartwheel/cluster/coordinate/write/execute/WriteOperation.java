@@ -19,17 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteOperation {
   private final RequestShard shard;
-  private final KeyQueues<PendingWrite> queues;
+  private final PipelineState pipeline;
   private final KeyQueues.Group<PendingWrite> group;
   private final List<KeyReplicas> keys;
 
   /** The writes that were executed last; null before. */
   private @Nullable ReplicatedWrites replicated;
 
-  WriteOperation(
-      RequestShard shard, KeyQueues<PendingWrite> queues, KeyQueues.Group<PendingWrite> group) {
+  private boolean hasRewrittenLargeString;
+  private long reservedBytes;
+
+  WriteOperation(RequestShard shard, PipelineState pipeline, KeyQueues.Group<PendingWrite> group) {
     this.shard = shard;
-    this.queues = queues;
+    this.pipeline = pipeline;
     this.group = group;
     this.keys = KeyReplicas.of(shard.ring(), group.keys());
   }
@@ -78,7 +80,8 @@ final class WriteOperation {
    * @return to be run when they are stored here
    */
   Runnable replicate(List<PendingWrite> executed, Mutation rows) {
-    ReplicatedWrites writes = new ReplicatedWrites(shard, executed, rows);
+    ReplicatedWrites writes = new ReplicatedWrites(shard, pipeline.round(), executed, rows);
+    hasRewrittenLargeString = rows.hasLargeString() && purpose() != ReadCheck.Purpose.BLIND_WRITE;
     replicated = writes;
     writes.start(KeyReplicas.durability(keys));
     return writes::onStoredHere;
@@ -86,26 +89,38 @@ final class WriteOperation {
 
   /** Puts a write back in line, for an operation of its own. */
   void startAgain(PendingWrite write) {
-    enqueue(shard, queues, write);
+    pipeline.enqueue(write);
   }
 
-  /** Puts an admitted write behind those that wait for its keys. */
-  static void enqueue(RequestShard shard, KeyQueues<PendingWrite> queues, PendingWrite write) {
-    if (!queues.offer(write.entries(), write)) {
-      write.refuse(shard, AttemptResult.BUSY);
+  /**
+   * As {@link PipelineState#reserveRewrite}, until this operation ends; only the first call counts.
+   */
+  boolean reserveRewrite(long bytes, Runnable resume) {
+    if (reservedBytes > 0) {
+      return true;
     }
+    reservedBytes = bytes;
+    return pipeline.reserveRewrite(bytes, resume);
   }
 
   /**
    * Every write has been executed or refused. An owner that got the next rows of a key before these
-   * would take these for stale, so the keys stay taken until these have left.
+   * would take these for stale, so the keys stay taken until these have left. A large string stays
+   * taken until they are acknowledged: the writes that queue meanwhile then share one replication.
    */
   void finish() {
-    if (replicated == null || replicated.hasSent()) {
-      queues.end(group);
+    if (replicated != null && (hasRewrittenLargeString || reservedBytes > 0)) {
+      replicated.whenAnswered(this::releaseKeys);
+    } else if (replicated != null && !replicated.hasSent()) {
+      replicated.whenSent(this::releaseKeys);
     } else {
-      replicated.whenSent(() -> queues.end(group));
+      releaseKeys();
     }
+  }
+
+  private void releaseKeys() {
+    pipeline.releaseRewrite(reservedBytes);
+    pipeline.queues.end(group);
   }
 
   /** None has been executed. */

@@ -5,7 +5,6 @@ import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.Objects;
 public final class WritePipeline {
   private final RequestShard shard;
   private final KeyQueues<PendingWrite> queues;
+  private final PipelineState state;
 
   /** Writes that have arrived in this turn, and the first key of each. */
   private final List<PendingWrite> arrived = new ArrayList<>();
@@ -38,12 +38,14 @@ public final class WritePipeline {
     this.shard = shard;
     this.queues =
         new KeyQueues<>(shard.settings().limits().writesPerKey(), PendingWrite::joins, this::begin);
+    this.state = new PipelineState(shard, queues);
   }
 
   /** Coordinates a write, or ends it with the reason why this node cannot. */
   public void submit(PendingWrite write) {
-    if (shard.rows().isStalled()) {
-      write.refuse(shard, AttemptResult.refused(Outcome.STALLED));
+    AttemptResult refusal = shard.engineRefusal();
+    if (refusal != null) {
+      write.refuse(shard, refusal);
     } else if (write.admit(shard)) {
       if (arrived.isEmpty()) {
         shard.loop().atTurnEnd(Phase.STAMP, this::beginArrived);
@@ -57,7 +59,7 @@ public final class WritePipeline {
   private void beginArrived() {
     for (int from = 0; from < arrived.size(); ) {
       for (int to = shard.rows().expect(arrivedKeys, from); from < to; from++) {
-        WriteOperation.enqueue(shard, queues, arrived.get(from));
+        state.enqueue(arrived.get(from));
       }
       queues.beginReady();
     }
@@ -79,8 +81,7 @@ public final class WritePipeline {
 
   /** The group keeps its turn while it waits, so that no further transaction gets ahead of it. */
   private void awaitUnlock(KeyQueues.Group<PendingWrite> group, EntryId locked) {
-    Runnable refuse =
-        () -> new WriteOperation(shard, queues, group).refuseAll(AttemptResult.LOCKED);
+    Runnable refuse = () -> new WriteOperation(shard, state, group).refuseAll(AttemptResult.LOCKED);
     if (isRefusingLocked) {
       refuse.run();
       return;
@@ -107,7 +108,7 @@ public final class WritePipeline {
       awaitUnlock(group, locked);
       return;
     }
-    WriteOperation operation = new WriteOperation(shard, queues, group);
+    WriteOperation operation = new WriteOperation(shard, state, group);
     AttemptResult refusal = operation.refusal(group.requests());
     if (refusal != null) {
       operation.refuseAll(refusal);

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteVersioner {
   /** What it needs of its shard. */
   record Ports(
-      DotAllocator minter, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
+      DotAllocator dots, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
 
   /**
    * What is known of one key.
@@ -54,7 +54,7 @@ final class WriteVersioner {
   /** Live and dead siblings together may number this many times the limit for live ones. */
   private static final int DEAD_FACTOR = 2;
 
-  private final DotAllocator minter;
+  private final DotAllocator dots;
   private final HybridClock clock;
   private final RequestEvents events;
   private final CoordinatorSettings settings;
@@ -63,8 +63,15 @@ final class WriteVersioner {
   private final Row[] known;
   private final boolean[] touched;
 
+  /** The edits of the last writes, which get one version together; null if there are none. */
+  private @Nullable Edits edits;
+
+  private long copiedBytes;
+
+  private record Edits(Update.Change.Edit all, Write last, long nowMillis) {}
+
   WriteVersioner(Ports ports, List<Known> keys) {
-    this.minter = ports.minter;
+    this.dots = ports.dots;
     this.clock = ports.clock;
     this.events = ports.events;
     this.settings = ports.settings;
@@ -86,7 +93,13 @@ final class WriteVersioner {
 
   /** The rows to be stored. */
   List<StoredRow> rows() {
+    stampEdits();
     return Arrays.asList(stored);
+  }
+
+  /** Of the values that read-modify-writes have made so far. */
+  long copiedBytes() {
+    return copiedBytes;
   }
 
   /** Whether this key's row must be sent to the other owners. */
@@ -103,7 +116,11 @@ final class WriteVersioner {
    */
   @Nullable AttemptResult execute(PendingWrite pending, @Nullable AttemptResult noSpace) {
     Write write = pending.write();
-    long nowMillis = clock.expiry().nowMillis();
+    boolean isEdit = stored.length == 1 && pending.requester().update().onlyEditsString();
+    if (!isEdit) {
+      stampEdits();
+    }
+    long nowMillis = edits == null ? clock.expiry().nowMillis() : edits.nowMillis;
     Reading[] readings = new Reading[stored.length];
     boolean found = false;
     for (int k = 0; k < stored.length; k++) {
@@ -115,6 +132,9 @@ final class WriteVersioner {
     }
     WorkingSet changes =
         WorkingSet.ofValues(Arrays.asList(readings), nowMillis, events.areWanted());
+    if (edits != null) {
+      changes.apply(0, edits.all);
+    }
     try {
       pending.requester().execute(changes);
     } catch (StepTooLarge tooMuch) {
@@ -132,7 +152,24 @@ final class WriteVersioner {
     if (!pending.requester().reserveReply()) {
       return AttemptResult.BUSY;
     }
+    Update.Change.Edit edit = isEdit ? changes.openEdit(0) : null;
+    if (edit != null) {
+      edits = edits != null && edit == edits.all ? edits : new Edits(edit, write, nowMillis);
+      pending.onExecuted(true);
+      pending.publishAtEnd(events, changes.events());
+      return null;
+    }
+    stampEdits();
     return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
+  }
+
+  /** A read-modify-write overwrites all that is known, so no sibling can be in its way. */
+  private void stampEdits() {
+    if (edits != null) {
+      stampKey(edits.last, edits.all.toPut(), 0, edits.nowMillis);
+      touched[0] = true;
+      edits = null;
+    }
   }
 
   private static boolean storesValue(WorkingSet changes) {
@@ -276,13 +313,13 @@ final class WriteVersioner {
       Write write, VersionVector past, DotAllocator.NewValue value, int k, long nowMillis) {
     ElementContext elements = known[k].elements();
     if (Sibling.isCollection(value.type())) {
-      return minter.stamp(
+      return dots.stamp(
           new StoredRow(CollectionMetadata.besideNext(known[k], nowMillis), stored[k].mint()),
           VersionVector.EMPTY,
           value,
           clock);
     }
-    StoredRow stamped = minter.stamp(stored[k], past, value, clock);
+    StoredRow stamped = dots.stamp(stored[k], past, value, clock);
     if (elements.isEmpty()) {
       return stamped;
     }
@@ -297,6 +334,7 @@ final class WriteVersioner {
   private DotAllocator.NewValue newValue(Write write, Update.Change change, int k) {
     boolean computed = write.kind() == Kind.READ_MODIFY_WRITE;
     if (change instanceof Update.Change.Put put) {
+      copiedBytes += computed && !put.isIncrement() ? put.value().length : 0;
       byte[] value =
           Sibling.isCollection(put.type())
               ? CollectionMetadata.of(put.value()).encode(known[k], true)

@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.coordinate.write.forward;
 
+import com.codahale.metrics.Histogram;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
-import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.coordinate.operation.UpdateCall;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.message.Message;
@@ -16,74 +16,28 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
-import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's write, at the node that the client is connected to. Finds a coordinator for it, which
- * may be this node, and makes attempts as {@link Attempts} allows until one is answered or the
- * deadline passes.
+ * A client's write, on its way to a coordinator. Each attempt carries a deadline after which no
+ * node executes it, so that a late one cannot overwrite what came after the next.
  */
-public final class ForwardOperation<R> extends Operation implements Calls.TimedAnswer {
+public final class ForwardOperation<R> extends UpdateCall<R> {
   private final WritePipeline pipeline;
   private final WriteRequest<R> request;
   private final RequestId id;
-  private final Consumer<Result<R>> done;
-  private final long begunMachineNanos;
-  private final Attempts attempts;
-  private long firstDeadlineNanos;
-
-  /** When the request began, or last found a key locked; by the machine's clock. */
-  private long patientSinceNanos;
-
-  private long deadlineNanos;
-  private long firstSent;
-
-  /** Set by {@link #start}. */
-  @SuppressWarnings("NullAway.Init")
-  private Owners owners;
-
-  private int needed;
-
   private byte @Nullable [] encoded;
 
-  /** Where the last attempt went, or null. */
-  private @Nullable NodeName last;
-
-  /** The node that was asked before that one, in this pass; or null. */
-  private @Nullable NodeName beforeLast;
-
-  /** The call that made the first attempt. */
-  private long firstCall;
-
-  /** The numbers of the attempts that later calls made. */
-  private Map<Long, Integer> laterCalls = Map.of();
-
-  /** Whether {@link #start} is looking for a node to take the attempt. */
-  private boolean inPass;
-
-  private boolean refusedInPass;
-  private long attemptDeadlineNanos;
-
-  /** Makes each attempt's deadline different, because receivers tell attempts apart by it. */
-  private int tries;
-
-  /** The deadline of the attempt under way. */
-  private long attemptDeadline;
+  /** The last attempt; null before the first. */
+  private @Nullable Write last;
 
   /** Hybrid time after which all attempts that were given up unanswered are too late to execute. */
   private long unsureUntil;
-
-  /** The last refusal that says why the write was not executed, else null. */
-  private @Nullable AttemptResult refusal;
-
-  /** Since when there has been no room to send the attempt where it belongs, or -1. */
-  private long overBudgetSinceNanos = -1;
 
   /**
    * @param id by which all nodes know the request
@@ -94,386 +48,178 @@ public final class ForwardOperation<R> extends Operation implements Calls.TimedA
       WriteRequest<R> request,
       RequestId id,
       Consumer<Result<R>> done) {
-    super(shard);
+    super(shard, request.update(), request.kind().isRepeatable(), done);
     this.pipeline = pipeline;
     this.request = request;
     this.id = id;
-    this.done = done;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.attempts = new Attempts(request.kind().isRepeatable());
-    startTimeout(begunMachineNanos);
   }
 
-  private void startTimeout(long machineNanos) {
-    patientSinceNanos = machineNanos;
-    deadlineNanos =
-        shard.time().nanosAt(machineNanos)
-            + shard.settings().requestTimeoutMillis(request.update().valueBytes())
-                * NANOS_PER_MILLI;
-    firstDeadlineNanos = deadlineNanos;
+  @Override
+  protected KeyReplicas lookUp() {
+    return KeyReplicas.narrowest(shard.ring(), request.entries());
   }
 
-  /**
-   * Sends the next attempt to the next reachable node, owners first. Each node gets one chance per
-   * pass; after a pass without success this waits for a while.
-   */
-  public void start() {
-    findOwners();
-    if (isOver()) {
-      // A process that stood still finds out here, before its timer runs.
-      giveUp();
-      return;
-    }
-    if (inPass) {
-      // This node refused its own attempt at once: the pass goes on.
-      refusedInPass = true;
-      return;
-    }
-    inPass = true;
-    boolean sent = false;
-    boolean hasRefusedHere = shard.self().equals(last);
-    for (int tried = 0; tried < owners.size() && !sent && !isEnded(); tried++) {
-      NodeName next = owners.coordinatorAfter(last, shard.coordinators(owners));
-      // If nothing can be sent to the others, this node would refuse again and again in one turn.
-      if (next == null || (tried > 0 && hasRefusedHere && next.equals(shard.self()))) {
-        break;
-      }
-      beforeLast = last;
-      last = next;
-      refusedInPass = false;
-      sent = attempt(next, 0) && !refusedInPass;
-      if (!sent && !refusedInPass && shard.ring().isReachable(next) && mayAwaitBudget()) {
-        // Too much is already waiting to be sent to that node, and any other would bypass it.
-        inPass = false;
-        startAgainSoon();
-        return;
-      }
-    }
-    inPass = false;
-    if (sent) {
-      return;
-    }
-    setTimer(
-        Math.min(shard.settings().replicaTimeoutNanos(), deadlineNanos - shard.time().nanos()));
+  @Override
+  protected Quorum quorum() {
+    return route.policy().write(request.w());
+  }
+
+  @Override
+  protected Histogram latency() {
+    return shard.metrics().putMicros;
+  }
+
+  @Override
+  protected void attempt() {
+    attempt(0, 0);
   }
 
   /**
-   * Whether to wait for room where the attempt belongs. Not for ever: by then something else is
-   * wrong.
+   * @param targetClock hybrid time at the target, 0 if unknown
+   * @param leastNanos the attempt gets at least this long
    */
-  private boolean mayAwaitBudget() {
-    long now = shard.time().nanos();
-    overBudgetSinceNanos = overBudgetSinceNanos < 0 ? now : overBudgetSinceNanos;
-    return now - overBudgetSinceNanos < attemptTimeoutMillis() * NANOS_PER_MILLI;
-  }
-
-  private long attemptTimeoutMillis() {
-    return shard.settings().attemptTimeoutMillis(request.update().valueBytes());
-  }
-
-  /** Starts again in a moment, with the node that a first attempt would go to. */
-  private void startAgainSoon() {
-    last = null;
-    setTimer(Math.min(shard.settings().retryPauseNanos(), deadlineNanos - shard.time().nanos()));
-  }
-
-  private boolean isOver() {
-    if (shard.time().nanos() >= deadlineNanos) {
-      // An attempt at this node ends by itself.
-      boolean isHere = attempts.state() == Attempts.State.UNDER_WAY && shard.self().equals(last);
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, patientSinceNanos, needed, isHere);
+  private void attempt(long targetClock, long leastNanos) {
+    boolean isHere = target.equals(shard.self());
+    // A read-modify-write is not sent again after silence, so its one attempt may use all the time.
+    long nanos = isHere || !attempts.isResendable() ? deadline.leftNanos() : attemptNanos();
+    long millis = Math.max(1, Math.max(nanos, leastNanos) / NANOS_PER_MILLI);
+    Write write = nextAttempt(targetClock, millis);
+    Owners owners = route.owners();
+    if (isHere) {
+      PendingWrite.Arrival arrival =
+          PendingWrite.Arrival.local(
+              shard, owners.epoch(), !isPassingOver(), shard.time().nanos() + nanos);
+      pipeline.submit(new PendingWrite(write, request.entries(), localRequester(), arrival));
+      return;
     }
-    return shard.time().nanos() >= deadlineNanos;
+    byte[] bytes = encoded == null ? update.encode() : encoded;
+    encoded = bytes;
+    forward(
+        call ->
+            new Message.Forward(
+                call, owners.partition(), owners.epoch(), request.entries(), bytes, write, false),
+        millis * NANOS_PER_MILLI);
   }
 
-  private void findOwners() {
-    KeyReplicas key = KeyReplicas.narrowest(KeyReplicas.of(shard.ring(), request.entries()));
-    owners = key.owners();
-    needed = key.policy().write(request.w()).size();
-  }
-
-  /**
-   * Makes an attempt.
-   *
-   * @param to the node that is asked to coordinate it, which is {@link #last}
-   * @param itsClock hybrid time there, 0 if unknown
-   * @return false if the attempt certainly was not sent
-   */
-  private boolean attempt(NodeName to, long itsClock) {
-
-    HybridClock clock = shard.hybrid();
+  private Write nextAttempt(long targetClock, long timeoutMillis) {
     // Hybrid time may run slower than the clock by which attempts are given up, and messages may be
     // delayed. After this step, whoever hears of this attempt, or of anything later, knows that the
     // earlier attempts are too late.
+    HybridClock clock = shard.hybrid();
     long now = clock.tickAfter(unsureUntil);
-    firstSent = firstSent == 0 ? now : firstSent;
-    boolean own = to.equals(shard.self());
-    long nanos = shard.time().nanos();
-    long leftMillis = Math.max(1, (deadlineNanos - nanos) / NANOS_PER_MILLI);
-    // A read-modify-write is not sent again after silence, so its one attempt may use all the time.
-    // Past the first deadline no node has failed and all are busy: more attempts would not help.
-    boolean takesAllTime = own || !attempts.isResendable() || nanos >= firstDeadlineNanos;
-    long millis = takesAllTime ? leftMillis : Math.min(leftMillis, attemptTimeoutMillis());
-    long deadlineMillis = HybridClock.millisOf(Math.max(now, itsClock)) + millis;
-    attemptDeadline = HybridClock.ofMillis(deadlineMillis) + ++tries;
-    Write write =
-        new Write(
-            request.kind(),
-            request.past(),
-            request.w(),
-            id,
-            firstSent,
-            attemptDeadline,
-            attempts.isRetry());
+    long dueMillis = HybridClock.millisOf(Math.max(now, targetClock)) + timeoutMillis;
+    // Receivers tell attempts apart by their deadlines, so no two are equal.
+    long due = HybridClock.ofMillis(dueMillis) + attempts.number() + 1;
     if (attempts.number() > 0) {
       shard.metrics().retries.inc();
     }
-    attemptDeadlineNanos = nanos + millis * NANOS_PER_MILLI;
-    if (own) {
-      attempts.onSent();
-      int number = attempts.number();
-      setTimer(nanos, deadlineNanos - nanos);
-      Requester<R> self =
-          Requester.local(request.update(), (how, result) -> onEnded(number, how, result));
-      PendingWrite.Arrival arrival =
-          PendingWrite.Arrival.local(shard, owners.epoch(), !isPassingOver(), deadlineNanos);
-      pipeline.submit(new PendingWrite(write, request.entries(), self, arrival));
-      return true;
-    }
-    int number = attempts.number() + 1;
-    long callId =
-        call(
-            to,
-            this,
-            callAs ->
-                new Message.Forward(
-                    callAs,
-                    owners.partition(),
-                    owners.epoch(),
-                    request.entries(),
-                    encodedUpdate(),
-                    write,
-                    false));
-    if (callId == 0) {
-      return false;
-    }
-    if (number == 1) {
-      firstCall = callId;
-    } else {
-      laterCalls = laterCalls.isEmpty() ? new HashMap<>() : laterCalls;
-      laterCalls.put(callId, number);
-    }
-    attempts.onSent();
-    shard.metrics().forwards.inc();
-    setTimer(nanos, Math.min(attemptDeadlineNanos, deadlineNanos) - nanos);
-    return true;
+    long firstSent = last == null ? now : last.firstSent();
+    last =
+        new Write(
+            request.kind(), request.past(), request.w(), id, firstSent, due, attempts.isRetry());
+    return last;
   }
 
   /** Whether this node is to coordinate although an earlier one can be reached. */
   private boolean isPassingOver() {
     return attempts.isRetry()
-        || (beforeLast != null
-            && owners.precedes(beforeLast, shard.self())
-            && shard.ring().isReachable(beforeLast));
-  }
-
-  /** The update for another node; this one takes it as it is. */
-  private byte[] encodedUpdate() {
-    encoded = encoded == null ? request.update().encode() : encoded;
-    return encoded;
+        || (passedOver != null
+            && route.owners().precedes(passedOver, shard.self())
+            && shard.ring().isReachable(passedOver));
   }
 
   @Override
-  public void onReply(NodeName from, Message.Reply reply) {
-    int number = attemptOf(reply.id());
-    if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-    }
-    AttemptResult how = AttemptResult.of(reply);
-    R result =
-        how.isDone() && reply instanceof Message.Forwarded it
-            ? request.update().results().decode(it.reply())
-            : null;
-    onEnded(number, how, result);
+  protected void onSilence() {
+    unsureUntil = Math.max(unsureUntil, Objects.requireNonNull(last).deadline());
+    super.onSilence();
   }
 
-  private int attemptOf(long call) {
-    return call == firstCall ? 1 : laterCalls.getOrDefault(call, 0);
-  }
-
-  private void onEnded(int number, AttemptResult ended, @Nullable R result) {
-    if (isEnded()) {
-      return;
-    }
-    if (result != null) {
-      finish(ended.toResult(result));
-      return;
-    }
-    if (number != attempts.number() || attempts.state() == Attempts.State.READY) {
-      // This attempt was given up; another has been made, or will be.
-      return;
-    }
-    switch (ended.outcome()) {
-      case LATE -> {
-        // This loop may have been held up. By the time at which its step began, each further
-        // attempt here would be late too, and the step would never end.
-        shard.time().readAgain();
-        boolean again = attempts.onLate() && !isOver();
-        if (!(again && last != null && attempt(last, ended.clock()))) {
-          attempts.onNotExecuted();
-          start();
-        }
-      }
-      case NOT_SERVING -> {
-        attempts.onNotExecuted();
-        last = shard.ring().epochOf(owners.partition()) == owners.epoch() ? last : null;
-        startSoon();
-      }
-      case UNREAD -> {
-        refusal = ended;
-        attempts.onNotExecuted();
-        startSoon();
-      }
-      case BUSY -> {
-        refusal = ended;
-        attempts.onNotExecuted();
-        startAgainSoon();
-      }
-      case LOCKED -> onLocked(ended);
+  @Override
+  protected void onRefused(AttemptResult how) {
+    switch (how.outcome()) {
+      case LATE -> onLate(how.clock());
       case STALLED -> {
-        refusal = ended;
-        attempts.onNotExecuted();
-        if (hasAskedAll() && !shard.rows().isStalledForLong()) {
-          // All are only busy, and will go on.
-          startAgainSoon();
+        if (isRefusedByAll() && shard.rows().isStalledForLong()) {
+          refuse(new Failure.Busy("the storage engine of " + target + " stalls"));
         } else {
-          onRefusedByDisk(new Failure.Busy("the storage engine of " + last + " stalls"), false);
+          super.onRefused(how);
         }
       }
       case NO_SPACE -> {
-        attempts.onNotExecuted();
-        if (ended.tooFewHaveSpace() && attempts.mayTakeEffect()) {
-          giveUp();
+        if (how.tooFewHaveSpace() || isRefusedByAll()) {
+          refuse(new Failure.NoSpace(how.answered(), how.needed()));
         } else {
-          onRefusedByDisk(
-              new Failure.NoSpace(ended.answered(), ended.needed()), ended.tooFewHaveSpace());
+          failOver();
         }
       }
-      case TOO_MANY_SIBLINGS ->
-          finish(new Result<>(null, new Failure.TooManySiblings(ended.answered())));
-      case TOO_LARGE -> onHopeless(new Failure.TooLarge());
-      case DEFECT -> onHopeless(new Failure.Defect());
-      case NO_QUORUM -> fail(ended, true);
-      case DONE -> throw new AssertionError();
+      case TOO_MANY_SIBLINGS -> fail(new Failure.TooManySiblings(how.answered()));
+      case TOO_LARGE -> failUnlessInDoubt(new Failure.TooLarge());
+      case DEFECT -> failUnlessInDoubt(new Failure.Defect());
+      case NO_QUORUM -> fail(how, true);
+      default -> super.onRefused(how);
     }
   }
 
-  /** Waiting for a lock is no sign of a fault: the same node is asked again, with a new timeout. */
-  private void onLocked(AttemptResult ended) {
-    refusal = ended;
-    attempts.onNotExecuted();
-    if (!shard.mayAwaitLock(begunMachineNanos)) {
-      giveUp();
-      return;
+  /** The same node gets another attempt: once in case its clock is ahead, and while it is busy. */
+  private void onLate(long targetClock) {
+    // This loop may have been held up. By the time at which its step began, each further attempt
+    // here would be late too, and the step would never end.
+    shard.time().readAgain();
+    boolean isFirstTime = attempts.onLate();
+    if (hasTimedOut()) {
+      giveUp(lastRefusal());
+    } else if (isTargetBusy() && deadline.isExtensible()) {
+      // Its queue is longer than the attempt lasted, so one of equal length would be late again.
+      CoordinatorSettings settings = shard.settings();
+      long mostMillis = settings.longestAttemptMillis() - settings.requestTimeoutMillis();
+      long nanos = Math.min(2 * deadline.waitedMillis(), mostMillis) * NANOS_PER_MILLI;
+      deadline.allow(nanos + settings.attemptTimeoutNanos());
+      attempt(targetClock, nanos);
+    } else if (isFirstTime) {
+      attempt(targetClock, 0);
+    } else {
+      attemptAfter(target);
     }
-    startTimeout(shard.time().machineNanos());
-    last = beforeLast;
-    setTimer(CoordinatorSettings.transferMillis(request.update().valueBytes()) * NANOS_PER_MILLI);
   }
 
-  private void onHopeless(Failure failure) {
-    attempts.onNotExecuted();
+  @Override
+  protected long lockRetryNanos() {
+    return CoordinatorSettings.transferMillis(update.valueBytes()) * NANOS_PER_MILLI;
+  }
+
+  private boolean isRefusedByAll() {
+    return hasAskedAll() && !attempts.isRetry();
+  }
+
+  private void refuse(Failure byDisk) {
+    shard.metrics().busy.inc();
+    failUnlessInDoubt(byDisk);
+  }
+
+  private void failUnlessInDoubt(Failure failure) {
     if (attempts.mayTakeEffect()) {
-      giveUp();
+      giveUp(lastRefusal());
     } else {
-      finish(new Result<>(null, failure));
+      fail(failure);
     }
-  }
-
-  /** The last node's engine or disk takes no writes; another node's may, unless that is final. */
-  private void onRefusedByDisk(Failure failure, boolean isFinal) {
-    if (isFinal || (hasAskedAll() && !attempts.isRetry())) {
-      shard.metrics().busy.inc();
-      finish(new Result<>(null, failure));
-    } else {
-      startSoon();
-    }
-  }
-
-  /** Whether no node is left that has not been asked since the first one was. */
-  private boolean hasAskedAll() {
-    NodeName next = owners.coordinatorAfter(last, shard.coordinators(owners));
-    return next == null || last == null || !owners.precedes(last, next);
   }
 
   /**
-   * Makes the next attempt at once if a node is left that has not just refused, else in a while.
+   * The attempt may have executed. One that can be repeated waits for its deadline, after which it
+   * can no longer begin. For any other there is nothing to wait for.
    */
-  private void startSoon() {
-    if (hasAskedAll() && last != null) {
-      setTimer(
-          Math.min(
-              shard.settings().replicaTimeoutNanos() / 4, deadlineNanos - shard.time().nanos()));
-    } else {
-      start();
-    }
-  }
-
   @Override
   public void onDisconnected(long call, NodeName peer) {
-    // The attempt may have executed. One that can be repeated waits for its deadline, after which
-    // it
-    // can no longer begin. For any other there is nothing to wait for.
-    if (!attempts.isResendable()
-        && attemptOf(call) == attempts.number()
-        && attempts.mayTakeEffect()) {
-      giveUp();
+    if (!attempts.isResendable() && isAwaited(call)) {
+      giveUp(lastRefusal());
     }
   }
 
   @Override
-  protected void onReachable(NodeName peer) {
-    if (attempts.state() == Attempts.State.READY) {
-      start();
-    }
-  }
-
-  @Override
-  protected void onTimer() {
-    if (isOver()) {
-      giveUp();
-      return;
-    }
-    long now = shard.time().nanos();
-    if (attempts.state() == Attempts.State.UNDER_WAY
-        && !shard.self().equals(last)
-        && now >= attemptDeadlineNanos) {
-      attempts.onDeadline();
-      unsureUntil = Math.max(unsureUntil, attemptDeadline);
-    }
-    if (attempts.state() == Attempts.State.READY) {
-      start();
-    } else {
-      // An attempt at this node has no deadline but the request's, which may have been put off.
-      boolean timed = attempts.state() == Attempts.State.UNDER_WAY && !shard.self().equals(last);
-      setTimer((timed ? Math.min(attemptDeadlineNanos, deadlineNanos) : deadlineNanos) - now);
-    }
-  }
-
-  private void giveUp() {
-    boolean mayTakeEffect = attempts.mayTakeEffect();
+  protected void giveUp(AttemptResult lastRefusal) {
+    boolean isInDoubt = attempts.mayTakeEffect();
     fail(
-        refusal == null || mayTakeEffect ? AttemptResult.of(Outcome.NO_QUORUM, 0, needed) : refusal,
-        mayTakeEffect);
-  }
-
-  private void fail(AttemptResult why, boolean mayTakeEffect) {
-    finish(new Result<>(null, shard.failureOf(why, begunMachineNanos, mayTakeEffect)));
-  }
-
-  private void finish(Result<R> result) {
-    end();
-    shard.onAnswered(shard.metrics().putMicros, shard.time().machineNanos() - begunMachineNanos);
-    done.accept(result);
+        isInDoubt ? AttemptResult.of(Outcome.NO_QUORUM, 0, quorum().size()) : lastRefusal,
+        isInDoubt);
   }
 }

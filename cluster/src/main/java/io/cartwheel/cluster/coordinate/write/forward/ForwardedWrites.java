@@ -30,10 +30,10 @@ public final class ForwardedWrites {
   private final RequestShard shard;
   private final WritePipeline pipeline;
   private final Update.Decoder decoder;
-  private final RecentAttempts recentSmall;
+  private final RecentAttempts shortLived;
 
-  /** Attempts with large values: they may arrive later, and there are few. */
-  private final RecentAttempts recentLarge;
+  /** Attempts that may be executed for longer: with large values, or after a long wait. */
+  private final RecentAttempts longLived;
 
   private boolean stopped;
   private boolean isCleanupScheduled;
@@ -44,9 +44,9 @@ public final class ForwardedWrites {
     this.decoder = decoder;
     CoordinatorSettings settings = shard.settings();
     ByteBudget budget = settings.limits().budgets().answers();
-    this.recentSmall = new RecentAttempts(settings.requestTimeoutNanos(), budget);
-    long longestMillis = settings.requestTimeoutMillis(settings.rowLimitBytes());
-    this.recentLarge =
+    this.shortLived = new RecentAttempts(settings.requestTimeoutNanos(), budget);
+    long longestMillis = settings.longestAttemptMillis();
+    this.longLived =
         new RecentAttempts(longestMillis * CoordinatorSettings.NANOS_PER_MILLI, budget);
   }
 
@@ -60,8 +60,13 @@ public final class ForwardedWrites {
 
   /** A peer forwards a client's write. */
   public void onForward(NodeName from, Forward forward) {
-    boolean isSmall = CoordinatorSettings.transferMillis(forward.update().length) == 0;
-    RecentAttempts recent = isSmall ? recentSmall : recentLarge;
+    long lifetimeMillis =
+        HybridClock.millisOf(forward.write().deadline())
+            - HybridClock.millisOf(forward.write().firstSent());
+    boolean isShort =
+        CoordinatorSettings.transferMillis(forward.update().length) == 0
+            && lifetimeMillis <= shard.settings().requestTimeoutMillis();
+    RecentAttempts recent = isShort ? shortLived : longLived;
     if (recent.find(
         forward.write(), shard.time().nanos(), first -> replyAgain(from, forward, first))) {
       return;
@@ -125,7 +130,7 @@ public final class ForwardedWrites {
   }
 
   private void route(Forward forward, PeerRequester<?> from) {
-    Owners owners = KeyReplicas.narrowest(KeyReplicas.of(shard.ring(), forward.entries())).owners();
+    Owners owners = KeyReplicas.narrowest(shard.ring(), forward.entries()).owners();
     boolean isForFirst = !forward.write().retry();
     NodeName earlier =
         isForFirst && owners.ownPlace() != 0
@@ -177,10 +182,10 @@ public final class ForwardedWrites {
 
   /** Forgets attempts that nobody will ask about again. */
   public void forget() {
-    recentSmall.forget(shard.time().nanos());
-    recentLarge.forget(shard.time().nanos());
+    shortLived.forget(shard.time().nanos());
+    longLived.forget(shard.time().nanos());
     // Nobody else calls this on an idle shard, whose last answers would keep their memory.
-    if (!isCleanupScheduled && recentSmall.size() + recentLarge.size() > 0) {
+    if (!isCleanupScheduled && shortLived.size() + longLived.size() > 0) {
       isCleanupScheduled = true;
       shard
           .loop()

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.forward;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -22,8 +23,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
   private final WritePipeline writes;
   private final PendingWrite pending;
   private final PeerRequester<?> from;
-  private final long begunMachineNanos;
-  private long deadlineNanos;
+  private final Deadline deadline;
 
   /**
    * @param writes takes the write if this node coordinates it
@@ -33,10 +33,11 @@ final class Relay extends Operation implements Calls.TimedAnswer {
     this.from = from;
     this.writes = writes;
     this.pending = pending;
-    this.begunMachineNanos = shard.time().machineNanos();
-    this.deadlineNanos =
-        shard.time().nanos()
-            + shard.settings().requestTimeoutMillis(pending.sizeBytes()) * NANOS_PER_MILLI;
+    this.deadline =
+        shard
+            .time()
+            .deadlineIn(
+                shard.settings().requestTimeoutMillis(pending.sizeBytes()) * NANOS_PER_MILLI);
   }
 
   void start(NodeName to, Owners owners) {
@@ -59,12 +60,12 @@ final class Relay extends Operation implements Calls.TimedAnswer {
       coordinateHere();
     } else {
       shard.metrics().forwards.inc();
-      setTimer(deadlineNanos - shard.time().nanos());
+      setTimer(deadline.leftNanos());
     }
   }
 
   /**
-   * There is no room for the write where it belongs, and to coordinate it here would bypass that
+   * The earlier owner has no memory for the write, and to coordinate it here would bypass that
    * node.
    */
   private void onBusy() {
@@ -93,9 +94,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
       onBusy();
       return;
     }
-    if (reply instanceof Message.StaleEpoch stale) {
-      shard.ring().learn(stale.partition(), stale.entry());
-    }
+
     coordinateHere();
   }
 
@@ -111,20 +110,12 @@ final class Relay extends Operation implements Calls.TimedAnswer {
   }
 
   @Override
-  protected void onReachable(NodeName peer) {
-    // Nothing waits for a peer here.
-  }
-
-  @Override
   protected void onTimer() {
-    if (shard.time().nanos() >= deadlineNanos) {
-      deadlineNanos = shard.time().deadlineAfter(deadlineNanos, begunMachineNanos);
-    }
-    if (shard.time().nanos() >= deadlineNanos) {
+    if (deadline.hasPassed()) {
       end();
       pending.end(AttemptResult.UNKNOWN);
     } else {
-      setTimer(deadlineNanos - shard.time().nanos());
+      setTimer(deadline.leftNanos());
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.QuorumPolicy;
@@ -31,7 +33,7 @@ public final class Mutation {
     /** When they were stamped. */
     final Owners owners;
 
-    final List<KeyedRow> rows = new ArrayList<>(1);
+    List<KeyedRow> rows = new ArrayList<>(1);
 
     /** The strictest of their keyspaces'. */
     QuorumPolicy policy;
@@ -47,6 +49,7 @@ public final class Mutation {
   private final long readTime;
   private List<ReplicaSet> sets = List.of();
   private boolean hasNewValue;
+  private boolean hasLargeString;
   private long sizeBytes;
 
   /**
@@ -60,7 +63,9 @@ public final class Mutation {
   /** Adds the row of a key, or of one of its elements. */
   public void add(KeyReplicas key, EntryId entry, Row before, Row after) {
     hasNewValue |= after.hasValueBeside(before);
-    sizeBytes += KeyedRow.sizeOf(entry, after);
+    long bytes = KeyedRow.sizeOf(entry, after);
+    sizeBytes += bytes;
+    hasLargeString |= bytes > ByteBudget.SMALL_BYTES && entry instanceof Key;
     ReplicaSet set = setOf(key);
     set.policy = set.policy.and(key.policy());
     set.rows.add(new KeyedRow(entry, after));
@@ -90,6 +95,13 @@ public final class Mutation {
   /** Whether the rows need space on a disk. */
   boolean hasNewValue() {
     return hasNewValue;
+  }
+
+  /**
+   * Whether a key's own row is among them and large: any write of that key sends all of it again.
+   */
+  public boolean hasLargeString() {
+    return hasLargeString;
   }
 
   /** About how many bytes they take. */

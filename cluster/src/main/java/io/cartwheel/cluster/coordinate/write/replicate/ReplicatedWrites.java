@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
-import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.coordinate.operation.MergeOutbox;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * rows only after this node has stored them, with the reply piggybacked. It answers its client as
  * soon as it has stored them too, which saves a round trip.
  */
-public final class ReplicatedWrites extends Operation implements Replication.Listener {
-  /** Up to about a second between two sends of a row. */
-  private static final int MAX_DOUBLINGS = 3;
+public final class ReplicatedWrites implements Replication.Listener, ReplicationRound.Step {
 
   /** A longer reply is not worth holding the rows back for. */
   private static final int MAX_PIGGYBACKED_BYTES = 4 << 10;
@@ -34,6 +32,8 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   /** What this takes in memory besides the rows. */
   private static final int OVERHEAD_BYTES = 512;
 
+  private final RequestShard shard;
+  private final ReplicationRound round;
   private final List<PendingWrite> writes;
   private final Mutation mutation;
   private final Replication[] replications;
@@ -41,15 +41,18 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   private final long begunNanos;
   private boolean isStoredHere;
   private boolean lingers;
-  private int timesSent;
+  private boolean isFinished;
 
   /** The writes whose replies travel with the rows; all from one peer. */
   private List<PendingWrite> piggybacked = List.of();
 
   private @Nullable Runnable onSent;
+  private @Nullable Runnable onAnswered;
 
-  public ReplicatedWrites(RequestShard shard, List<PendingWrite> writes, Mutation mutation) {
-    super(shard);
+  public ReplicatedWrites(
+      RequestShard shard, ReplicationRound round, List<PendingWrite> writes, Mutation mutation) {
+    this.shard = shard;
+    this.round = round;
     this.writes = writes;
     this.mutation = mutation;
     this.begunMachineNanos = shard.time().machineNanos();
@@ -67,10 +70,14 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
    * @param durability of this node's copy; no owner is kept waiting for a sync
    */
   public void start(Durability durability) {
+    round.add(this);
     if (replications.length == 1 && durability == Durability.BUFFERED) {
       choosePiggybacked(replications[0]);
     }
-    awaitMore(begunNanos, sendAll(begunNanos));
+    for (Replication replication : replications) {
+      replication.start();
+    }
+    awaitDeadline(begunNanos);
   }
 
   private void choosePiggybacked(Replication replication) {
@@ -103,24 +110,28 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
     onSent = task;
   }
 
+  /** Runs a task once all writes have been answered. */
+  public void whenAnswered(Runnable task) {
+    onAnswered = task;
+    runTasks();
+  }
+
   /** The rows have been stored here. */
   public void onStoredHere() {
-    if (isEnded()) {
+    if (isFinished) {
       // The commit was held up for longer than anybody waited.
       return;
     }
     isStoredHere = true;
     for (Replication replication : replications) {
-      replication.onStoredHere();
+      replication.onStored(shard.self());
     }
     if (!piggybacked.isEmpty() && replications[0].isPiggybacking()) {
       List<Message.Forwarded> replies = new ArrayList<>(piggybacked.size());
       for (PendingWrite write : piggybacked) {
         replies.add(peerOf(write).reply(stored(write, 2)));
       }
-      if (!replications[0].sendHeldBack(replies)) {
-        awaitMore(shard.time().nanos(), false);
-      }
+      replications[0].sendHeldBack(replies);
     }
     onProgress();
   }
@@ -140,15 +151,20 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   }
 
   @Override
-  public long begunNanos() {
-    return begunNanos;
+  public void send(NodeName to, Message.Merge merge, MergeOutbox.Part part) {
+    shard.merges().add(round, to, merge, part);
+  }
+
+  @Override
+  public void wakeAt(long nanos) {
+    round.wakeAt(nanos);
   }
 
   /** Acknowledges the writes whose quorums are met, and ends if nothing is left to do. */
   @Override
   public void onProgress() {
-    reportSent();
-    if (!isStoredHere || isEnded()) {
+    runTasks();
+    if (!isStoredHere || isFinished) {
       return;
     }
     boolean isAnyOpen = false;
@@ -161,15 +177,21 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
       }
       isAnyOpen |= !write.isEnded();
     }
-    if (!isAnyOpen && (isComplete() || !mayLinger())) {
+    if (!isAnyOpen && !isFinished && (isComplete() || !mayLinger())) {
       finish();
     }
+    runTasks();
   }
 
-  private void reportSent() {
+  private void runTasks() {
     Runnable task = onSent;
-    if (task != null && (hasSent() || isEnded())) {
+    if (task != null && (hasSent() || isFinished)) {
       onSent = null;
+      task.run();
+    }
+    task = onAnswered;
+    if (task != null && writes.stream().allMatch(PendingWrite::isEnded)) {
+      onAnswered = null;
       task.run();
     }
   }
@@ -183,7 +205,7 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   /** A replica set in which too few have stored the write; null if there is none. */
   private @Nullable Replication shortOfQuorum(PendingWrite write) {
     for (Replication replication : replications) {
-      if (!replication.isMet(write.write().w())) {
+      if (!replication.meets(replication.quorum(write.write().w()))) {
         return replication;
       }
     }
@@ -197,7 +219,7 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   private int fewestOwners() {
     int fewest = Integer.MAX_VALUE;
     for (Replication replication : replications) {
-      fewest = Math.min(fewest, replication.acks().countOwners());
+      fewest = Math.min(fewest, replication.storedOwners());
     }
     return fewest;
   }
@@ -217,25 +239,7 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
     return lingers;
   }
 
-  /** Returns false if the rows could not be sent to an owner that is reachable. */
-  private boolean sendAll(long nowNanos) {
-    boolean hasLeft = true;
-    for (Replication replication : replications) {
-      hasLeft &= replication.send(nowNanos);
-    }
-    return hasLeft;
-  }
-
-  /** Sets the timer for the next attempt to send what is missing somewhere. */
-  private void awaitMore(long nowNanos, boolean hasLeft) {
-    long pauseNanos = shard.settings().retryPauseNanos();
-    if (hasLeft) {
-      // More messages do not help a busy node: exponential back-off.
-      pauseNanos =
-          shard.settings().replicaTimeoutNanos(mutation.sizeBytes())
-              << Math.min(timesSent, MAX_DOUBLINGS);
-      timesSent++;
-    }
+  private void awaitDeadline(long nowNanos) {
     long nextDeadline = lastDeadlineNanos();
     for (int i = 0; i < writes.size(); i++) {
       PendingWrite write = writes.get(i);
@@ -244,7 +248,7 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
               ? Math.min(nextDeadline, write.deadlineNanos())
               : nextDeadline;
     }
-    setTimer(nowNanos, Math.min(pauseNanos, nextDeadline - nowNanos));
+    wakeAt(Math.max(nowNanos + 1, nextDeadline));
   }
 
   /** Rows without a write are those of an earlier attempt, and get as long as any others. */
@@ -255,41 +259,46 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
   }
 
   @Override
-  protected void onTimer() {
-    long now = shard.time().nanos();
-    for (Replication replication : replications) {
-      replication.stopPiggybacking();
-    }
-    onProgress();
-    for (PendingWrite write : writes) {
-      if (!write.isEnded() && write.deadlineNanos() <= now) {
-        int needed = write.hasRows() ? replications[0].quorum(write.write().w()).size() : 1;
-        write.extendDeadline(
-            shard
-                .time()
-                .deadlineAfter(write.deadlineNanos(), begunMachineNanos, needed, !isStoredHere));
-      }
-      if (!write.isEnded() && write.hasRows() && write.deadlineNanos() <= now) {
-        Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
-        write.end(
-            AttemptResult.of(
-                Outcome.NO_QUORUM, worst.acks().count(), worst.quorum(write.write().w()).size()));
+  public void onTime(long nowNanos) {
+    for (int i = 0; i < writes.size() && !isFinished; i++) {
+      if (!writes.get(i).isEnded() && writes.get(i).deadlineNanos() <= nowNanos) {
+        onDeadline(writes.get(i));
       }
     }
-    if (isEnded()) {
+    if (isFinished) {
       return;
     }
-    if (lastDeadlineNanos() <= now) {
+    if (lastDeadlineNanos() <= nowNanos) {
       finish();
-    } else {
-      awaitMore(now, sendAll(now));
+      return;
+    }
+    for (Replication replication : replications) {
+      replication.onTime(nowNanos);
+    }
+    awaitDeadline(nowNanos);
+    onProgress();
+  }
+
+  private void onDeadline(PendingWrite write) {
+    if (isPiggybacked(write)) {
+      // The other owners may be a quorum without the forwarder.
+      replications[0].stopPiggybacking();
       onProgress();
+    }
+    int w = write.write().w();
+    int needed = write.hasRows() ? replications[0].quorum(w).size() : 1;
+    if (!write.isEnded()
+        && write.hasTimedOut(shard.time(), begunMachineNanos, needed, !isStoredHere)
+        && write.hasRows()) {
+      Replication worst = Objects.requireNonNullElse(shortOfQuorum(write), replications[0]);
+      write.end(AttemptResult.of(Outcome.NO_QUORUM, worst.acks.count(), worst.quorum(w).size()));
     }
   }
 
   /** Leaves the rest to hints. */
   private void finish() {
-    end();
+    isFinished = true;
+    round.onStepFinished();
     if (lingers) {
       shard.onLingered(OVERHEAD_BYTES + mutation.sizeBytes());
     }
@@ -300,13 +309,13 @@ public final class ReplicatedWrites extends Operation implements Replication.Lis
       // Only a write without rows can be left, if this node's commit has not come in time.
       writes.get(i).end(AttemptResult.UNKNOWN);
     }
-    reportSent();
+    runTasks();
   }
 
   @Override
-  protected void onReachable(NodeName peer) {
-    for (Replication replication : replications) {
-      replication.onReachable(peer);
+  public void onReachable(NodeName peer) {
+    for (int i = 0; i < replications.length && !isFinished; i++) {
+      replications[i].onReachable(peer);
     }
   }
 }

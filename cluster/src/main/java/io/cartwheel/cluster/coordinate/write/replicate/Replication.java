@@ -1,33 +1,31 @@
 package io.cartwheel.cluster.coordinate.write.replicate;
 
+import io.cartwheel.cluster.coordinate.operation.MergeOutbox;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the rows of one replica set to its owners. Sends them to all that can be reached, again to
- * those that stay silent, and to those that come back.
- *
- * <p>Sloppy quorum: an owner that cannot be reached, or is silent for the replica timeout, is
- * replaced by a fallback, which keeps the rows as a hint. If no fallback is left, this node keeps
- * the hint, which adds no acknowledgement.
+ * The {@link QuorumWrite} of one replica set of a step, at the coordinator that has staged its
+ * rows.
  */
-final class Replication implements Calls.TimedAnswer {
+final class Replication extends QuorumWrite implements MergeOutbox.Part {
   /** The writes that wait for the rows to be stored. */
   interface Listener {
-    /** When the rows were first sent, by the time of requests. */
-    long begunNanos();
+    /** Queues a message for a peer. */
+    void send(NodeName to, Message.Merge merge, MergeOutbox.Part part);
+
+    /** As {@link QuorumWrite#wakeAt}. */
+    void wakeAt(long nanos);
 
     /** The forwarder has stored the rows, and has thereby had its replies. */
     void onRepliesDelivered();
@@ -36,14 +34,9 @@ final class Replication implements Calls.TimedAnswer {
     void onProgress();
   }
 
-  private final RequestShard shard;
   private final Mutation mutation;
   private final Mutation.ReplicaSet set;
   private final Listener writes;
-  private final AckTracker acks;
-
-  private long[] calls;
-  private int callCount;
 
   /** Owners for which this node keeps a hint. */
   private List<NodeName> hinted = List.of();
@@ -51,27 +44,13 @@ final class Replication implements Calls.TimedAnswer {
   /** The owner that gets replies with the rows; null if none does, or if anything went wrong. */
   private @Nullable NodeName forwarder;
 
-  private Owners owners;
   private boolean ended;
 
   Replication(RequestShard shard, Mutation mutation, Mutation.ReplicaSet set, Listener writes) {
-    this.shard = shard;
+    super(shard, set.owners, set.copies);
     this.mutation = mutation;
     this.set = set;
     this.writes = writes;
-    this.owners = set.owners;
-    this.acks = new AckTracker(owners.committed(), owners.standIns());
-
-    this.calls = new long[owners.copies() - 1];
-    if (owners.ownPlace() < 0) {
-      // A row that was here before may have hints for some owners only. It would be handed off to
-      // them and dropped, while this node still stands in for another.
-      owners.committed().forEach(this::storeHints);
-    }
-  }
-
-  AckTracker acks() {
-    return acks;
   }
 
   /**
@@ -79,10 +58,6 @@ final class Replication implements Calls.TimedAnswer {
    */
   Quorum quorum(int w) {
     return set.policy.write(w);
-  }
-
-  boolean isMet(int w) {
-    return acks.meets(quorum(w));
   }
 
   /**
@@ -108,7 +83,7 @@ final class Replication implements Calls.TimedAnswer {
         && quorum(w).isMetBy(owners.committed(), i -> i == own || i == other);
   }
 
-  /** This owner gets the rows by {@link #sendHeldBack}, and not by {@link #send}. */
+  /** This owner gets the rows only by {@link #sendHeldBack}. */
   void holdBack(NodeName owner) {
     forwarder = owner;
   }
@@ -122,47 +97,51 @@ final class Replication implements Calls.TimedAnswer {
     forwarder = null;
   }
 
-  /** Returns false if the rows could not be sent; {@link #send} tries again. */
-  boolean sendHeldBack(List<Message.Forwarded> replies) {
-    if (forwarder != null && !send(forwarder, null, replies)) {
+  void sendHeldBack(List<Message.Forwarded> replies) {
+    send(Objects.requireNonNull(forwarder), null, replies);
+  }
+
+  @Override
+  protected void start() {
+    if (owners != set.owners) {
       stopPiggybacking();
+    } else if (owners.ownPlace() < 0) {
+      // A row that was here before may have hints for some owners only. It would be handed off to
+      // them and dropped, while this node still stands in for another.
+      owners.committed().forEach(this::storeHints);
     }
-    return isPiggybacking();
+    super.start();
   }
 
-  /**
-   * Sends the rows to all reachable owners that have not stored them: in the turn that staged them,
-   * and again whenever the replica timeout has passed.
-   *
-   * @return false if the send queue of a reachable owner is full; try again soon
-   */
-  boolean send(long nowNanos) {
-    boolean isLate =
-        nowNanos - writes.begunNanos()
-            >= shard.settings().replicaTimeoutNanos(mutation.sizeBytes());
-    boolean hasLeft = true;
-    List<NodeName> all = owners.committed();
-    for (int i = 0; i < all.size(); i++) {
-      NodeName owner = all.get(i);
-      if (i == owners.ownPlace() || acks.hasStored(owner) || owner.equals(forwarder)) {
-        continue;
-      }
-      boolean mayTake = mayTake(owner);
-      hasLeft &= !mayTake || send(owner, null, List.of());
-      if (isLate || !mayTake) {
-        replace(owner);
-      }
-    }
-    return hasLeft;
+  @Override
+  protected List<NodeName> fallbacks() {
+    return owners.standIns();
   }
 
-  /** Whether the node can be reached, and its disk is not too low on space for the rows. */
-  private boolean mayTake(NodeName node) {
-    return mutation.hasNewValue() ? shard.ring().takesValues(node) : shard.ring().isReachable(node);
+  @Override
+  protected boolean mayTake(NodeName node) {
+    return mutation.hasNewValue() ? shard.ring().takesValues(node) : super.mayTake(node);
   }
 
-  void onStoredHere() {
-    acks.onStored(shard.self());
+  @Override
+  protected boolean lacksRows(NodeName owner) {
+    return !owner.equals(shard.self()) && !owner.equals(forwarder) && super.lacksRows(owner);
+  }
+
+  @Override
+  protected long sizeBytes() {
+    return mutation.sizeBytes();
+  }
+
+  @Override
+  protected void wakeAt(long nanos) {
+    writes.wakeAt(nanos);
+  }
+
+  @Override
+  protected void onSilence() {
+    stopPiggybacking();
+    sendToOwners(true);
   }
 
   void onReachable(NodeName peer) {
@@ -176,34 +155,18 @@ final class Replication implements Calls.TimedAnswer {
   /** Gives up: keeps a hint here for every owner that lacks the rows and has no fallback. */
   void end() {
     ended = true;
-    for (int i = 0; i < callCount; i++) {
-      shard.calls().close(calls[i]);
-    }
     List<NodeName> all = owners.committed();
     for (int i = 0; i < all.size(); i++) {
       if (i != owners.ownPlace() && !acks.isKeptFor(all.get(i))) {
         keepHint(all.get(i));
       }
     }
+    // The turn's other writes may keep this object alive, and no budget covers the rows any more.
+    set.rows = List.of();
   }
 
-  /** Asks the next fallback to keep a hint for this owner, or keeps it here. */
-  private void replace(NodeName owner) {
-    if (ended || acks.isKeptFor(owner)) {
-      return;
-    }
-    NodeName standIn = acks.replace(owner, this::mayTake);
-    while (standIn != null) {
-      // If this node is not an owner, it already has hints for all of them.
-      if (standIn.equals(shard.self()) || send(standIn, owner, List.of())) {
-        return;
-      }
-      standIn = acks.replace(owner, this::mayTake);
-    }
-    keepHint(owner);
-  }
-
-  private void keepHint(NodeName owner) {
+  @Override
+  protected void keepHint(NodeName owner) {
     if (!hinted.contains(owner)) {
       hinted = hinted.isEmpty() ? new ArrayList<>(2) : hinted;
       hinted.add(owner);
@@ -219,59 +182,51 @@ final class Replication implements Calls.TimedAnswer {
     }
   }
 
-  private void sendAgain(NodeName owner) {
-    if (!ended
-        && owners.include(owner)
-        && !acks.hasStored(owner)
-        && !owner.equals(forwarder)
-        && mayTake(owner)) {
-      send(owner, null, List.of());
+  @Override
+  protected void send(NodeName to, NodeName owner) {
+    // If this node stands in, it has the rows, and hints for all owners.
+    if (!to.equals(shard.self())) {
+      send(to, to.equals(owner) ? null : owner, List.of());
     }
   }
 
-  private boolean send(NodeName to, @Nullable NodeName hintFor, List<Message.Forwarded> replies) {
+  private void send(NodeName to, @Nullable NodeName hintFor, List<Message.Forwarded> replies) {
     List<KeyedRow> rows = mutation.rowsFor(set, to, hintFor);
     boolean passesOver = owners.ownPlace() != 0;
-    long id =
-        shard
-            .calls()
-            .ask(
-                to,
-                call ->
-                    new Message.Merge(
-                        call,
-                        owners.partition(),
-                        owners.epoch(),
-                        rows,
-                        mutation.readTime(),
-                        passesOver,
-                        hintFor,
-                        false,
-                        replies),
-                this);
-    if (id != 0) {
-      calls = callCount == calls.length ? Arrays.copyOf(calls, 2 * callCount + 1) : calls;
-      calls[callCount++] = id;
-    }
-    return id != 0;
+    writes.send(
+        to,
+        new Message.Merge(
+            0,
+            owners.partition(),
+            owners.epoch(),
+            rows,
+            mutation.readTime(),
+            passesOver,
+            hintFor,
+            false,
+            replies),
+        this);
+  }
+
+  /** Returns whether that node was to get the replies. */
+  private boolean endPiggybackingTo(NodeName node) {
+    boolean hadReplies = node.equals(forwarder);
+    forwarder = hadReplies ? null : forwarder;
+    return hadReplies;
   }
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    boolean hadReplies = from.equals(forwarder);
-    if (hadReplies) {
-      stopPiggybacking();
+    if (ended) {
+      return;
     }
+    boolean hadReplies = endPiggybackingTo(from);
     if (reply instanceof Message.Merged merged) {
       onMerged(from, merged);
       if (hadReplies) {
         writes.onRepliesDelivered();
       }
-    } else if (reply instanceof Message.StaleEpoch stale) {
-      onStaleEpoch(stale);
-    } else if (reply instanceof Message.NotServing && owners.include(from)) {
-      shard.loop().schedule(RequestShard.LEARNING_MILLIS, () -> sendAgain(from));
-    } else {
+    } else if (!followMove(from, reply)) {
       onStandInFailed(from);
     }
     writes.onProgress();
@@ -283,18 +238,7 @@ final class Replication implements Calls.TimedAnswer {
       learn(merged.held());
     }
     shard.reports().onTold(owners.partition(), from, merged.current());
-    acks.onStored(from);
-  }
-
-  private void onStaleEpoch(Message.StaleEpoch stale) {
-    shard.ring().learn(stale.partition(), stale.entry());
-    Owners now = shard.ring().owners(owners.partition(), set.copies);
-    if (now.epoch() != owners.epoch()) {
-      owners = now;
-      acks.onMoved(now.committed(), now.standIns());
-      stopPiggybacking();
-      send(shard.time().nanos());
-    }
+    onStored(from);
   }
 
   /** Whether all that the peer held is a later write of this node, which has overtaken this one. */
@@ -329,11 +273,20 @@ final class Replication implements Calls.TimedAnswer {
   }
 
   @Override
-  public void onDisconnected(long id, NodeName peer) {
-    shard.calls().close(id);
-    if (peer.equals(forwarder)) {
-      stopPiggybacking();
+  public void onUnsent(NodeName to) {
+    if (!ended) {
+      endPiggybackingTo(to);
+      onStandInFailed(to);
+      sendAgainIn(to, shard.settings().retryPauseNanos());
     }
+  }
+
+  @Override
+  public void onDisconnected(long id, NodeName peer) {
+    if (ended) {
+      return;
+    }
+    endPiggybackingTo(peer);
     if (!owners.include(peer)) {
       onStandInFailed(peer);
     } else if (acks.standInFor(peer) == null) {

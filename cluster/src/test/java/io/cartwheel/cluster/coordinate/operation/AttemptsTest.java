@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.coordinate.write.forward;
+package io.cartwheel.cluster.coordinate.operation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,13 +1,13 @@
-package io.cartwheel.cluster.coordinate.write.forward;
+package io.cartwheel.cluster.coordinate.operation;
 
 /**
- * What may be done next for a write that its coordinator has not answered. Pure.
+ * What may be done next for a request that its coordinator has not answered. Pure.
  *
  * <p>A write whose past does not depend on what its coordinator computes is sent again once the
  * previous attempt can no longer begin. A read-modify-write is sent again only with proof that no
  * earlier attempt was executed.
  */
-final class Attempts {
+public final class Attempts {
   /** Where a write stands. */
   enum State {
     /** Nothing is under way; an attempt may be sent. */
@@ -38,22 +38,22 @@ final class Attempts {
   }
 
   /** Whether another attempt may follow one that was not answered. */
-  boolean isResendable() {
+  public boolean isResendable() {
     return resendable;
   }
 
   /** The number of the last attempt, from 1; 0 if there was none. */
-  int number() {
+  public int number() {
     return sent;
   }
 
   /** Whether an earlier attempt may have executed. */
-  boolean isRetry() {
+  public boolean isRetry() {
     return mayHaveExecuted;
   }
 
   /** Whether it may have executed, or may still do so. */
-  boolean mayTakeEffect() {
+  public boolean mayTakeEffect() {
     return mayHaveExecuted || state != State.READY;
   }
 
@@ -74,7 +74,7 @@ final class Attempts {
    *
    * @return whether to repeat it at that node, by that node's clock
    */
-  boolean onLate() {
+  public boolean onLate() {
     state = State.READY;
     boolean again = !repeated;
     repeated = again;

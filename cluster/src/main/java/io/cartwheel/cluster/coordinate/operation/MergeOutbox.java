@@ -1,0 +1,157 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Collects the rows that a turn of the loop has for each replica, and sends them as one {@link
+ * MergeAll}, in one call. A single write, and each write before cluster version 2, travels as a
+ * plain {@link Merge}. On the shard's loop only.
+ */
+public final class MergeOutbox {
+  /** Such a message still fits into a frame, so that no later one passes it. */
+  private static final int MAX_BYTES = 32 << 10;
+
+  /** One write's share of a message. It gets its reply as if it had been sent alone. */
+  public interface Part extends Calls.Answer {
+    /** The peer's send queue is full, or there is no connection. */
+    void onUnsent(NodeName to);
+  }
+
+  private final Shard shard;
+  private final Runnable flush = this::flush;
+  private final ArrayDeque<Envelope> unsent = new ArrayDeque<>();
+
+  /** The last of those for each peer. Never iterated over. */
+  private final Map<NodeName, Envelope> open = new HashMap<>();
+
+  /** The hash slots of their rows. */
+  private final BitSet slots = new BitSet(Position.SLOTS);
+
+  MergeOutbox(Shard shard) {
+    this.shard = shard;
+  }
+
+  /**
+   * Queues rows for a peer; they leave in this turn.
+   *
+   * @param operation with which the call ends
+   */
+  public void add(Operation operation, NodeName to, Merge merge, Part part) {
+    if (unsent.isEmpty()) {
+      shard.loop().atTurnEnd(shard.loop().sooner(Phase.REPLICATE, Phase.ACKNOWLEDGE), flush);
+    }
+    long bytes = merge.batchedBytes();
+    Envelope envelope = open.get(to);
+    if (envelope == null || !envelope.takes(operation, bytes)) {
+      envelope = new Envelope(operation, to);
+      open.put(to, envelope);
+      unsent.add(envelope);
+    }
+    envelope.add(merge, bytes, part);
+    slots.set(Position.slot(merge.entry().position()));
+  }
+
+  /** A question about a key must not overtake its rows, or the replicas would seem to differ. */
+  public void sendBeforeReadOf(EntryId key) {
+    if (slots.get(Position.slot(key.position()))) {
+      flush();
+    }
+  }
+
+  private void flush() {
+    for (Envelope next = unsent.poll(); next != null; next = unsent.poll()) {
+      open.remove(next.to, next);
+      next.send();
+    }
+    slots.clear();
+  }
+
+  private final class Envelope implements Calls.TimedAnswer {
+    private final Operation operation;
+    private final NodeName to;
+    private final List<Part> parts = new ArrayList<>();
+
+    /** Until they are sent. */
+    private List<Merge> merges = new ArrayList<>();
+
+    private long bytes;
+
+    /** A bit for each part that has had no reply. */
+    private long awaited;
+
+    Envelope(Operation operation, NodeName to) {
+      this.operation = operation;
+      this.to = to;
+    }
+
+    boolean takes(Operation of, long moreBytes) {
+      return of == operation
+          && parts.size() < MergeAll.MAX_PARTS
+          && bytes + moreBytes <= MAX_BYTES
+          && shard.ring().clusterVersion() >= MergeAll.SINCE;
+    }
+
+    void add(Merge merge, long itsBytes, Part part) {
+      awaited |= 1L << parts.size();
+      merges.add(merge.as(parts.size()));
+      parts.add(part);
+      bytes += itsBytes;
+    }
+
+    void send() {
+      if (operation.isEnded()) {
+        // It has left hints, but those may be handed off much later.
+        shard.calls().tell(to, this::message);
+      } else if (operation.call(to, this, this::message) == 0) {
+        parts.forEach(part -> part.onUnsent(to));
+      }
+      merges = List.of();
+    }
+
+    private Message message(long id) {
+      return merges.size() == 1 ? merges.get(0).as(id) : new MergeAll(id, merges);
+    }
+
+    @Override
+    public boolean awaitsMoreThan(Message.Reply reply) {
+      return reply instanceof Message.MergedAll some && (awaited & ~some.answered()) != 0;
+    }
+
+    /** Any other reply than a {@link Message.MergedAll} is about the whole message. */
+    @Override
+    public void onReply(NodeName from, Message.Reply reply) {
+      Message.MergedAll some = reply instanceof Message.MergedAll it ? it : null;
+      long answered = some == null ? awaited : awaited & some.answered();
+      awaited &= ~answered;
+      for (int i = 0; i < parts.size(); i++) {
+        if ((answered & 1L << i) != 0) {
+          shard.calls().deliver(from, some == null ? reply : some.replyTo(i), parts.get(i));
+        }
+      }
+    }
+
+    @Override
+    public void onDisconnected(long id, NodeName peer) {
+      shard.calls().close(id);
+      for (int i = 0; i < parts.size(); i++) {
+        if ((awaited & 1L << i) != 0) {
+          parts.get(i).onDisconnected(id, peer);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.cartwheel.cluster.coordinate.operation;
+
+import com.codahale.metrics.Histogram;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * A client's write or query, at the node that the client is connected to. Its coordinator may be
+ * this node.
+ *
+ * @param <R> the update's result
+ */
+public abstract class UpdateCall<R> extends CoordinatorCall {
+  protected final Update<R> update;
+  private final Consumer<Result<R>> done;
+
+  protected UpdateCall(
+      RequestShard shard, Update<R> update, boolean isResendable, Consumer<Result<R>> done) {
+    super(shard, shard.settings().requestTimeoutMillis(update.valueBytes()), isResendable);
+    this.update = update;
+    this.done = done;
+  }
+
+  /** Where the time that the request has taken is recorded. */
+  protected abstract Histogram latency();
+
+  /**
+   * Past its first deadline all nodes are busy and none has failed: more attempts would not help.
+   */
+  protected final long attemptNanos() {
+    long usualNanos = shard.settings().attemptTimeoutMillis(update.valueBytes()) * NANOS_PER_MILLI;
+    return deadline.isExtended()
+        ? deadline.leftNanos()
+        : Math.min(usualNanos, deadline.leftNanos());
+  }
+
+  protected final void forward(LongFunction<Message> request, long timeoutNanos) {
+    if (send(request, timeoutNanos)) {
+      shard.metrics().forwards.inc();
+    }
+  }
+
+  /** Begins an attempt at this node, and returns who awaits it. */
+  protected final Requester<R> localRequester() {
+    long id = beginHere();
+    return new Requester<>(update) {
+      @Override
+      public void onEnded(AttemptResult how) {
+        if (!how.isDone()) {
+          onRefusal(id, how);
+        } else if (!isEnded()) {
+          succeed(how, result());
+        }
+      }
+    };
+  }
+
+  @Override
+  protected final boolean takeResult(NodeName from, Message.Reply reply) {
+    AttemptResult how = AttemptResult.of(reply);
+    if (how.isDone()) {
+      succeed(how, update.results().decode(((Message.Forwarded) reply).reply()));
+    }
+    return how.isDone();
+  }
+
+  private void succeed(AttemptResult how, R result) {
+    finish(how.toResult(result));
+  }
+
+  protected final void fail(AttemptResult why, boolean mayTakeEffect) {
+    fail(shard.failureOf(why, deadline.begunMachineNanos(), mayTakeEffect));
+  }
+
+  protected final void fail(Failure failure) {
+    finish(new Result<>(null, failure));
+  }
+
+  private void finish(Result<R> result) {
+    end();
+    shard.onAnswered(latency(), shard.time().machineNanos() - deadline.begunMachineNanos());
+    done.accept(result);
+  }
+}

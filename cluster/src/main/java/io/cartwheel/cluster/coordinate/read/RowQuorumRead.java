@@ -1,0 +1,247 @@
+package io.cartwheel.cluster.coordinate.read;
+
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one row: asks one replica for the whole row, and the others only for its versions. Values
+ * that turn out to be missing are fetched from a replica that holds them.
+ */
+final class RowQuorumRead extends QuorumRead {
+  private final EntryId entry;
+  private final boolean wantsValues;
+  private final BiConsumer<RowQuorumRead, End> done;
+  private final ReadResolver answers;
+  private boolean ownWasRead;
+
+  /** When to ask another replica in place of a slow one; happens once. */
+  private long hedgeAtNanos = Long.MAX_VALUE;
+
+  /** The replica that was asked for the whole row and has not failed, or null. */
+  private @Nullable NodeName rowFrom;
+
+  /** The question for a missing value that is under way, or null. */
+  private @Nullable Fetch fetch;
+
+  /** Of the reads' budget, for the values that are held while other replicas are awaited. */
+  private long keptBytes;
+
+  /**
+   * @param call 0 if the value is on this node's disk
+   */
+  private record Fetch(NodeName from, long call, long sentNanos) {}
+
+  /**
+   * @param wantsValues false if versions are enough
+   */
+  RowQuorumRead(
+      RequestShard shard,
+      KeyReplicas key,
+      Plan plan,
+      boolean wantsValues,
+      BiConsumer<RowQuorumRead, End> done) {
+    super(shard, key.owners(), key.owners().selfFirst(), plan);
+    this.entry = key.entry();
+    this.wantsValues = wantsValues;
+    this.done = done;
+    this.answers = new ReadResolver(tracker);
+  }
+
+  void start() {
+    long hedgeNanos = shard.hedgeDelay().nanos();
+    if (hedgeNanos < shard.settings().replicaTimeoutNanos()) {
+      hedgeAtNanos = shard.time().nanos() + hedgeNanos;
+      setTimer(hedgeNanos);
+    }
+    step();
+  }
+
+  /** If the read has ended too early, answers that lack a wanted value are left out. */
+  ReadResolver answers() {
+    return answers;
+  }
+
+  /** A write's read-check has too little time to wait for connections. */
+  @Override
+  protected boolean holdsFallbacks() {
+    return plan.awaitsReturns() && super.holdsFallbacks();
+  }
+
+  @Override
+  protected boolean ask(NodeName node) {
+    rowFrom = rowFrom == null ? node : rowFrom;
+    if (!node.equals(shard.self())) {
+      return call(node, this, id -> readRow(id, !wantsValues || !node.equals(rowFrom))) != 0;
+    }
+    if (shard.locks().get(entry) == null) {
+      readOwn();
+    } else {
+      shard.awaitUnlock(entry, this::readOwn, () -> finish(End.LOCKED));
+    }
+    return true;
+  }
+
+  private Message readRow(long id, boolean versionsOnly) {
+    return new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly);
+  }
+
+  private void readOwn() {
+    shard.rows().read(entry, stored -> onOwn(stored.row()));
+  }
+
+  private void onOwn(Row row) {
+    if (!isEnded() && !ownWasRead) {
+      ownWasRead = true;
+      answers.add(shard.self(), row, isCurrent());
+      step();
+      keepOrOmitValues();
+    }
+  }
+
+  private boolean isCurrent() {
+    return shard.freshness().isCurrent(owners.partition());
+  }
+
+  @Override
+  protected boolean takeAnswer(NodeName from, Message.Reply reply) {
+    if (!(reply instanceof Message.RowRead read)) {
+      return false;
+    }
+    shard.reports().onTold(owners.partition(), from, read.current());
+    if (fetch != null && read.id() == fetch.call) {
+      fetch = null;
+      answers.addFetched(from, read.row(), read.current());
+    } else {
+      shard.hedgeDelay().onAnswered(shard.time().nanos() - tracker.askedAtNanos(from));
+      answers.add(from, read.row(), read.current());
+    }
+    step();
+    keepOrOmitValues();
+    return true;
+  }
+
+  /**
+   * Many reads of large values at once would fill the memory while they await other replicas. So
+   * values beyond the budget are dropped, and read again at the end.
+   */
+  private void keepOrOmitValues() {
+    if (isEnded() || keptBytes > 0 || !wantsValues) {
+      return;
+    }
+    long bytes = answers.merged().sizeBytes();
+    if (bytes > ByteBudget.SMALL_BYTES) {
+      if (shard.settings().limits().budgets().reads().take(bytes)) {
+        keptBytes = bytes;
+      } else {
+        answers.omitValues();
+      }
+    }
+  }
+
+  /** A sibling whose wanted value no answer has brought, or null. */
+  private @Nullable Sibling missing() {
+    return wantsValues ? answers.missing(shard.hybrid().expiry().nowMillis()) : null;
+  }
+
+  @Override
+  protected boolean isComplete() {
+    return missing() == null;
+  }
+
+  @Override
+  protected boolean isFetching() {
+    return fetch != null;
+  }
+
+  @Override
+  protected void fetchMissing() {
+    Sibling missing = missing();
+    for (NodeName holder : missing == null ? List.<NodeName>of() : answers.holders(missing.dot())) {
+      if (fetchFrom(holder)) {
+        break;
+      }
+      answers.withdraw(holder);
+    }
+    step();
+  }
+
+  private boolean fetchFrom(NodeName holder) {
+    if (holder.equals(shard.self())) {
+      fetch = new Fetch(holder, 0, shard.time().nanos());
+      shard.rows().read(entry, stored -> onFetchedOwn(stored.row()));
+      return true;
+    }
+    long id = call(holder, this, call -> readRow(call, false));
+    if (id != 0) {
+      fetch = new Fetch(holder, id, shard.time().nanos());
+      if (!plan.awaitsReturns() && !plan.deadline().isExtended()) {
+        plan.deadline().allow(shard.settings().replicaTimeoutNanos());
+      }
+    }
+    return id != 0;
+  }
+
+  private void onFetchedOwn(Row row) {
+    if (!isEnded() && fetch != null && fetch.call == 0) {
+      fetch = null;
+      answers.addFetched(shard.self(), row, isCurrent());
+      step();
+    }
+  }
+
+  @Override
+  protected void onFailed(NodeName node) {
+    if (fetch != null && node.equals(fetch.from)) {
+      fetch = null;
+      answers.withdraw(node);
+    } else {
+      super.onFailed(node);
+    }
+    rowFrom = node.equals(rowFrom) ? null : rowFrom;
+  }
+
+  @Override
+  protected void onTimer() {
+    long now = shard.time().nanos();
+    if (now >= hedgeAtNanos) {
+      hedge();
+    } else if (hedgeAtNanos != Long.MAX_VALUE) {
+      setTimer(now, hedgeAtNanos - now);
+    }
+    long sinceNanos = now - silenceNanos();
+    tracker.onTimeout(sinceNanos);
+    rowFrom = tracker.isSilent(rowFrom) ? null : rowFrom;
+    if (fetch != null && fetch.sentNanos <= sinceNanos) {
+      onFailed(fetch.from);
+    }
+    super.onTimer();
+  }
+
+  private void hedge() {
+    hedgeAtNanos = Long.MAX_VALUE;
+    if (tracker.replaceSlowest(reachable()) != null) {
+      shard.hedgeDelay().onHedged();
+      shard.metrics().hedgedReads.inc();
+    }
+  }
+
+  @Override
+  protected void onEnded(End end) {
+    for (Sibling lacking = missing(); end == End.TOO_FEW && lacking != null; lacking = missing()) {
+      answers.holders(lacking.dot()).forEach(answers::withdraw);
+    }
+    if (keptBytes > 0) {
+      shard.settings().limits().budgets().reads().giveBack(keptBytes);
+    }
+    done.accept(this, end);
+  }
+}

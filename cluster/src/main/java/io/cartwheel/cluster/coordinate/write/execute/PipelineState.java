@@ -1,0 +1,68 @@
+package io.cartwheel.cluster.coordinate.write.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.KeyQueues;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.coordinate.write.replicate.ReplicationRound;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** What the write operations of a shard share. On its loop only. */
+final class PipelineState {
+  /**
+   * A short command such as EXPIRE sends its whole row to the replicas, and admission has counted
+   * only the command. So much of such rows may be under way, or else a single one.
+   */
+  private static final long REWRITE_BYTES = 8 << 20;
+
+  private record Waiter(long bytes, Runnable resume) {}
+
+  final KeyQueues<PendingWrite> queues;
+  private final RequestShard shard;
+  private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+  private long rewriteBytes;
+  private @Nullable ReplicationRound round;
+
+  PipelineState(RequestShard shard, KeyQueues<PendingWrite> queues) {
+    this.shard = shard;
+    this.queues = queues;
+  }
+
+  /** Puts an admitted write behind those that wait for its keys. */
+  void enqueue(PendingWrite write) {
+    if (!queues.offer(write.entries(), write)) {
+      write.refuse(shard, AttemptResult.BUSY);
+    }
+  }
+
+  ReplicationRound round() {
+    round = ReplicationRound.ofThisTurn(shard, round);
+    return round;
+  }
+
+  /**
+   * Returns false if the caller must wait; {@code resume} then runs once the bytes are reserved.
+   */
+  boolean reserveRewrite(long bytes, Runnable resume) {
+    if (!waiters.isEmpty() || !fits(bytes)) {
+      waiters.add(new Waiter(bytes, resume));
+      return false;
+    }
+    rewriteBytes += bytes;
+    return true;
+  }
+
+  void releaseRewrite(long bytes) {
+    rewriteBytes -= bytes;
+    while (!waiters.isEmpty() && fits(waiters.element().bytes)) {
+      Waiter next = waiters.remove();
+      rewriteBytes += next.bytes;
+      shard.loop().execute(next.resume);
+    }
+  }
+
+  private boolean fits(long bytes) {
+    return rewriteBytes == 0 || rewriteBytes + bytes <= REWRITE_BYTES;
+  }
+}

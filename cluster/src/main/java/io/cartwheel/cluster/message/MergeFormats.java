@@ -1,0 +1,88 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.message.Message.MergedAll;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import io.cartwheel.cluster.version.MalformedException;
+import java.util.List;
+
+/** The binary forms of a turn's writes and of their acknowledgement. */
+final class MergeFormats {
+  private static final int PASSES_OVER = 1;
+  private static final int TO_DISK = 2;
+
+  private static final List<Class<?>> REPLIES =
+      List.of(
+          Message.Merged.class,
+          Message.StaleEpoch.class,
+          Message.NotServing.class,
+          Message.Overloaded.class);
+
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+                  41,
+                  MergeAll.class,
+                  (out, m) -> out.writeLong(m.id()).writeList(m.parts(), MergeFormats::writePart),
+                  MergeFormats::readMergeAll)
+              .since(MergeAll.SINCE),
+          new Format<>(
+                  42,
+                  MergedAll.class,
+                  (out, m) ->
+                      out.writeLong(m.id())
+                          .writeLong(m.stored())
+                          .writeLong(m.current())
+                          .writeList(
+                              m.others(),
+                              (to, other) -> MessageCodec.write(to, other, MergeAll.SINCE)),
+                  in ->
+                      new MergedAll(
+                          in.readLong(),
+                          in.readLong(),
+                          in.readLong(),
+                          in.readList(MergeFormats::readOther)))
+              .since(MergeAll.SINCE));
+
+  private MergeFormats() {}
+
+  private static void writePart(ByteWriter out, Merge part) {
+    out.writeVarint((part.passesOver() ? PASSES_OVER : 0) | (part.toDisk() ? TO_DISK : 0));
+    out.writeVarint(part.id()).writeVarint(part.partition()).writeVarint(part.epoch());
+    Fields.rows(out, part.rows());
+    out.writeLong(part.readTime());
+    Fields.nullableName(out, part.hintFor());
+    out.writeList(part.replies(), RowFormats::forwarded);
+  }
+
+  private static MergeAll readMergeAll(ByteReader in) {
+    MergeAll read = new MergeAll(in.readLong(), in.readList(MergeFormats::readPart));
+    if (read.parts().isEmpty() || read.parts().size() > MergeAll.MAX_PARTS) {
+      throw new MalformedException("a merge of " + read.parts().size() + " parts");
+    }
+    return read;
+  }
+
+  private static Merge readPart(ByteReader in) {
+    int flags = in.readVarint(PASSES_OVER | TO_DISK);
+    return new Merge(
+        in.readVarint(MergeAll.MAX_PARTS - 1),
+        Fields.partition(in),
+        in.readVarint(),
+        Fields.rows(in),
+        in.readLong(),
+        (flags & PASSES_OVER) != 0,
+        Fields.nullableName(in),
+        (flags & TO_DISK) != 0,
+        in.readList(RowFormats::readForwarded));
+  }
+
+  private static Message.Reply readOther(ByteReader in) {
+    Message.Reply reply = (Message.Reply) MessageCodec.readNested(in, REPLIES::contains);
+    if (reply.id() < 0 || reply.id() >= MergeAll.MAX_PARTS) {
+      throw new MalformedException("a reply to part " + reply.id());
+    }
+    return reply;
+  }
+}

@@ -1,0 +1,69 @@
+package io.cartwheel.resp.command.strings;
+
+import io.cartwheel.cluster.request.EditedString;
+import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.acl.UserChanges.Outcome;
+import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.metrics.LatencyEvents.Event;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An update that changes a part of a string, and so need not copy the rest. */
+public interface StringEdit extends KeyUpdate {
+  /**
+   * @param value null if the string stays as it is
+   */
+  record Edited(@Nullable EditedString value, Reply reply) {}
+
+  /**
+   * @param before empty for a key that does not exist
+   */
+  Edited edit(EditedString before);
+
+  /** Of a key that does not exist yet. */
+  long newExpiryMillis();
+
+  @Override
+  default boolean onlyEditsString() {
+    return true;
+  }
+
+  @Override
+  default UpdateResult execute(WorkingSet keys) {
+    Change.Edit earlier = keys.openEdit(0);
+    if (earlier == null) {
+      return KeyUpdate.super.execute(keys);
+    }
+    Edited edited = edit(earlier.value());
+    List<Event> events = keys.events();
+    if (edited.value != null) {
+      keys.apply(0, new Change.Edit(edited.value, earlier.expiryMillis()));
+      if (events != null) {
+        eventsOfPut().forEach(event -> events.add(event.of(0)));
+      }
+    }
+    return new UpdateResult.Done(edited.reply);
+  }
+
+  @Override
+  default Outcome decide(@Nullable Sibling current, long nowMillis) {
+    Reply wrongType = StringValue.wrongType(current);
+    if (wrongType != null) {
+      return Outcome.reply(wrongType);
+    }
+    Edited edited = edit(EditedString.of(StringValue.bytes(current)));
+    if (edited.value == null) {
+      return Outcome.reply(edited.reply);
+    }
+    long expiry = StringValue.keptExpiry(current, newExpiryMillis());
+    return new Outcome(
+        StringValue.hasPassed(expiry, nowMillis)
+            ? Change.DELETE
+            : new Change.Edit(edited.value, expiry),
+        edited.reply);
+  }
+}
