@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.support.UserError;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class KeyspaceTexts {
 
   /**
    * The keyspaces; what one does not set is taken from its database's default, and then from the
-   * default.
+   * default. Only max-size is never inherited.
    *
    * @param ofDatabases those of one database, by {@code dbN} and prefix
    * @param databases how many there are
@@ -41,6 +42,7 @@ final class KeyspaceTexts {
     List<Keyspace> all = new ArrayList<>();
     for (Map.Entry<String, Map<String, String>> entry : byKeyspace.entrySet()) {
       Map<String, String> own = new TreeMap<>(defaults);
+      own.remove(KeyspaceOptions.MAX_SIZE);
       own.putAll(entry.getValue());
       all.add(keyspace(Database.ALL, entry.getKey(), own));
     }
@@ -63,6 +65,7 @@ final class KeyspaceTexts {
       }
       Map<String, String> own = new TreeMap<>(defaults);
       own.putAll(ofDatabases.getOrDefault(List.of(scope, DEFAULT), Map.of()));
+      own.remove(KeyspaceOptions.MAX_SIZE);
       own.putAll(entry.getValue());
       all.add(keyspace(database, name, own));
     }
@@ -121,7 +124,20 @@ final class KeyspaceTexts {
         (Long) Setting.value(parsed, "default-ttl"),
         fsync(
             (String) Setting.value(parsed, "fsync"),
-            (String) Setting.value(parsed, "durable-replicas")));
+            (String) Setting.value(parsed, "durable-replicas")),
+        options(path(database, name), parsed),
+        null);
+  }
+
+  private static KeyspaceOptions options(String path, Map<String, Object> parsed) {
+    Map<String, String> texts = new TreeMap<>();
+    parsed.forEach((name, value) -> texts.put(name, String.valueOf(value)));
+    texts.keySet().retainAll(KeyspaceOptions.NAMES);
+    try {
+      return KeyspaceOptions.DEFAULTS.with(texts);
+    } catch (IllegalArgumentException refused) {
+      throw UserError.usage("setting " + path + ": " + refused.getMessage());
+    }
   }
 
   private static Keyspace.Fsync fsync(String word, String replicas) {

@@ -315,14 +315,15 @@ final class Settings {
       shown.put(
           k.path(),
           String.format(
-              Locale.ROOT,
-              "n=%d r=%d w=%d conflicts=%s default-ttl=%dms fsync=%s",
-              k.n(),
-              k.r(),
-              k.w(),
-              lower(k.conflicts()),
-              k.defaultTtlMillis(),
-              shown(k.fsync())));
+                  Locale.ROOT,
+                  "n=%d r=%d w=%d conflicts=%s default-ttl=%dms fsync=%s",
+                  k.n(),
+                  k.r(),
+                  k.w(),
+                  lower(k.conflicts()),
+                  k.defaultTtlMillis(),
+                  shown(k.fsync()))
+              + k.options().suffix());
     }
     shown.putAll(engines.shown());
     return shown;

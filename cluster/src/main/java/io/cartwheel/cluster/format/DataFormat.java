@@ -37,6 +37,8 @@ public enum DataFormat {
   UPDATE(1),
   /** The stored members, partition table and keyspaces. */
   RING(5),
+  /** A keyspace in the stored ring and in gossip; 2 adds options, if it has any. */
+  KEYSPACE(1, 2),
   DIRECTORY_OWNER(1),
   LINEAGE(1),
   USER(1),

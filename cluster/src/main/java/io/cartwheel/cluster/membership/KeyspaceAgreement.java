@@ -40,6 +40,7 @@ public final class KeyspaceAgreement {
   private final List<Command> commands = new ArrayList<>();
   private ToIntFunction<KeyspaceChange> partitionsLeft = change -> 0;
   private int ticks;
+  private long refusedTicks;
   private @Nullable KeyspaceChange logged;
   private @Nullable KeyspaceChange storing;
   private volatile @Nullable KeyspaceChange stored;
@@ -140,10 +141,10 @@ public final class KeyspaceAgreement {
     }
   }
 
-  void onTick() {
+  void onTick(int clusterVersion) {
     ticks++;
     if (bootstrap.table() != null) {
-      followFiles();
+      followFiles(clusterVersion);
       advance();
       answerCommands();
     }
@@ -166,7 +167,9 @@ public final class KeyspaceAgreement {
     if (change.isUnderWay() || (logged != null && change.epoch() > 0)) {
       log.info("change {} of the keyspaces: {}", change.epoch(), change.step().word());
     }
-    if (change.isUnderWay() || change.target(configured).equals(configured)) {
+    if (change.isUnderWay()
+        || change.target(configured).equals(configured)
+        || change.equals(KeyspaceChange.initial(configured))) {
       return;
     }
     if (change.followsFiles()) {
@@ -253,7 +256,7 @@ public final class KeyspaceAgreement {
   }
 
   /** Once all members run with the same edited file, the first of them begins the change. */
-  private void followFiles() {
+  private void followFiles(int clusterVersion) {
     KeyspaceChange change = latest();
     if (!change.followsFiles()
         || !change.isReplaceable()
@@ -269,7 +272,13 @@ public final class KeyspaceAgreement {
         return;
       }
     }
-    decide(change.replacedBy(configured, true, configured));
+    String refusal = change.to().refusalOf(configured, clusterVersion);
+    if (refusal == null) {
+      decide(change.replacedBy(configured, true, configured));
+    } else if (++refusedTicks == SPREAD_TICKS) {
+      // Not at once: a new cluster takes a moment to activate its version.
+      log.warn("the keyspaces in the configuration do not take effect: {}", refusal);
+    }
   }
 
   private void answerCommands() {

@@ -501,7 +501,7 @@ public final class Membership {
     }
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
-    keyspaces.onTick();
+    keyspaces.onTick(versions.own().stored().active());
     versions.onTick();
     addresses.onTick(view.seats(), connected, links);
     if (view.isFirst(members.self().name())) {

@@ -2,16 +2,24 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The binary form of the cluster's keyspaces, for peers and for the disk. */
 // The enums say that their order is part of this format.
 @SuppressWarnings("EnumOrdinal")
 public final class KeyspaceCodec {
+  /**
+   * Precedes a keyspace's n, which is never 0, if options follow. Only from cluster version 2 on.
+   */
+  private static final int HAS_OPTIONS = 0;
+
   private KeyspaceCodec() {}
 
   public static void write(ByteWriter out, KeyspaceChange change) {
@@ -73,8 +81,9 @@ public final class KeyspaceCodec {
 
   private static void writeKeyspace(ByteWriter out, Keyspace keyspace) {
     Fields.databaseOrAll(out, keyspace.database());
-    out.writeString(keyspace.prefix())
-        .writeVarint(keyspace.n())
+    out.writeString(keyspace.prefix());
+    writeOptions(out, keyspace.options());
+    out.writeVarint(keyspace.n())
         .writeVarint(keyspace.r())
         .writeVarint(keyspace.w())
         .writeByte(keyspace.conflicts().ordinal())
@@ -83,15 +92,36 @@ public final class KeyspaceCodec {
   }
 
   private static Keyspace readKeyspace(ByteReader in) {
+    int database = Fields.databaseOrAll(in);
+    String prefix = in.readString();
+    KeyspaceOptions options = readOptions(in);
     return new Keyspace(
-        Fields.databaseOrAll(in),
-        in.readString(),
+        database,
+        prefix,
         in.readVarint(Keyspace.MAX_N),
         in.readVarint(Keyspace.MAX_N),
         in.readVarint(Keyspace.MAX_N),
         oneOf(in, Keyspace.Conflicts.values()),
         in.readVarint(),
-        oneOf(in, Keyspace.Fsync.values()));
+        oneOf(in, Keyspace.Fsync.values()),
+        options,
+        null);
+  }
+
+  private static void writeOptions(ByteWriter out, KeyspaceOptions options) {
+    Map<String, String> texts = options.nonDefaultTexts();
+    if (!texts.isEmpty()) {
+      out.writeByte(HAS_OPTIONS).writeVarint(texts.size());
+      texts.forEach((name, text) -> out.writeString(name).writeString(text));
+    }
+  }
+
+  private static KeyspaceOptions readOptions(ByteReader in) {
+    Map<String, String> texts = new TreeMap<>();
+    for (int left = in.skipIf(HAS_OPTIONS) ? in.readCount(2) : 0; left > 0; left--) {
+      texts.put(in.readString(), in.readString());
+    }
+    return KeyspaceOptions.DEFAULTS.with(texts);
   }
 
   private static <E> E oneOf(ByteReader in, E[] values) {

@@ -65,7 +65,10 @@ record NodeKeyspaces(Membership membership, EventLoop control, Keyspaces configu
       done.accept(refused.getMessage());
       return;
     }
-    if (wanted.equals(present) && !agreement.latest().followsFiles()) {
+    String refusal = present.refusalOf(wanted, membership.versions().own().stored().active());
+    if (refusal != null) {
+      done.accept(refusal);
+    } else if (wanted.equals(present) && !agreement.latest().followsFiles()) {
       done.accept(null);
     } else if (!agreement.latest().isReplaceable()) {
       done.accept("another change is committing, see RING KEYSPACE STATUS; try again");

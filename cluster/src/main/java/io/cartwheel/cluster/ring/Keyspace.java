@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param conflicts what readers see of concurrent writes
  * @param defaultTtlMillis time to live of a value that is set without one, 0 for none
  * @param fsync when a write is on the disk
+ * @param options the settings that need cluster version 2
  * @param joint the two keyspaces that its quorums satisfy during a change; else null
  */
 public record Keyspace(
@@ -24,6 +25,7 @@ public record Keyspace(
     Conflicts conflicts,
     long defaultTtlMillis,
     Fsync fsync,
+    KeyspaceOptions options,
     @Nullable Joint joint) {
 
   /** The most copies that a keyspace may keep. */
@@ -39,7 +41,7 @@ public record Keyspace(
     }
   }
 
-  /** One that is not changing. */
+  /** One that is not changing, with the default options. */
   public Keyspace(
       int database,
       String prefix,
@@ -49,13 +51,34 @@ public record Keyspace(
       Conflicts conflicts,
       long defaultTtlMillis,
       Fsync fsync) {
-    this(database, prefix, n, r, w, conflicts, defaultTtlMillis, fsync, null);
+    this(
+        database,
+        prefix,
+        n,
+        r,
+        w,
+        conflicts,
+        defaultTtlMillis,
+        fsync,
+        KeyspaceOptions.DEFAULTS,
+        null);
   }
 
   /** One that applies in all databases. */
   public Keyspace(
       String prefix, int n, int r, int w, Conflicts conflicts, long defaultTtlMillis, Fsync fsync) {
     this(Database.ALL, prefix, n, r, w, conflicts, defaultTtlMillis, fsync);
+  }
+
+  /** This keyspace with other options. */
+  public Keyspace with(KeyspaceOptions other) {
+    return new Keyspace(
+        database, prefix, n, r, w, conflicts, defaultTtlMillis, fsync, other, joint);
+  }
+
+  /** Whether it has a size limit, and evicts keys to stay within it. */
+  public boolean isCache() {
+    return options.maxSizeBytes() > 0;
   }
 
   /** For people: {@code default}, {@code cache:} or {@code db1.cache:}. */
@@ -92,24 +115,43 @@ public record Keyspace(
     NO
   }
 
-  /** Whether all that all nodes must agree on is the same, except for the prefix. */
+  /**
+   * Whether all that all nodes must agree on is the same, except for the prefix. Two caches are
+   * never alike, because each has a limit of its own.
+   */
   boolean isAlike(Keyspace that) {
-    return hasQuorumsOf(that) && conflicts == that.conflicts;
+    return hasQuorumsOf(that)
+        && conflicts == that.conflicts
+        && options.equals(that.options)
+        && !isCache();
   }
 
   boolean hasQuorumsOf(Keyspace that) {
     return n == that.n && r == that.r && w == that.w;
   }
 
-  /** The same settings for other keys. */
+  /** The settings that other keys inherit from this keyspace. */
   Keyspace forKeys(int otherDatabase, String otherPrefix) {
+    if (otherDatabase == database && otherPrefix.equals(prefix)) {
+      return this;
+    }
     return new Keyspace(
-        otherDatabase, otherPrefix, n, r, w, conflicts, defaultTtlMillis, fsync, joint);
+        otherDatabase,
+        otherPrefix,
+        n,
+        r,
+        w,
+        conflicts,
+        defaultTtlMillis,
+        fsync,
+        options.inherited(),
+        joint);
   }
 
   /** This keyspace with what each node may decide for itself taken from another. */
   Keyspace withLocalSettingsOf(Keyspace local) {
-    return new Keyspace(database, prefix, n, r, w, conflicts, local.defaultTtlMillis, local.fsync);
+    return new Keyspace(
+        database, prefix, n, r, w, conflicts, local.defaultTtlMillis, local.fsync, options, null);
   }
 
   /**
@@ -130,6 +172,7 @@ public record Keyspace(
         to.conflicts,
         to.defaultTtlMillis,
         to.fsync,
+        to.options,
         new Joint(this, to));
   }
 

@@ -47,9 +47,13 @@ public record KeyspaceChange(
     }
   }
 
-  /** The keyspaces of a new cluster. */
+  /**
+   * The keyspaces of a new cluster. It is founded at cluster version 1, so the options of the files
+   * follow as its first change.
+   */
   public static KeyspaceChange initial(Keyspaces configured) {
-    return new KeyspaceChange(0, configured, configured, Step.DONE, false, true);
+    Keyspaces first = configured.withoutOptions();
+    return new KeyspaceChange(0, first, first, Step.DONE, false, true);
   }
 
   /** The same for all steps of one change, and different for concurrent changes. */

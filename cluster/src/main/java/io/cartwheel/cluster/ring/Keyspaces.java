@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -82,7 +83,13 @@ public final class Keyspaces {
   private static long hash(List<Keyspace> keyspaces, Function<Keyspace, String> more) {
     String text =
         keyspaces.stream()
-            .map(k -> k.path() + List.of(k.n(), k.r(), k.w()) + k.conflicts() + more.apply(k))
+            .map(
+                k ->
+                    k.path()
+                        + List.of(k.n(), k.r(), k.w())
+                        + k.conflicts()
+                        + k.options().suffix()
+                        + more.apply(k))
             .sorted()
             .collect(Collectors.joining("\n"));
     return Position.of(text.getBytes(StandardCharsets.UTF_8));
@@ -93,12 +100,12 @@ public final class Keyspaces {
     return fingerprint;
   }
 
-  /** A hash of n, r, w and conflicts of the {@link #clusterWide} keyspaces. */
+  /** A hash of n, r, w, conflicts and options of the {@link #clusterWide} keyspaces. */
   public long clusterWideFingerprint() {
     return clusterWideFingerprint;
   }
 
-  /** Whether every key has the same n, r, w and conflicts in both. */
+  /** Whether every key has the same n, r, w, conflicts and options in both. */
   boolean isAlike(Keyspaces that) {
     return clusterWideFingerprint == that.clusterWideFingerprint;
   }
@@ -170,6 +177,39 @@ public final class Keyspaces {
     List<Keyspace> all = others(keyspace.database(), keyspace.prefix());
     all.add(keyspace);
     return new Keyspaces(all);
+  }
+
+  /** These keyspaces as cluster version 1 can store and send them. */
+  public Keyspaces withoutOptions() {
+    return new Keyspaces(all().stream().map(k -> k.with(KeyspaceOptions.DEFAULTS)).toList());
+  }
+
+  /** Why the cluster must not change from these keyspaces to others; null if it may. */
+  public @Nullable String refusalOf(Keyspaces wanted, int clusterVersion) {
+    for (Keyspace keyspace : wanted.all()) {
+      Set<String> options = keyspace.options().nonDefaultTexts().keySet();
+      if (clusterVersion < KeyspaceOptions.SINCE && !options.isEmpty()) {
+        return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
+            .formatted(options.iterator().next(), KeyspaceOptions.SINCE);
+      }
+    }
+    return dropsKeysIntoCache(wanted)
+        ? "the keys of the deleted keyspace would fall into a cache, and could be evicted;"
+            + " set the max-size of that cache to 0 first"
+        : null;
+  }
+
+  private boolean dropsKeysIntoCache(Keyspaces wanted) {
+    Set<String> kept = wanted.all().stream().map(Keyspace::path).collect(Collectors.toSet());
+    for (Keyspace.Joint region : regions(wanted)) {
+      int database = region.from().database();
+      byte[] prefix = region.from().prefix().getBytes(StandardCharsets.UTF_8);
+      if (wanted.firstFrom(0, database, prefix).isCache()
+          && !kept.contains(firstFrom(0, database, prefix).path())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private List<Keyspace> others(int database, String prefix) {

@@ -44,7 +44,11 @@ final class DefinitionLoader {
       KeyspaceLine found = existing.get(wanted.name());
       if (found == null || !(keepsExisting || found.settings().equals(wanted.settings()))) {
         awaitKeyspaces();
-        call("keyspace " + wanted.name(), "keyspaces", wanted.setCommand());
+        call(
+            "keyspace " + wanted.name(),
+            "keyspaces",
+            wanted.overriding(existing.values()).setCommand());
+        existing.put(wanted.name(), wanted);
       }
     }
     awaitKeyspaces();

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.server.client.Replies;
 import java.net.URLDecoder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +47,21 @@ record KeyspaceLine(Map<String, String> pairs) {
 
   /** The options of RING KEYSPACE SET that make it. */
   List<String> settings() {
-    return SETTINGS.stream().flatMap(name -> Stream.of(name, get(name))).toList();
+    return Stream.concat(
+            SETTINGS.stream(), KeyspaceOptions.NAMES.stream().filter(pairs::containsKey))
+        .flatMap(name -> Stream.of(name, get(name)))
+        .toList();
+  }
+
+  /**
+   * This line with the defaults of the options that other lines have, so that its command neither
+   * keeps nor inherits those. Further options stay unnamed, because the target may not know them.
+   */
+  KeyspaceLine overriding(Collection<KeyspaceLine> others) {
+    Map<String, String> all = KeyspaceOptions.DEFAULTS.texts();
+    all.keySet().removeIf(name -> others.stream().noneMatch(line -> line.pairs.containsKey(name)));
+    all.putAll(pairs);
+    return new KeyspaceLine(all);
   }
 
   List<String> setCommand() {

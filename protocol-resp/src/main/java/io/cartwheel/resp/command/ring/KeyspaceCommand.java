@@ -74,8 +74,8 @@ public final class KeyspaceCommand {
         Comparator.comparingInt(Keyspace::database).thenComparing(Keyspace::prefix);
     for (Keyspace keyspace : keyspaces.all().stream().sorted(order).toList()) {
       boolean syncsOne = keyspace.fsync() == Keyspace.Fsync.ONE;
-      new Line(text)
-          .pair("keyspace", keyspace.prefix().isEmpty() ? "default" : shown(keyspace.prefix()))
+      Line line = new Line(text);
+      line.pair("keyspace", keyspace.prefix().isEmpty() ? "default" : shown(keyspace.prefix()))
           .pair("db", keyspace.database() == Database.ALL ? "all" : keyspace.database())
           .pair("n", keyspace.n())
           .pair("r", keyspace.r())
@@ -83,8 +83,9 @@ public final class KeyspaceCommand {
           .pair("conflicts", lower(keyspace.conflicts()))
           .pair("default-ttl", keyspace.defaultTtlMillis() + "ms")
           .pair("fsync", lower(syncsOne ? Keyspace.Fsync.ALWAYS : keyspace.fsync()))
-          .pair("durable-replicas", syncsOne ? "1" : "all")
-          .end();
+          .pair("durable-replicas", syncsOne ? "1" : "all");
+      keyspace.options().nonDefaultTexts().forEach(line::pair);
+      line.end();
     }
     return new Reply.Verbatim(text.toString());
   }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspace.Conflicts;
 import io.cartwheel.cluster.ring.Keyspace.Fsync;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +37,7 @@ final class KeyspaceEdit {
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", DAY_MILLIS);
 
   private final String prefix;
+  private final Map<String, String> options = new TreeMap<>();
   private int database = Database.ALL;
   private boolean hasSettings;
   private @Nullable Integer n;
@@ -60,6 +63,11 @@ final class KeyspaceEdit {
       String value = Args.text(call.arg(i + 1)).toLowerCase(Locale.ROOT);
       if (name.equals("db")) {
         edit.database = number(name, value, 0, call.services().config().databases() - 1);
+      } else if (name.equals(KeyspaceOptions.MAX_SIZE)) {
+        throw refused("max-size is not supported");
+      } else if (KeyspaceOptions.NAMES.contains(name)) {
+        edit.hasSettings = true;
+        edit.options.put(name, Args.text(call.arg(i + 1)));
       } else {
         edit.set(name, value);
       }
@@ -151,7 +159,9 @@ final class KeyspaceEdit {
         writes,
         Objects.requireNonNullElse(conflicts, old.conflicts()),
         Objects.requireNonNullElse(ttlMillis, old.defaultTtlMillis()),
-        fsyncFrom(old.fsync()));
+        fsyncFrom(old.fsync()),
+        old.options().with(options),
+        null);
   }
 
   private Fsync fsyncFrom(Fsync old) {
