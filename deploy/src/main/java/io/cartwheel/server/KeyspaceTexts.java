@@ -44,7 +44,7 @@ final class KeyspaceTexts {
       Map<String, String> own = new TreeMap<>(defaults);
       own.remove(KeyspaceOptions.MAX_SIZE);
       own.putAll(entry.getValue());
-      all.add(keyspace(Database.ALL, entry.getKey(), own));
+      all.add(atLevel(Database.ALL, entry.getKey(), own, entry.getValue()));
     }
     for (Map.Entry<List<String>, Map<String, String>> entry : ofDatabases.entrySet()) {
       String scope = entry.getKey().get(0);
@@ -67,7 +67,7 @@ final class KeyspaceTexts {
       own.putAll(ofDatabases.getOrDefault(List.of(scope, DEFAULT), Map.of()));
       own.remove(KeyspaceOptions.MAX_SIZE);
       own.putAll(entry.getValue());
-      all.add(keyspace(database, name, own));
+      all.add(atLevel(database, name, own, entry.getValue()));
     }
     return new Keyspaces(all);
   }
@@ -78,6 +78,47 @@ final class KeyspaceTexts {
         + '"'
         + name
         + '"';
+  }
+
+  /**
+   * A consistency level overrides what is inherited or a default, and refuses any other setting
+   * that contradicts it.
+   *
+   * @param named those of the texts that are not inherited
+   */
+  private static Keyspace atLevel(
+      int database, String name, Map<String, String> texts, Map<String, String> named) {
+    Keyspace given = keyspace(database, name, texts);
+    Keyspace fixed = given.atLevel(given.consistency());
+    if (!fixed.consistency().isTransactional()) {
+      return fixed;
+    }
+    Map<String, String> checked =
+        new TreeMap<>(
+            Map.of(
+                "n",
+                "" + fixed.n(),
+                "r",
+                "" + fixed.r(),
+                "w",
+                "" + fixed.w(),
+                "conflicts",
+                "newest",
+                "fsync",
+                "always",
+                KeyspaceOptions.CONSISTENCY,
+                fixed.consistency().word()));
+    for (Setting setting : SettingTable.KEYSPACE) {
+      String text = named.get(setting.name());
+      if (text != null && !text.equals(setting.defaultText())) {
+        checked.put(setting.name(), text);
+      }
+    }
+    String refusal = keyspace(database, name, checked).levelRefusal();
+    if (refusal != null) {
+      throw UserError.usage("setting " + path(database, name) + ": " + refusal);
+    }
+    return fixed;
   }
 
   private static Keyspace keyspace(int database, String name, Map<String, String> texts) {

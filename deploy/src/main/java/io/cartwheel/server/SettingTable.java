@@ -488,6 +488,16 @@ final class SettingTable {
                   List.of("siblings", "newest"),
                   true,
                   "whether readers see all concurrent values or only the newest")),
+          clusterWide(
+              new Setting(
+                  "consistency",
+                  CHOICE,
+                  "eventual",
+                  0,
+                  0,
+                  List.of("eventual", "transactional", "linearizable"),
+                  true,
+                  "what the keys promise while nodes fail; a higher level fixes some other settings")),
           duration(
               "default-ttl",
               "0s",

@@ -165,6 +165,21 @@ class SettingsTest {
         settings.shown().get("keyspaces.\"money:\""));
   }
 
+  @Test
+  void consistency_overridesWhatIsInherited_andRefusesWhatContradictsIt() {
+    String level = "keyspaces.lock.consistency=linearizable";
+
+    assertEquals(
+        "n=3 r=2 w=2 conflicts=newest default-ttl=0ms fsync=always consistency=linearizable",
+        overrides(level, "keyspaces.default.n=5", "keyspaces.default.fsync=no")
+            .shown()
+            .get("keyspaces.\"lock\""));
+    String refusal =
+        assertThrows(UserError.class, () -> overrides(level, "keyspaces.lock.fsync=no"))
+            .getMessage();
+    assertTrue(refusal.contains("linearizable needs fsync always"), refusal);
+  }
+
   private static Keyspace.Fsync fsync(Settings settings, String key) {
     return settings.keyspaces().of(new Key(key.getBytes(StandardCharsets.UTF_8))).fsync();
   }

@@ -105,11 +105,13 @@ public final class ServingCoordinator implements Coordinator {
     if (!admits(done)) {
       return;
     }
-    if (!WriteHold.appliesTo(request)) {
+    boolean isTransactional =
+        node.ring().keyspaces().consistencyOf(request.entries()).isTransactional();
+    if (!isTransactional && !WriteHold.appliesTo(request)) {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {
       hold.defer(() -> write(request, done));
-    } else if (!SingleStep.canRun(request.entries(), request.update())) {
+    } else if (isTransactional || !SingleStep.canRun(request.entries(), request.update())) {
       transactions.write(request, counted(done));
     } else {
       behind.write(request, counted(done));

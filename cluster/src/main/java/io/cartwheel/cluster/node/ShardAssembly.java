@@ -91,7 +91,10 @@ record ShardAssembly(
                           || elementAnswers.get(i).onMessage(from, message);
               return coordinators.get(i).transactionPorts(reads, replica.transactions(i));
             });
-    return new Transactions(ports, settings.limits().transactionBytes(), workers, memory);
+    Transactions transactions =
+        new Transactions(ports, settings.limits().transactionBytes(), workers, memory);
+    ports.forEach(of -> of.shard().routeTransactionsTo(transactions));
+    return transactions;
   }
 
   SnapshotAdmin snapshots(Executor io, WriteHold hold, Transactions transactions, Disk disk) {

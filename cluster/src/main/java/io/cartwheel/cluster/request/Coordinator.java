@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.request;
 
 import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -73,6 +74,15 @@ public interface Coordinator {
 
   /** The keyspace that the key belongs to. */
   Keyspace keyspaceOf(Key key);
+
+  /** The highest consistency level among the keys. */
+  default Consistency consistencyOf(List<Key> keys) {
+    Consistency level = Consistency.EVENTUAL;
+    for (int k = 0; k < keys.size(); k++) {
+      level = level.and(keyspaceOf(keys.get(k)).consistency());
+    }
+    return level;
+  }
 
   /** Effective N of the key: how many copies it really has. 0 while there is no partition table. */
   int copiesOf(Key key);

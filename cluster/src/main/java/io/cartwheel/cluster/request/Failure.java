@@ -37,4 +37,7 @@ public sealed interface Failure {
 
   /** A transaction needs more memory than one may take; nothing was written. */
   record TransactionTooLarge(long limitBytes) implements Failure {}
+
+  /** The consistency level of a key rules the request out; nothing was executed. */
+  record Unsupported(String reason) implements Failure {}
 }

@@ -36,6 +36,19 @@ public interface Update<R> {
     return false;
   }
 
+  /** The same update for a transaction, where it must do all its work in one step. */
+  default Update<R> inTransaction() {
+    return this;
+  }
+
+  /**
+   * Whether it is a query that only decides whether a blocked client goes on waiting. It runs at
+   * the keys' coordinator at every consistency level, because no client sees what it has read.
+   */
+  default boolean isProbe() {
+    return false;
+  }
+
   /**
    * Its result if an earlier attempt of the same request turns out to have been executed.
    *

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.ring;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,52 @@ public record Keyspace(
     return options.maxSizeBytes() > 0;
   }
 
+  public Consistency consistency() {
+    return options.consistency();
+  }
+
+  public boolean isLinearizable() {
+    return consistency() == Consistency.LINEARIZABLE;
+  }
+
+  boolean isStricterThan(Keyspace that) {
+    return consistency().compareTo(that.consistency()) > 0;
+  }
+
+  /** This keyspace at a consistency level, with the settings that the level fixes. */
+  public Keyspace atLevel(Consistency level) {
+    boolean isStrict = level == Consistency.LINEARIZABLE;
+    return new Keyspace(
+        database,
+        prefix,
+        isStrict ? Consistency.STRICT_COPIES : n,
+        isStrict ? Consistency.STRICT_QUORUM : r,
+        isStrict ? Consistency.STRICT_QUORUM : w,
+        level.isTransactional() ? Conflicts.NEWEST : conflicts,
+        defaultTtlMillis,
+        isStrict ? Fsync.ALWAYS : fsync,
+        options.with(Map.of(KeyspaceOptions.CONSISTENCY, level.word())),
+        joint);
+  }
+
+  /** Why these settings cannot keep the promise of their consistency level; null if they can. */
+  public @Nullable String levelRefusal() {
+    Keyspace fixed = atLevel(consistency());
+    String needed = null;
+    if (conflicts != fixed.conflicts) {
+      needed = "conflicts newest, because it shows no siblings";
+    } else if (!hasQuorumsOf(fixed)) {
+      needed = "n 3, r 2 and w 2, because it decides by majorities of three owners";
+    } else if (fsync != fixed.fsync) {
+      needed = "fsync always and durable-replicas all, because it must outlast a power loss";
+    } else if (consistency().isTransactional() && (r + w <= n || Math.max(r, w) == n)) {
+      needed = "r + w > n, with both below n, so that quorums meet and outlast a failed node";
+    } else if (consistency().isTransactional() && isCache()) {
+      needed = "max-size 0, because only eventual keys may be evicted";
+    }
+    return needed == null ? null : "consistency " + consistency().word() + " needs " + needed;
+  }
+
   /** For people: {@code default}, {@code cache:} or {@code db1.cache:}. */
   public String name() {
     return scope() + (prefix.isEmpty() ? "default" : prefix);
@@ -151,16 +198,26 @@ public record Keyspace(
   /** This keyspace with what each node may decide for itself taken from another. */
   Keyspace withLocalSettingsOf(Keyspace local) {
     return new Keyspace(
-        database, prefix, n, r, w, conflicts, local.defaultTtlMillis, local.fsync, options, null);
+        database,
+        prefix,
+        n,
+        r,
+        w,
+        conflicts,
+        local.defaultTtlMillis,
+        isLinearizable() ? fsync : local.fsync,
+        options,
+        null);
   }
 
   /**
    * What applies while the keys change from this keyspace to that: its settings, with the quorums
-   * of both.
+   * of both. A higher level stays too, because the change can still be cancelled.
    */
   Keyspace joint(Keyspace to) {
+    Keyspace settings = isStricterThan(to) ? this : to;
     if (hasQuorumsOf(to)) {
-      return to;
+      return settings;
     }
     QuorumPolicy both = quorums(MAX_N).joint(to.quorums(MAX_N));
     return new Keyspace(
@@ -169,10 +226,10 @@ public record Keyspace(
         both.n(),
         both.r(),
         both.w(),
-        to.conflicts,
-        to.defaultTtlMillis,
-        to.fsync,
-        to.options,
+        settings.conflicts,
+        settings.defaultTtlMillis,
+        settings.fsync,
+        settings.options,
         new Joint(this, to));
   }
 
@@ -182,6 +239,8 @@ public record Keyspace(
       return joint.from.quorums(owners).joint(joint.to.quorums(owners));
     }
     int copies = Math.min(n, owners);
-    return new QuorumPolicy(copies, Math.min(r, copies), Math.min(w, copies));
+    int writes = Math.min(w, copies);
+    return new QuorumPolicy(
+        copies, Math.min(r, copies), writes, writes, 0, consistency().isTransactional());
   }
 }

@@ -121,14 +121,10 @@ public record KeyspaceChange(
       throw new IllegalStateException("the change is committing");
     }
     Keyspaces present = at(hasSwitched() ? to : from, configured);
-    boolean changesQuorums = present.anyKey(wanted, (old, next) -> !old.hasQuorumsOf(next));
+    boolean needsSteps =
+        present.anyKey(wanted, (old, next) -> !old.hasQuorumsOf(next) || next.isStricterThan(old));
     return new KeyspaceChange(
-        epoch + 1,
-        present,
-        wanted,
-        changesQuorums ? Step.PREPARE : Step.RELEASE,
-        false,
-        isFromFiles);
+        epoch + 1, present, wanted, needsSteps ? Step.PREPARE : Step.RELEASE, false, isFromFiles);
   }
 
   /** This change at its next step. */
@@ -154,7 +150,7 @@ public record KeyspaceChange(
   /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */
   private static boolean needsCopy(Keyspace old, Keyspace next) {
     int dropped = Math.max(0, old.n() - next.n());
-    return next.n() > old.n() || old.w() - dropped < next.w();
+    return next.n() > old.n() || old.w() - dropped < next.w() || becomesLinearizable(old, next);
   }
 
   /**
@@ -163,7 +159,24 @@ public record KeyspaceChange(
    */
   public boolean copiesTombstonesTo(int place) {
     return from.anyKey(
-        to, (old, next) -> needsCopy(old, next) && (place >= old.n() || old.n() - old.w() > 1));
+        to,
+        (old, next) ->
+            needsCopy(old, next)
+                && (becomesLinearizable(old, next) || place >= old.n() || old.n() - old.w() > 1));
+  }
+
+  private static boolean becomesLinearizable(Keyspace old, Keyspace next) {
+    return next.isLinearizable() && !old.isLinearizable();
+  }
+
+  /** Whether some keys are linearizable afterwards that were not before. */
+  public boolean makesLinearizable() {
+    return to.hasLinearizable() && from.anyKey(to, KeyspaceChange::becomesLinearizable);
+  }
+
+  /** Whether any member may take some keys for linearizable, now or in the next step. */
+  public boolean involvesLinearizable() {
+    return to.hasLinearizable() || (isUnderWay() && from.hasLinearizable());
   }
 
   /** Whether some keys have fewer owners afterwards. */

@@ -18,14 +18,16 @@ import java.util.regex.Pattern;
  * is active there.
  *
  * @param maxSizeBytes how much live data of the keyspace each node keeps; 0 for no limit
+ * @param consistency what its keys promise while nodes fail
  */
-public record KeyspaceOptions(long maxSizeBytes) {
+public record KeyspaceOptions(long maxSizeBytes, Consistency consistency) {
   /** The first cluster version that allows other options than the defaults. */
   public static final int SINCE = 2;
 
-  public static final KeyspaceOptions DEFAULTS = new KeyspaceOptions(0);
+  public static final KeyspaceOptions DEFAULTS = new KeyspaceOptions(0, Consistency.EVENTUAL);
   public static final List<String> NAMES = List.copyOf(DEFAULTS.texts().keySet());
   public static final String MAX_SIZE = "max-size";
+  public static final String CONSISTENCY = "consistency";
 
   /** One pebibyte, which keeps sums of sizes far from an overflow. */
   public static final long GREATEST_SIZE_BYTES = 1L << 50;
@@ -36,6 +38,7 @@ public record KeyspaceOptions(long maxSizeBytes) {
   public Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     texts.put(MAX_SIZE, Long.toString(maxSizeBytes));
+    texts.put(CONSISTENCY, consistency.word());
     return texts;
   }
 
@@ -46,13 +49,15 @@ public record KeyspaceOptions(long maxSizeBytes) {
    */
   public KeyspaceOptions with(Map<String, String> texts) {
     long maxSize = maxSizeBytes;
+    Consistency level = consistency;
     for (Map.Entry<String, String> option : texts.entrySet()) {
       switch (option.getKey()) {
         case MAX_SIZE -> maxSize = parseSize(option.getValue());
+        case CONSISTENCY -> level = Consistency.parse(option.getValue());
         default -> throw new IllegalArgumentException("unknown setting " + option.getKey());
       }
     }
-    return new KeyspaceOptions(maxSize);
+    return new KeyspaceOptions(maxSize, level);
   }
 
   /** The {@link #texts} that differ from the defaults. */

@@ -35,6 +35,7 @@ public final class Keyspaces {
   /** Of the keys of the system database, to which no setting of a keyspace applies. */
   private final Keyspace system;
 
+  private final Consistency highest;
   private final long fingerprint;
   private final long clusterWideFingerprint;
 
@@ -76,6 +77,10 @@ public final class Keyspaces {
                 Keyspace.Conflicts.SIBLINGS,
                 0,
                 Keyspace.Fsync.ALWAYS);
+    this.highest =
+        keyspaces.stream()
+            .map(Keyspace::consistency)
+            .reduce(Consistency.EVENTUAL, Consistency::and);
     this.fingerprint = hash(all(), k -> " " + k.defaultTtlMillis() + " " + k.fsync());
     this.clusterWideFingerprint = hash(clusterWide(), k -> "");
   }
@@ -114,6 +119,23 @@ public final class Keyspaces {
     return entry.database() == Database.SYSTEM
         ? system
         : firstFrom(0, entry.database(), entry.key());
+  }
+
+  /** The highest consistency level among these entries. */
+  public Consistency consistencyOf(List<? extends EntryId> entries) {
+    Consistency level = Consistency.EVENTUAL;
+    for (int k = 0; k < entries.size() && level != highest; k++) {
+      level = level.and(of(entries.get(k)).consistency());
+    }
+    return level;
+  }
+
+  public boolean hasLinearizable() {
+    return highest == Consistency.LINEARIZABLE;
+  }
+
+  public boolean isLinearizable(EntryId entry) {
+    return hasLinearizable() && of(entry).isLinearizable();
   }
 
   /** The keyspace of a name if those of single databases are disregarded. */
@@ -191,6 +213,9 @@ public final class Keyspaces {
       if (clusterVersion < KeyspaceOptions.SINCE && !options.isEmpty()) {
         return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
             .formatted(options.iterator().next(), KeyspaceOptions.SINCE);
+      }
+      if (keyspace.isLinearizable()) {
+        return "consistency linearizable is not supported";
       }
     }
     return dropsKeysIntoCache(wanted)

@@ -9,11 +9,12 @@ package io.cartwheel.cluster.ring;
  * @param w how many replicas have stored a write when it is acknowledged
  * @param leastW how many replicas have stored any acknowledged write; less than w during a change
  * @param surplus how many of the replicas own the keys only before or only after a change
+ * @param isFloor whether a request's own R or W can only raise a quorum
  */
-public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
+public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean isFloor) {
   /** Of a keyspace that is not changing. */
   public QuorumPolicy(int n, int r, int w) {
-    this(n, r, w, w, 0);
+    this(n, r, w, w, 0, false);
   }
 
   /**
@@ -27,7 +28,8 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
         all - Math.min(n - r, other.n - other.r),
         all - Math.min(n - w, other.n - other.w),
         Math.min(w, other.w),
-        all - Math.min(n, other.n));
+        all - Math.min(n, other.n),
+        isFloor || other.isFloor);
   }
 
   /** The keyspace's read quorum. */
@@ -41,7 +43,7 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
    * @param asked its client's R, 0 to leave it to the keyspace
    */
   public Quorum read(int asked) {
-    return new Quorum(asked == 0 ? r : Math.min(asked, n - surplus) + surplus);
+    return new Quorum(sizeOf(asked, r));
   }
 
   /**
@@ -50,7 +52,13 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus) {
    * @param asked its client's W, 0 to leave it to the keyspace
    */
   public Quorum write(int asked) {
-    return new Quorum(asked == 0 ? w : Math.min(asked, n - surplus) + surplus);
+    return new Quorum(sizeOf(asked, w));
+  }
+
+  private int sizeOf(int asked, int usual) {
+    return asked == 0
+        ? usual
+        : Math.max(isFloor ? usual : 1, Math.min(asked, n - surplus) + surplus);
   }
 
   /** Replicas that intersect every write quorum: at most N - W have missed a write. */

@@ -2,11 +2,14 @@ package io.cartwheel.cluster.ring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.ring.Keyspace.Conflicts;
 import io.cartwheel.cluster.ring.Keyspace.Fsync;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class KeyspacesTest {
@@ -74,5 +77,15 @@ class KeyspacesTest {
                 keyspace("bb", 3)));
     assertEquals(
         List.of("bb", "b", ""), keyspaces.clusterWide().stream().map(Keyspace::prefix).toList());
+  }
+
+  @Test
+  void onlyEventualKeys_canBeACache() {
+    Keyspace cache =
+        new Keyspace("", 3, 2, 2, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.NO)
+            .with(KeyspaceOptions.DEFAULTS.with(Map.of("max-size", "1gb")));
+
+    assertNull(cache.levelRefusal());
+    assertTrue(cache.atLevel(Consistency.TRANSACTIONAL).levelRefusal().contains("max-size 0"));
   }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.server.cli;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.LocalAuthority;
@@ -77,6 +78,13 @@ final class LocalCommand implements Callable<Integer> {
       description = "Use TLS on all ports, with certificates from a throw-away CA in DIR/tls.")
   private boolean usesTls;
 
+  @Option(
+      names = "--consistency",
+      paramLabel = "LEVEL",
+      description =
+          "Level of all keys: eventual, transactional or linearizable. Default: eventual.")
+  private String consistency = Consistency.EVENTUAL.word();
+
   private final Class<?> main;
   private final List<LocalNode> started = new ArrayList<>();
   private volatile boolean stopping;
@@ -106,6 +114,9 @@ final class LocalCommand implements Callable<Integer> {
               + ", because each node also uses its"
               + " port + "
               + lastOffset);
+    }
+    if (level() == Consistency.LINEARIZABLE && nodes < Consistency.STRICT_COPIES) {
+      throw UserError.usage(Consistency.TOO_FEW_MEMBERS + "; raise --nodes");
     }
     directory = directory.toAbsolutePath().normalize();
     prepare();
@@ -151,6 +162,14 @@ final class LocalCommand implements Callable<Integer> {
               + directory.resolve("node-*").resolve(started.get(0).log().getFileName()));
     }
     return 0;
+  }
+
+  private Consistency level() {
+    try {
+      return Consistency.parse(consistency);
+    } catch (IllegalArgumentException unknown) {
+      throw UserError.usage("option --" + unknown.getMessage());
+    }
   }
 
   private void prepare() {
@@ -212,6 +231,9 @@ final class LocalCommand implements Callable<Integer> {
   /** Not written to the node's file, so that the next start can choose otherwise. */
   private List<String> overrides(int node) {
     List<String> overrides = new ArrayList<>();
+    if (level().isTransactional()) {
+      overrides.add("-Dcartwheel.keyspaces.default.consistency=" + level().word());
+    }
     if (standalone || sentinel) {
       overrides.add("-Dcartwheel.resp.mode=standalone");
     }

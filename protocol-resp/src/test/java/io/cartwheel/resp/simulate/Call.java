@@ -68,7 +68,9 @@ final class Call {
   }
 
   byte[] encode() {
-    return RespEncoder.encode(new Reply.Array(words.stream().map(Reply::bulk).toList()), 2);
+    return RespEncoder.encode(
+        new Reply.Array(words.stream().map(word -> Reply.bulk(word.getBytes(ISO_8859_1))).toList()),
+        2);
   }
 
   void onReply(Reply answer, long nowNanos) {

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.cluster.ring.Consistency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +94,23 @@ class CommandSimulationTest {
       assertEquals(trace, run(seed, false).trace(), "a second run of seed " + seed);
       assertNotEquals(previous, trace);
       previous = trace;
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(names = "TRANSACTIONAL")
+  void consistencyLevels_needNoExcuseForIsolation(Consistency level) throws IOException {
+    for (long seed = FIRST; seed < FIRST + Tier.size(8, 8, 200); seed++) {
+      Setup setup = Setup.of(seed);
+      // Beyond one faulty node, transactional keys drop concurrent values that the oracles look
+      // for.
+      if (level == Consistency.LINEARIZABLE || !setup.hasSeveralFaults()) {
+        Path own = Files.createTempDirectory(directory, "seed");
+        assertDoesNotThrow(
+            () -> Simulation.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
+            setup.toString());
+      }
     }
   }
 

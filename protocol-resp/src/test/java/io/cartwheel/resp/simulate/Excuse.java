@@ -1,5 +1,7 @@
 package io.cartwheel.resp.simulate;
 
+import io.cartwheel.cluster.ring.Consistency;
+
 /** The anomalies that oracles may accept, each with the sentence that admits it. */
 enum Excuse {
   TWO_COORDINATORS(
@@ -66,5 +68,13 @@ enum Excuse {
       case FALLBACKS, PUSH_ORDER -> setup.losesNodes() && setup.nodes() > Setup.N;
       case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);
     };
+  }
+
+  /** Whether a consistency level leaves the anomaly possible. */
+  boolean appliesAt(Consistency level, Setup setup) {
+    return this == STALE_WAITER
+        || this == POP_IN_DOUBT
+        || level == Consistency.EVENTUAL
+        || (level == Consistency.TRANSACTIONAL && setup.hasSeveralFaults());
   }
 }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ final class Simulation {
   private final boolean verbose;
   private final Map<String, Long> counts = new TreeMap<>();
   private boolean healthy = true;
+  private Consistency level = Consistency.EVENTUAL;
 
   /**
    * @param trace a hash of all events and replies
@@ -97,7 +99,14 @@ final class Simulation {
    * @throws AssertionError if a guarantee is violated
    */
   static Report run(Setup setup, List<String> workloads, Path directory, boolean verbose) {
+    return run(setup, Consistency.EVENTUAL, workloads, directory, verbose);
+  }
+
+  /** The same with all keys at a consistency level, which takes excuses away. */
+  static Report run(
+      Setup setup, Consistency level, List<String> workloads, Path directory, boolean verbose) {
     Simulation simulation = new Simulation(setup, directory, verbose);
+    simulation.level = level;
     try {
       simulation.runPhases(workloads);
       return new Report(simulation.time.trace(), simulation.counts);
@@ -117,6 +126,9 @@ final class Simulation {
   private void runPhases(List<String> names) {
     nodes.forEach(SimulatedNode::start);
     awaitConvergence();
+    if (level.isTransactional()) {
+      setLevel("default", level);
+    }
     List<Workload> workloads = names.stream().map(name -> WORKLOADS.get(name).apply(this)).toList();
 
     healthy = setup.faults().isEmpty();
@@ -134,6 +146,21 @@ final class Simulation {
     await(
         "end of all requests in the nodes",
         () -> servers().allMatch(node -> NodeProbe.leftovers(node) == null));
+  }
+
+  /** Changes the level of a keyspace, and waits until all nodes have finished. */
+  void setLevel(String prefix, Consistency wanted) {
+    await(
+        "change of level",
+        () ->
+            query(
+                    List.of(
+                        new Call("RING", "KEYSPACE", "SET", prefix, "CONSISTENCY", wanted.word())
+                            .orError("ERR")))
+                .isAcknowledged());
+    await(
+        "end of the change",
+        () -> servers().noneMatch(node -> NodeProbe.keyspaceChange(node).isUnderWay()));
   }
 
   private void runLoad(long millis) {
@@ -238,7 +265,7 @@ final class Simulation {
   boolean excuses(long fromNanos, long toNanos, Excuse... candidates) {
     Setup exposure = setup.with(timeline.between(fromNanos, toNanos));
     for (Excuse excuse : candidates) {
-      if (excuse.appliesTo(exposure)) {
+      if (excuse.appliesTo(exposure) && excuse.appliesAt(level, exposure)) {
         count(excuse.name());
         return true;
       }

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.RequestEvents;
+import io.cartwheel.cluster.request.TransactionRoute;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -19,6 +20,7 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,7 @@ public final class RequestShard {
   private int lingering;
 
   private boolean isStopped;
+  private @Nullable TransactionRoute transactions;
 
   public RequestShard(
       CoordinatorPorts ports, CoordinatorSettings settings, MetricRegistry registry) {
@@ -102,6 +105,19 @@ public final class RequestShard {
     return ring().isHealthy() && !rows().isStalledForLong()
         ? AttemptResult.BUSY
         : AttemptResult.refused(Outcome.STALLED);
+  }
+
+  /** Where a request goes that turns out to need a transaction. */
+  public TransactionRoute transactions() {
+    return Objects.requireNonNull(transactions);
+  }
+
+  /**
+   * Before the first request. Transactions are built on the shards, so no constructor can take
+   * them.
+   */
+  public void routeTransactionsTo(TransactionRoute route) {
+    transactions = route;
   }
 
   /** Whether this node is about to end. */

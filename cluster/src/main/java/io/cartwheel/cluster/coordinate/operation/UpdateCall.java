@@ -81,6 +81,12 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
     finish(new Result<>(null, failure));
   }
 
+  /** Ends this call without an answer; whoever takes the request over gives it to the result. */
+  protected final Consumer<Result<R>> handOver() {
+    end();
+    return done;
+  }
+
   private void finish(Result<R> result) {
     end();
     shard.onAnswered(latency(), shard.time().machineNanos() - deadline.begunMachineNanos());

@@ -18,8 +18,10 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.request.TransactionRoute;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.ShardService;
@@ -35,7 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The transactions of a node, over all its shards. Safe for use by all threads. */
-public final class Transactions {
+public final class Transactions implements TransactionRoute {
   /**
    * What they need of one shard.
    *
@@ -48,6 +50,10 @@ public final class Transactions {
       Supplier<RequestId> ids,
       ShardService replica,
       TransactionStorage storage) {}
+
+  private static final Failure NO_TOKENS =
+      new Failure.Unsupported(
+          "CONTEXT needs a keyspace with consistency eventual; use WATCH or SET IFEQ instead");
 
   private final List<TransactionShard> shards = new ArrayList<>();
   private final List<ShardService> gates = new ArrayList<>();
@@ -145,14 +151,20 @@ public final class Transactions {
     scheduler.submit(request, done);
   }
 
+  @Override
   public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
     List<Key> keys = request.entries().stream().map(Key::of).distinct().toList();
-    if (keys.size() < request.entries().size() || request.kind() == Write.Kind.CONTEXT) {
-      throw new IllegalArgumentException("duplicate keys, or a token for several slots");
+    if (keys.size() < request.entries().size()) {
+      throw new IllegalArgumentException("duplicate keys");
     }
-    new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), done);
+    if (request.kind() == Write.Kind.CONTEXT) {
+      done.accept(new Result<>(null, NO_TOKENS));
+    } else {
+      new SingleUpdate<>(keys, request.update(), false).submit(scheduler, request.w(), done);
+    }
   }
 
+  @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
     new SingleUpdate<>(request.keys(), request.update(), true).submit(scheduler, 0, done);
   }

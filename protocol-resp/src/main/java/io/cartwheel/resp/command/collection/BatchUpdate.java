@@ -86,6 +86,11 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
   }
 
   @Override
+  public CommandUpdate inTransaction() {
+    return new BatchUpdate(commands.stream().map(CommandUpdate::inTransaction).toList());
+  }
+
+  @Override
   public int place() {
     return QueryRequest.ANY_OWNER;
   }

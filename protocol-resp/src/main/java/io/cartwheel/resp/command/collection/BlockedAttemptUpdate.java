@@ -55,6 +55,13 @@ record BlockedAttemptUpdate(
 
   @Override
   public UpdateResult execute(WorkingSet keys) {
+    return execute(keys, false);
+  }
+
+  /**
+   * @param isDryRun whether a transaction follows if the client need not wait
+   */
+  UpdateResult execute(WorkingSet keys, boolean isDryRun) {
     Step step = new Step(command.invocation(), keys);
     Demand demand = command.action().demand();
     if (demand == null) {
@@ -62,19 +69,20 @@ record BlockedAttemptUpdate(
       return command.action().runIn(step);
     }
     BlockedAttempt turn = new BlockedAttempt(demand, claims, keys.drafts(), hasWaited);
-    Action action = isProbe() ? this::probe : command.action();
+    Action action = lacksDestination() ? this::probe : command.action();
     UpdateResult result = action.runIn(step.inTurn(turn));
     boolean isRefused =
         result instanceof UpdateResult.Done done && done.reply() instanceof Reply.Error;
     if (claims.isEmpty()) {
       return result;
-    } else if (isProbe() && result instanceof UpdateResult.Done && !isRefused) {
+    } else if (result instanceof UpdateResult.Done
+        && (isDryRun || (lacksDestination() && !isRefused))) {
       return new UpdateResult.Continued(new byte[0]);
     }
     return new UpdateResult.WithKeys(result, turn.end(isRefused));
   }
 
-  private boolean isProbe() {
+  private boolean lacksDestination() {
     Demand demand = command.action().demand();
     return demand != null
         && demand.mode() == Demand.Mode.MOVE

@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.collection;
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.request.SingleStep;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A move does so when an attempt on its source says that it is its turn. The source's queue
  *       calls nobody else until the move is over.
  * </ul>
+ *
+ * <p>On transactional keys every command works that way: its attempts only {@linkplain ProbeUpdate
+ * probe}.
  *
  * <p>Only one attempt is under way at a time, so it never takes twice. None begins when the wait is
  * over; but one that is under way then is awaited, and what it has taken is the reply. On the
@@ -116,8 +120,13 @@ final class BlockedCommand {
     return demand.mode() == Demand.Mode.MOVE;
   }
 
+  private boolean needsTransaction() {
+    Consistency level = call.services().coordinator().consistencyOf(keys);
+    return command.isQuery() ? level == Consistency.LINEARIZABLE : level.isTransactional();
+  }
+
   private void start() {
-    if (isAcrossSlots && demand.kind() == ElementKind.ENTRY) {
+    if (demand.kind() == ElementKind.ENTRY && (isAcrossSlots || needsTransaction())) {
       send(keys, command, List.of(), this::onResult);
     } else {
       proceed();
@@ -174,10 +183,24 @@ final class BlockedCommand {
   }
 
   private void send(WaitQueues.Attempt attempt) {
-    List<Key> tried =
-        isMove() && !isAcrossSlots ? keys : attempt.keys().stream().map(keys::get).toList();
-    CollectionUpdate part = tried.size() == keys.size() ? command : command.onKeys(attempt.keys());
-    send(tried, part, attempt.claims(), result -> onAttempted(attempt, result));
+    send(
+        attempt,
+        isMove() && !isAcrossSlots,
+        attempt.claims(),
+        result -> onAttempted(attempt, result));
+  }
+
+  private void send(
+      WaitQueues.Attempt attempt,
+      boolean onAllKeys,
+      List<BlockingQueues.Claim> claims,
+      Consumer<UpdateResult> then) {
+    List<Key> tried = onAllKeys ? keys : attempt.keys().stream().map(keys::get).toList();
+    send(
+        tried,
+        tried.size() == keys.size() ? command : command.onKeys(attempt.keys()),
+        claims,
+        then);
   }
 
   private void send(
@@ -186,9 +209,11 @@ final class BlockedCommand {
       List<BlockingQueues.Claim> claims,
       Consumer<UpdateResult> then) {
     isTrying = true;
+    BlockedAttemptUpdate attempt = new BlockedAttemptUpdate(part, claims, wait != null);
     CommandUpdate update =
-        NoLoopUpdate.of(
-            new BlockedAttemptUpdate(part, claims, wait != null), call.client().tracker());
+        !claims.isEmpty() && needsTransaction()
+            ? new ProbeUpdate(attempt)
+            : NoLoopUpdate.of(attempt, call.client().tracker());
     update.send(
         call.services().coordinator(),
         tried,
@@ -212,21 +237,21 @@ final class BlockedCommand {
     } else if (call.client().blocking().isClosed()) {
       answer(Reply.NULL_ARRAY);
     } else {
-      send(keys, command, List.of(), moved -> onMoved(attempt, moved));
+      send(attempt, isMove(), List.of(), taken -> onTaken(attempt, taken));
     }
   }
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */
-  private void onMoved(WaitQueues.Attempt attempt, UpdateResult result) {
+  private void onTaken(WaitQueues.Attempt attempt, UpdateResult result) {
     if (!(result instanceof UpdateResult.Blocked)) {
-      if (!attempt.claims().get(0).isCalled()) {
+      if (attempt.claims().stream().noneMatch(BlockingQueues.Claim::isCalled)) {
         member.onAnswered(false, new BitSet());
       }
       answer(result.reply());
     } else if (lastWord != null) {
       answer(lastWord);
     } else {
-      // Another client has emptied the source meanwhile.
+      // Another client has emptied the key meanwhile.
       send(attempt);
     }
   }

@@ -46,6 +46,7 @@ public record CollectionCommand(Action.Parser parser, boolean isQuery) implement
         PageUpdate.OPCODE,
         BatchUpdate.OPCODE,
         BlockedAttemptUpdate.opcode(parsers::get),
+        ProbeUpdate.OPCODE,
         LeaveUpdate.OPCODE);
   }
 

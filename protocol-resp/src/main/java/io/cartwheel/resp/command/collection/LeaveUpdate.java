@@ -35,6 +35,11 @@ record LeaveUpdate(List<BlockingQueues.Place> places) implements CommandUpdate.O
   }
 
   @Override
+  public boolean isProbe() {
+    return true;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(0).writeInt(places.size());
     places.forEach(place -> writePlace(place, out));

@@ -95,7 +95,10 @@ public final class DumpCommands {
             new RestoreElementsUpdate.Terms(
                 replaces, expiryMillis, maxBytes, call.encodingLimits()))
         .plan(
-            call.arg(3), SingleStep.maxValueBytes(call.maxValueSizeBytes()), call.clusterVersion());
+            call.arg(3),
+            SingleStep.maxValueBytes(call.maxValueSizeBytes()),
+            call.clusterVersion(),
+            call.keyspaceOf(call.key()).consistency().isTransactional());
   }
 
   private static long expiryMillis(Call call, Expiry.Unit unit) throws ReplyException {

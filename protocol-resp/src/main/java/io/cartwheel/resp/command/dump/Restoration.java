@@ -41,9 +41,11 @@ final class Restoration {
    * To be carried out once.
    *
    * @param maxBytes that a step may write
+   * @param isOneStep whether it runs as a transaction, which takes a payload of any size at once
    * @throws ReplyException if the payload is refused
    */
-  Plan plan(byte[] payload, long maxBytes, int clusterVersion) throws ReplyException {
+  Plan plan(byte[] payload, long maxBytes, int clusterVersion, boolean isOneStep)
+      throws ReplyException {
     Payload.requireSealed(payload);
     if (payload[0] == (byte) ElementWriter.STREAM_PIECES) {
       throw Payload.badFormat();
@@ -61,7 +63,9 @@ final class Restoration {
         throw new ReplyException(TOO_MUCH);
       }
     }
-    return nextSlice(new ElementReader(payload, terms.maxValueBytes(), clusterVersion), 0);
+    return isOneStep
+        ? write(payload, 0, true)
+        : nextSlice(new ElementReader(payload, terms.maxValueBytes(), clusterVersion), 0);
   }
 
   private Plan nextSlice(ElementReader rest, long bornMillis) throws ReplyException {

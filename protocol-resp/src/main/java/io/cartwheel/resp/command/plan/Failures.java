@@ -88,6 +88,8 @@ public final class Failures {
               + " elements to read or "
               + ExecutionContext.MAX_CHANGED
               + " to change; nothing was written");
+    } else if (failure instanceof Failure.Unsupported unsupported) {
+      return Reply.err(unsupported.reason());
     } else if (failure instanceof Failure.Aborted) {
       return ABORTED;
     } else if (failure instanceof Failure.TransactionTooLarge large) {

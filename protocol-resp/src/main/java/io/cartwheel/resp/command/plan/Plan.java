@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Plan {
 
   /** A plan that is one request to the cluster. It may be a part of {@link Each}. */
-  sealed interface Single extends Plan {}
+  sealed interface Single extends Plan {
+    List<Key> keys();
+  }
 
   /**
    * Reads a key.
@@ -36,6 +38,11 @@ public sealed interface Plan {
     /** Asks as many replicas as the keyspace says. */
     public Read(Key key, View view) {
       this(key, 0, view);
+    }
+
+    @Override
+    public List<Key> keys() {
+      return List.of(key);
     }
   }
 
@@ -74,14 +81,20 @@ public sealed interface Plan {
   }
 
   /**
-   * Carries out several plans, each by its own quorum and together not atomic, and makes one reply
-   * of theirs. If one fails all do, and the error says how many were carried out.
+   * Carries out several plans, and makes one reply of theirs. They are atomic only if several of
+   * their keys are transactional. If one fails all do, and the error says how many were carried
+   * out.
    *
    * @param participle what was done to the keys, for that error
    */
   record Each(List<? extends Single> parts, Join join, String participle) implements Plan {
     /** No more parts are under way at once: they would only wait in the queues of the peers. */
     public static final int AT_ONCE = 64;
+
+    /** Whether it only notes versions, as WATCH does, and shows the client nothing of the keys. */
+    boolean isWatch() {
+      return join == Join.OK && parts.stream().allMatch(Read.class::isInstance);
+    }
 
     /**
      * What is answered.
@@ -124,7 +137,7 @@ public sealed interface Plan {
   }
 
   /**
-   * Reads several keys, each by its own quorum, and makes one reply of what they hold together.
+   * Reads several keys, as {@link Each} does, and makes one reply of what they hold together.
    *
    * @param begin makes what takes it, anew for each time that the plan is carried out
    */

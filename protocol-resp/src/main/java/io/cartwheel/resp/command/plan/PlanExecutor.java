@@ -11,8 +11,12 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.VersionedQuery;
 import io.cartwheel.resp.metrics.FrontMetrics;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out plans. Safe for use by all threads. */
@@ -65,7 +69,7 @@ public final class PlanExecutor {
     } else if (plan instanceof Plan.Each each) {
       runEach(each, to);
     } else if (plan instanceof Plan.Combine combine) {
-      new CombinedReads(this::runSingle, combine, to).run();
+      runCombined(combine, to);
     } else if (plan instanceof Plan.Task task) {
       task.begin().accept(to);
     } else if (plan instanceof Plan.Deferred deferred) {
@@ -89,7 +93,10 @@ public final class PlanExecutor {
   }
 
   private void runFirst(Plan.Steps steps, Recipient to) {
-    if (steps.first() instanceof Plan.Write write) {
+    if (steps.first() != steps.atOnce()
+        && coordinator.consistencyOf(steps.atOnce().keys()).isTransactional()) {
+      runSingle(steps.atOnce(), to);
+    } else if (steps.first() instanceof Plan.Write write) {
       send(write, result -> onWritten(steps, write, result, to));
     } else {
       runSingle(steps.first(), reply -> onStep(steps, new UpdateResult.Done(reply), to));
@@ -119,9 +126,68 @@ public final class PlanExecutor {
   private void runEach(Plan.Each each, Recipient to) {
     if (each.parts().size() == 1 && each.join() != Join.ARRAY) {
       runSingle(each.parts().get(0), to);
+    } else if (!each.isWatch() && areAtomic(each.parts(), part -> part.keys().get(0))) {
+      runAtomically(each.parts(), each::join, to);
     } else {
       new JoinedReplies(this::runSingle, each, to).run();
     }
+  }
+
+  private void runCombined(Plan.Combine combine, Recipient to) {
+    if (!areAtomic(combine.keys(), key -> key)) {
+      new CombinedReads(this::runSingle, combine, to).run();
+      return;
+    }
+    Plan.Combination combination = combine.begin().get();
+    List<Plan.Read> reads = new ArrayList<>();
+    for (Key key : combine.keys()) {
+      int index = reads.size();
+      reads.add(
+          new Plan.Read(
+              key,
+              (same, reading) -> {
+                combination.take(index, reading);
+                return Reply.OK;
+              }));
+    }
+    runAtomically(reads, replies -> combination.reply(), to);
+  }
+
+  /** Whether several parts of a command have transactional keys. */
+  private <T> boolean areAtomic(List<T> parts, Function<T, Key> keyOf) {
+    int found = 0;
+    for (int i = 0; i < parts.size() && found < 2; i++) {
+      found +=
+          coordinator.keyspaceOf(keyOf.apply(parts.get(i))).consistency().isTransactional() ? 1 : 0;
+    }
+    return found == 2;
+  }
+
+  private void runAtomically(
+      List<? extends Plan.Single> parts, Function<Reply[], Reply> join, Recipient to) {
+    AtomicParts update = AtomicParts.of(parts);
+    update.send(
+        coordinator,
+        update.keys(),
+        0,
+        result -> {
+          ledger.note(update.keys(), result);
+          to.accept(
+              Failures.orReply(
+                  result,
+                  all -> join.apply(repliesTo(parts, ((UpdateResult.Sequence) all).results()))));
+        });
+  }
+
+  private Reply[] repliesTo(List<? extends Plan.Single> parts, List<UpdateResult> results) {
+    Reply[] replies = new Reply[parts.size()];
+    Arrays.setAll(
+        replies,
+        i ->
+            results.get(i) instanceof UpdateResult.Read found
+                ? replyToRead((Plan.Read) parts.get(i), new Result<>(found.reading(), null))
+                : results.get(i).reply());
+    return replies;
   }
 
   private void runSingle(Plan.Single plan, Consumer<Reply> to) {

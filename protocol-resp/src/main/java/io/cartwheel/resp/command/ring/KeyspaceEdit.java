@@ -143,7 +143,17 @@ final class KeyspaceEdit {
     };
   }
 
+  /** A level brings the settings that it fixes; a named one that contradicts it is refused. */
   private Keyspace applyTo(Keyspace old) {
+    Keyspace edited = withSettings(old.atLevel(old.options().with(options).consistency()));
+    String refusal = edited.levelRefusal();
+    if (refusal != null) {
+      throw new IllegalArgumentException(refusal);
+    }
+    return edited;
+  }
+
+  private Keyspace withSettings(Keyspace old) {
     int copies = Objects.requireNonNullElse(n, old.n());
     int reads = Objects.requireNonNullElse(r, old.r());
     int writes = Objects.requireNonNullElse(w, old.w());

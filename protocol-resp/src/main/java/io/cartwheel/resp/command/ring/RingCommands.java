@@ -172,7 +172,8 @@ public final class RingCommands {
                                 "Show the partitions that are to get other owners.",
                                 "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"
                                     + " [CONFLICTS siblings|newest] [DEFAULT-TTL <duration>]"
-                                    + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]",
+                                    + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]"
+                                    + " [CONSISTENCY eventual|transactional|linearizable]",
                                 "Change or add a keyspace on all nodes, while they serve.",
                                 "KEYSPACE DEL <prefix> [DB <index>]",
                                 "Delete a keyspace; its keys stay, and get the settings of the enclosing one.",

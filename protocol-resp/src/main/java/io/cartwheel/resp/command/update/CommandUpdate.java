@@ -49,7 +49,7 @@ public interface CommandUpdate extends Update<UpdateResult> {
     return true;
   }
 
-  /** The same as a part of a transaction, where it has only one step. */
+  @Override
   default CommandUpdate inTransaction() {
     return this;
   }

@@ -64,6 +64,11 @@ public record VersionedQuery(CommandUpdate query) implements CommandUpdate.OfEle
   }
 
   @Override
+  public CommandUpdate inTransaction() {
+    return new VersionedQuery(query.inTransaction());
+  }
+
+  @Override
   public int place() {
     return query.place();
   }

@@ -62,7 +62,7 @@ final class TrackedCalls {
             Plan next = steps.sequel().after(result);
             return next == null ? null : signed(next, tracker);
           },
-          steps.atOnce());
+          (Plan.Single) signed(steps.atOnce(), tracker));
     }
     if (plan instanceof Plan.Each each) {
       return new Plan.Each(

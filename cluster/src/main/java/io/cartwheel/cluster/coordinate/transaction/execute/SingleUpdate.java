@@ -41,7 +41,8 @@ public final class SingleUpdate<R> {
       isNamed = true;
       update.onNamed(run.id());
     }
-    Result<R> result = run.tryExecute(keys, isQuery ? new LocalUpdate<>(this::query) : update);
+    Result<R> result =
+        run.tryExecute(keys, isQuery ? new LocalUpdate<>(this::query) : update.inTransaction());
     if (result == null) {
       run.fetch(() -> run(run));
     } else if (result.failure() == null) {
@@ -52,7 +53,7 @@ public final class SingleUpdate<R> {
   }
 
   private R query(WorkingSet drafts) {
-    R result = update.execute(drafts);
+    R result = update.inTransaction().execute(drafts);
     drafts.drafts().get(0).execution().abandon();
     return result;
   }

@@ -5,7 +5,9 @@ import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Alarms;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
@@ -119,6 +121,28 @@ public final class CollectionMaintenance {
             ? MaintenanceUpdate.ELEMENTS
             : shard.ring().isWhole() ? MaintenanceUpdate.ALL : MaintenanceUpdate.HEAD;
     underWay++;
+    if (shard.ring().keyspaces().of(key).consistency().isTransactional()) {
+      settleInTransaction(Key.of(key), update);
+    } else {
+      settleInPipeline(key, update);
+    }
+  }
+
+  private void settleInTransaction(Key key, MaintenanceUpdate update) {
+    shard
+        .transactions()
+        .write(
+            WriteRequest.readModifyWrite(List.of(key), update, 0),
+            result ->
+                shard
+                    .loop()
+                    .execute(
+                        () ->
+                            onSettled(
+                                key, result.failure() == null && update.leftWork(result.value()))));
+  }
+
+  private void settleInPipeline(EntryId key, MaintenanceUpdate update) {
     Write write =
         new Write(
             Write.Kind.READ_MODIFY_WRITE,
@@ -131,14 +155,8 @@ public final class CollectionMaintenance {
     Requester<byte[]> self =
         Requester.local(
             update,
-            (how, unsettled) -> {
-              underWay--;
-              shard.loop().execute(this::settleNext);
-              if (how.outcome() == Outcome.LOCKED
-                  || (!isCurrent && unsettled != null && unsettled.length > 0)) {
-                settleAt(key, shard.hybrid().expiry().nowMillis() + AGAIN_MILLIS);
-              }
-            });
+            (how, unsettled) ->
+                onSettled(key, how.outcome() == Outcome.LOCKED || update.leftWork(unsettled)));
     long deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
     long epoch = shard.ring().ownersOf(key).epoch();
     writes.submit(
@@ -147,6 +165,14 @@ public final class CollectionMaintenance {
             List.of(key),
             self,
             PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
+  }
+
+  private void onSettled(EntryId key, boolean triesAgain) {
+    underWay--;
+    shard.loop().execute(this::settleNext);
+    if (triesAgain) {
+      settleAt(key, shard.hybrid().expiry().nowMillis() + AGAIN_MILLIS);
+    }
   }
 
   private boolean isCoordinator(EntryId key) {

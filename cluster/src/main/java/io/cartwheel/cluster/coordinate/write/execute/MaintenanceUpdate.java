@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.write.execute;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The update that brings a head in line with its elements, and removes what has expired. Its reply
@@ -15,6 +16,11 @@ enum MaintenanceUpdate implements Update<byte[]> {
   HEAD,
   /** And no node is away, at which a PERSIST may be waiting: an expired collection is deleted. */
   ALL;
+
+  /** Whether its result says that the head is still to be settled, once the replica is current. */
+  boolean leftWork(byte @Nullable [] result) {
+    return this == ELEMENTS && result != null && result.length > 0;
+  }
 
   @Override
   public boolean usesElements() {

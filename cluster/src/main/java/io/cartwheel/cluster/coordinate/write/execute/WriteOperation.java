@@ -61,6 +61,10 @@ final class WriteOperation {
    * another node may be its first owner, and would execute the next write without seeing these.
    */
   @Nullable AttemptResult refusal(List<PendingWrite> writes) {
+    if (shard.ring().keyspaces().consistencyOf(group.keys()).isTransactional()) {
+      // The sender tries again, and starts a transaction once it has learned of the level.
+      return AttemptResult.BUSY;
+    }
     long epoch = shard.ring().epochOf(keys.get(0).partition());
     AttemptResult refusal = KeyReplicas.refusal(shard, keys, epoch);
     for (int i = 0; i < writes.size() && refusal == null; i++) {

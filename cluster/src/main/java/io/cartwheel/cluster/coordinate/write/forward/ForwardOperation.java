@@ -71,7 +71,14 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
 
   @Override
   protected void attempt() {
-    attempt(0, 0);
+    // The keys' level may have been raised since the request arrived.
+    if (!shard.ring().keyspaces().consistencyOf(request.entries()).isTransactional()) {
+      attempt(0, 0);
+    } else if (attempts.mayTakeEffect()) {
+      giveUp(lastRefusal());
+    } else {
+      shard.transactions().write(request, handOver());
+    }
   }
 
   /**

@@ -1,0 +1,50 @@
+package io.cartwheel.cluster.ring;
+
+import java.util.Locale;
+
+/** What a keyspace promises while nodes fail, from the weakest level up. */
+public enum Consistency {
+  /** Any W nodes take a write, and concurrent writes are kept or merged. */
+  EVENTUAL,
+  /** Every write is a transaction: exactly once and isolated while at most one node fails. */
+  TRANSACTIONAL,
+  /** Transactions at majorities of owners, with stored locks: safe under any failure. */
+  LINEARIZABLE;
+
+  /** The n of a linearizable keyspace. */
+  public static final int STRICT_COPIES = 3;
+
+  /** Its r and w. */
+  public static final int STRICT_QUORUM = 2;
+
+  public static final String TOO_FEW_MEMBERS =
+      "consistency linearizable needs a ring of at least " + STRICT_COPIES + " members";
+
+  /** Whether every write is a transaction, as it also is for linearizable keys. */
+  public boolean isTransactional() {
+    return this != EVENTUAL;
+  }
+
+  /** The higher of the two. */
+  public Consistency and(Consistency other) {
+    return compareTo(other) >= 0 ? this : other;
+  }
+
+  /**
+   * @throws IllegalArgumentException with a message for the user
+   */
+  public static Consistency parse(String word) {
+    for (Consistency level : values()) {
+      if (level.word().equalsIgnoreCase(word)) {
+        return level;
+      }
+    }
+    throw new IllegalArgumentException(
+        "consistency must be one of: eventual, transactional, linearizable");
+  }
+
+  /** As in the settings. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

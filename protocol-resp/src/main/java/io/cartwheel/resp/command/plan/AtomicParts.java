@@ -1,0 +1,60 @@
+package io.cartwheel.resp.command.plan;
+
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/**
+ * The parts of a command on several keys, such as MGET or DEL, as one transaction. It yields the
+ * {@link UpdateResult.Sequence} of their results.
+ */
+record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpdate {
+  static AtomicParts of(List<? extends Plan.Single> parts) {
+    Map<Key, Integer> indices = new LinkedHashMap<>();
+    ToIntFunction<Key> indexOf = key -> indices.computeIfAbsent(key, any -> indices.size());
+    List<AtomicStep> steps = new ArrayList<>(parts.size());
+    for (Plan.Single part : parts) {
+      steps.add(
+          part instanceof Plan.Write write
+              ? new AtomicStep.Write(
+                  write.keys().stream().mapToInt(indexOf).toArray(), write.update())
+              : new AtomicStep.Read(indexOf.applyAsInt(part.keys().get(0))));
+    }
+    return new AtomicParts(List.copyOf(indices.keySet()), steps);
+  }
+
+  @Override
+  public UpdateResult execute(WorkingSet all) {
+    return new UpdateResult.Sequence(steps.stream().map(step -> step.execute(all)).toList());
+  }
+
+  @Override
+  public void onNamed(RequestId request) {
+    steps.get(0).update().onNamed(request);
+  }
+
+  @Override
+  public Access access() {
+    return steps.stream().allMatch(AtomicStep.Read.class::isInstance)
+        ? Access.QUERY
+        : Access.READ_MODIFY_WRITE;
+  }
+
+  /** Makes it a transaction also within one slot, where its result might not fit into a message. */
+  @Override
+  public boolean usesUndeclaredKeys() {
+    return true;
+  }
+
+  @Override
+  public byte[] encode() {
+    throw new IllegalStateException("a transaction runs at its client's node");
+  }
+}
