@@ -93,6 +93,8 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.antientropy..")
         .layer("reap")
         .definedBy("io.cartwheel.cluster.reap..")
+        .layer("eviction")
+        .definedBy("io.cartwheel.cluster.eviction..")
         .layer("inspect")
         .definedBy("io.cartwheel.cluster.inspect..")
         .layer("bus")
@@ -109,6 +111,8 @@ class LayersTest {
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("eviction")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("bus")
@@ -116,12 +120,12 @@ class LayersTest {
         .whereLayer("system")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "inspect", "node")
+        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "inspect", "eviction", "node")
         .whereLayer("coordinate")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("replica")
         .mayOnlyBeAccessedByLayers(
-            "handoff", "antientropy", "reap", "bus", "system", "inspect", "node")
+            "handoff", "antientropy", "reap", "bus", "system", "inspect", "eviction", "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
@@ -135,6 +139,7 @@ class LayersTest {
             "bus",
             "system",
             "inspect",
+            "eviction",
             "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
@@ -150,6 +155,7 @@ class LayersTest {
             "bus",
             "system",
             "inspect",
+            "eviction",
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(

@@ -242,7 +242,11 @@ final class NodeConfig implements ServerConfig {
       return null;
     }
     if (BY_NATURE.containsKey(name)) {
-      return IMMUTABLE + ": it is always '" + BY_NATURE.get(name) + "' here";
+      String instead =
+          name.startsWith("maxmemory")
+              ? "; to evict keys, use RING KEYSPACE SET prefix MAX-SIZE size"
+              : "";
+      return IMMUTABLE + ": it is always '" + BY_NATURE.get(name) + "' here" + instead;
     }
     if (name.startsWith("keyspaces.")) {
       return IMMUTABLE + ": change it with RING KEYSPACE SET";

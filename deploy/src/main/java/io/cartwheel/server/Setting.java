@@ -247,6 +247,9 @@ record Setting(
       case "g", "gb", "gib":
         shift = 30;
         break;
+      case "t", "tb", "tib":
+        shift = 40;
+        break;
       default:
         return null;
     }

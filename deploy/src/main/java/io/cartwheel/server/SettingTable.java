@@ -14,6 +14,7 @@ import static io.cartwheel.server.Setting.Kind.TEXT;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -522,6 +523,16 @@ final class SettingTable {
               List.of("all", "1"),
               false,
               "how many of the w replicas `fsync = always` waits for"),
+          clusterWide(
+              new Setting(
+                  KeyspaceOptions.MAX_SIZE,
+                  Setting.Kind.SIZE,
+                  "0",
+                  0,
+                  KeyspaceOptions.GREATEST_SIZE_BYTES,
+                  List.of(),
+                  true,
+                  "live data per node above which keys are evicted; 0 for no limit; never inherited")),
           text(
               EngineChoice.SETTING,
               "",

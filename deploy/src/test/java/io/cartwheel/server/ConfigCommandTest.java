@@ -128,7 +128,7 @@ class ConfigCommandTest {
         "keyspaces.default n=1|: change it with RING KEYSPACE SET",
         "appendonly no|: it is always 'yes' here",
         "cluster-enabled no|: it is always 'yes' here",
-        "maxmemory 1gb timeout x|: it is always '0' here",
+        "maxmemory 1gb timeout x|: it is always '0' here; to evict keys, use RING KEYSPACE SET prefix MAX-SIZE size",
       })
   void whatCannotChangeWhileTheNodeRuns_isToldApart(String words, String reason)
       throws IOException {

@@ -206,6 +206,28 @@ class ConsoleApiTest {
     }
   }
 
+  @Test
+  @Timeout(30)
+  void cache_isShownWithItsSizeLimitAndHits() throws Exception {
+    assertEquals("+OK", client.line("RING KEYSPACE SET lru.a: MAX-SIZE 1mb"));
+    assertEquals("+OK", client.line("SET lru.a:1 value"));
+    while (!get("/metrics")
+        .body()
+        .contains("cartwheel_eviction_size_bytes{keyspace=\"lru.a:\"} 76")) {
+      Thread.sleep(10);
+    }
+    assertEquals(":5", client.line("STRLEN lru.a:1"));
+    assertEquals(":0", client.line("HLEN lru.a:2"));
+
+    String shown =
+        "{'name':'lru.a:','bytes':76,'limitBytes':1048576,'hits':1,'misses':1}".replace('\'', '"');
+    while (!get("/api/cluster").body().contains(shown)) {
+      Thread.sleep(50);
+    }
+    assertEquals(":1", client.line("DEL lru.a:1"));
+    assertEquals("+OK", client.line("RING KEYSPACE DEL lru.a:"));
+  }
+
   private static JsonElement importStatus() throws IOException {
     JsonElement only = get("/api/cluster").json().getAsJsonArray("nodes").get(0);
     return only.getAsJsonObject().getAsJsonObject("status").get("importStatus");

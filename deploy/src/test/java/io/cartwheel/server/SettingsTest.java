@@ -326,4 +326,22 @@ class SettingsTest {
   private Path file(String content) throws IOException {
     return Files.writeString(directory.resolve("some.conf"), content);
   }
+
+  @Test
+  void maxSize_isNotInherited() {
+    Settings settings =
+        new Settings(
+            Map.of(
+                "keyspaces.default.max-size",
+                "1TB",
+                "keyspaces.jobs.n",
+                "3",
+                "keyspaces.db1.default.max-size",
+                "1MB",
+                "keyspaces.db1.jobs.n",
+                "3"));
+    assertEquals(
+        List.of("db1.default", "default"),
+        settings.keyspaces().all().stream().filter(Keyspace::isCache).map(Keyspace::name).toList());
+  }
 }

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
 import io.cartwheel.cluster.coordinate.walk.ScanOperation;
 import io.cartwheel.cluster.coordinate.write.execute.CollectionMaintenance;
+import io.cartwheel.cluster.coordinate.write.execute.EvictionWrites;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardOperation;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardedWrites;
@@ -66,6 +67,7 @@ public final class CoordinatorShard implements ShardService {
   private final Queries queries;
   private final ForwardedWrites forwarded;
   private final CollectionMaintenance maintenance;
+  private final EvictionWrites evictions;
   private long sequence;
 
   /**
@@ -84,6 +86,7 @@ public final class CoordinatorShard implements ShardService {
     this.queries = new Queries(shard, decoder);
     this.forwarded = new ForwardedWrites(shard, writes, decoder);
     this.maintenance = new CollectionMaintenance(ports.shard(), shard, writes, this::nextRequest);
+    this.evictions = new EvictionWrites(shard, writes, this::nextRequest);
     shard.underWay().whileRunning(forwarded::forget);
   }
 
@@ -134,6 +137,11 @@ public final class CoordinatorShard implements ShardService {
   /** As {@link CollectionMaintenance#settleAt}. */
   public void settleAt(Key key, long millis) {
     maintenance.settleAt(key, millis);
+  }
+
+  /** Deletes the victims of caches. */
+  public EvictionWrites evictions() {
+    return evictions;
   }
 
   /** As {@link CollectionMaintenance#isBusy}. */

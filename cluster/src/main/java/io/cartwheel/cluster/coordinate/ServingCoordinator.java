@@ -1,12 +1,14 @@
 package io.cartwheel.cluster.coordinate;
 
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
+import io.cartwheel.cluster.request.CacheTraffic;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
@@ -28,6 +30,7 @@ public final class ServingCoordinator implements Coordinator {
   private final Shard.Node node;
   private final Supplier<@Nullable String> notReadyReason;
   private final WriteHold hold;
+  private final CacheTraffic caches;
   private volatile boolean stopping;
 
   /**
@@ -38,11 +41,13 @@ public final class ServingCoordinator implements Coordinator {
       Transactions transactions,
       Shard.Node node,
       WriteHold hold,
+      CacheTraffic caches,
       Supplier<@Nullable String> notReadyReason) {
     this.behind = behind;
     this.transactions = transactions;
     this.node = node;
     this.hold = hold;
+    this.caches = caches;
     this.notReadyReason = notReadyReason;
   }
 
@@ -85,6 +90,24 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public void get(GetRequest request, Consumer<Result<Reading>> done) {
+    read(request, caches.isCached(request.entry()) ? notingHit(request.entry(), done) : done);
+  }
+
+  private Consumer<Result<Reading>> notingHit(EntryId key, Consumer<Result<Reading>> done) {
+    return result -> {
+      if (result.failure() == null && result.value().exists()) {
+        caches.onRead(List.of(key));
+      }
+      done.accept(result);
+    };
+  }
+
+  @Override
+  public void onLookedUp(Key key, boolean exists) {
+    caches.onLookedUp(key, exists);
+  }
+
+  private void read(GetRequest request, Consumer<Result<Reading>> done) {
     Reading seen = stopping ? null : behind.tryLocalRead(request);
     if (seen != null) {
       done.accept(new Result<>(seen, null));
@@ -102,6 +125,17 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void write(WriteRequest<R> request, Consumer<Result<R>> done) {
+    if (request.kind().reads()) {
+      caches.onRead(request.entries());
+    }
+    if (caches.isOverfull(request.entries())) {
+      caches.delay(request.entries(), () -> beginWrite(request, done));
+    } else {
+      beginWrite(request, done);
+    }
+  }
+
+  private <R> void beginWrite(WriteRequest<R> request, Consumer<Result<R>> done) {
     if (!admits(done)) {
       return;
     }
@@ -110,7 +144,7 @@ public final class ServingCoordinator implements Coordinator {
     if (!isTransactional && !WriteHold.appliesTo(request)) {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {
-      hold.defer(() -> write(request, done));
+      hold.defer(() -> beginWrite(request, done));
     } else if (isTransactional || !SingleStep.canRun(request.entries(), request.update())) {
       transactions.write(request, counted(done));
     } else {
@@ -127,6 +161,7 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void query(QueryRequest<R> request, Consumer<Result<R>> done) {
+    caches.onRead(request.keys());
     if (!admits(done)) {
       return;
     }
@@ -139,13 +174,22 @@ public final class ServingCoordinator implements Coordinator {
 
   @Override
   public <R> void transact(TransactionRequest<R> request, Consumer<Result<R>> done) {
+    caches.onRead(request.keys());
+    if (caches.isOverfull(request.keys())) {
+      caches.delay(request.keys(), () -> beginTransaction(request, done));
+    } else {
+      beginTransaction(request, done);
+    }
+  }
+
+  private <R> void beginTransaction(TransactionRequest<R> request, Consumer<Result<R>> done) {
     if (!admits(done)) {
       return;
     }
     if (hold.tryBegin()) {
       transactions.transact(request, counted(done));
     } else {
-      hold.defer(() -> transact(request, done));
+      hold.defer(() -> beginTransaction(request, done));
     }
   }
 

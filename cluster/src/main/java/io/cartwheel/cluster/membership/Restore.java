@@ -138,7 +138,8 @@ public final class Restore {
     }
   }
 
-  private boolean isRejoining() {
+  /** Whether this node runs on a checkpoint, and is yet to meet its original cluster. */
+  public boolean isRejoining() {
     return isUndecided && settings.rejoin;
   }
 }

@@ -27,6 +27,7 @@ public sealed interface Message
         Message.Batch,
         MergeAll,
         Control,
+        CacheMessage,
         Message.Count,
         Message.RandomKey,
         Message.Checkpoint,
@@ -209,6 +210,13 @@ public sealed interface Message
 
   /** It is on the disk. */
   record Synced(long id) implements Reply {}
+
+  /**
+   * The evictions have ended. The requester learns from its own rows which have succeeded.
+   *
+   * @param obsolete how many victims have another version at the coordinator
+   */
+  record EvictEnded(long id, int obsolete) implements Reply {}
 
   /**
    * Tells an owner that a later owner, or a fallback, has coordinated a write: its replica may have

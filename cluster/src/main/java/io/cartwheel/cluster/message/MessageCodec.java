@@ -32,6 +32,7 @@ public final class MessageCodec {
   private static final List<Format<?>> FORMATS =
       Stream.of(
               RowFormats.ALL,
+              CacheFormats.ALL,
               MergeFormats.ALL,
               NodeFormats.ALL,
               ExchangeFormats.ALL,

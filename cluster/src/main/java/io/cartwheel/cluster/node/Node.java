@@ -13,6 +13,7 @@ import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.handoff.Handoff;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
@@ -29,6 +30,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.reap.ExpiryShard;
 import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.eviction.CheckpointCaches;
 import io.cartwheel.cluster.replica.hashtree.HashRoots;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.RowLimits;
@@ -154,6 +156,9 @@ public final class Node {
     this.membership = membership(store, restore, versions);
     store.raiseFormat();
     versions.claim();
+    if (restore.isRejoining()) {
+      CheckpointCaches.drop(ports.engine(), membership.view().keyspaceChange().to());
+    }
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
@@ -259,8 +264,9 @@ public final class Node {
               inspector,
               checkpoints.part()));
     }
+    Evictor evictor = assembly.evictor(coordinators, disk);
     // The first shard gets the messages that name no partition.
-    parts.set(0, Stream.concat(parts.get(0).stream(), Stream.of(system)).toList());
+    parts.set(0, Stream.concat(parts.get(0).stream(), Stream.of(system, evictor)).toList());
     this.shards = new Shards(all, parts);
     this.coordinator =
         new ServingCoordinator(
@@ -268,6 +274,7 @@ public final class Node {
             transactions,
             common,
             hold,
+            evictor,
             () -> membership.view().notReadyReason());
   }
 
@@ -396,7 +403,8 @@ public final class Node {
     shards.start();
   }
 
-  private boolean send(int shard, NodeName to, Message message) {
+  /** Also for tests that inject a message. */
+  boolean send(int shard, NodeName to, Message message) {
     if (to.equals(self.name())) {
       int receiver = Transport.shardOf(message, ports.loops().size());
       ports.loops().get(receiver).execute(() -> shards.onMessage(receiver, to, message));

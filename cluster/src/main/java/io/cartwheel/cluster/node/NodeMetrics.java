@@ -7,6 +7,7 @@ import io.cartwheel.cluster.antientropy.RepairMetrics;
 import io.cartwheel.cluster.bus.BusMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
+import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
@@ -56,6 +57,7 @@ public final class NodeMetrics {
               MemoryMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,
+              EvictionMetrics.ALL,
               BusMetrics.ALL,
               TransportMetrics.ALL,
               TlsMetrics.ALL)

@@ -12,6 +12,8 @@ import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
+import io.cartwheel.cluster.eviction.EvictionPorts;
+import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
@@ -25,6 +27,7 @@ import io.cartwheel.cluster.reap.ReapShard;
 import io.cartwheel.cluster.replica.HandedOffRows;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
+import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
@@ -208,6 +211,23 @@ record ShardAssembly(
                   coordinator::isSettlingBusy);
           return new ExpiryShard(deadRows(), ports, new ReapMetrics(metrics));
         });
+  }
+
+  Evictor evictor(List<CoordinatorShard> coordinators, Disk disk) {
+    List<EvictionPorts> ports =
+        each(
+            shard -> {
+              int i = shard.index();
+              return new EvictionPorts(
+                  shard,
+                  replica.rows(i),
+                  replica.survey(i),
+                  new VersionReader(replica.rows(i), disk, shard.loop()),
+                  replica.elements(i),
+                  coordinators.get(i).evictions()::evict);
+            });
+    long referenceBytes = settings.limits().rowCacheBytes() / 16;
+    return new Evictor(ports, settings.partitions(), disk, referenceBytes, metrics);
   }
 
   List<ReapShard> reapers(IntPredicate isAnyHandingOn) {

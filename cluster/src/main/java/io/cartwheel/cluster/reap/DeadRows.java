@@ -36,6 +36,11 @@ public record DeadRows(long toleranceMillis, long graceMillis, long floorMillis)
     return Math.max(1, Math.min(MAX_PASS_MILLIS, floorMillis / PASSES_PER_FLOOR));
   }
 
+  /** The rules for a cache, which leaves a tombstone for every key that it evicts. */
+  DeadRows inCache() {
+    return new DeadRows(toleranceMillis, Math.min(graceMillis, floorMillis), floorMillis);
+  }
+
   /** What to do with the row at this time. */
   public Fate of(Row row, long nowMillis) {
     if (row.isEmpty()) {

@@ -246,7 +246,8 @@ final class Sweeper implements RowStore.Listener {
     int copies = owners.copies();
     int place = owners.ownPlace();
     deadThisPass += deadRows.isDead(row, nowMillis) ? 1 : 0;
-    switch (deadRows.of(row, nowMillis)) {
+    DeadRows rules = shard.ring().isCached(found.id()) ? deadRows.inCache() : deadRows;
+    switch (rules.of(row, nowMillis)) {
       case KEEP -> {}
       case STRIP -> removeValues(found.id(), nowMillis);
       case DROP -> {
@@ -256,7 +257,7 @@ final class Sweeper implements RowStore.Listener {
       }
       case REAP -> {
         long later = (long) place * FLOORS_PER_OWNER * deadRows.floorMillis();
-        boolean due = place >= 0 && deadRows.of(row, nowMillis - later) == DeadRows.Fate.REAP;
+        boolean due = place >= 0 && rules.of(row, nowMillis - later) == DeadRows.Fate.REAP;
         if (due) {
           toReap.computeIfAbsent(copies, n -> new ReapableRows()).put(found.id(), row);
         }

@@ -302,6 +302,11 @@ public final class ReplicaService {
     return shards.get(shard).versions;
   }
 
+  /** Shows the stored rows of a shard. */
+  public RowSurvey survey(int shard) {
+    return shards.get(shard).survey;
+  }
+
   /** The same rows, for walking in slices. */
   public RowWalk walk(int shard) {
     return shards.get(shard).walk;

@@ -2,7 +2,7 @@
  * This node as a replica. {@link io.cartwheel.cluster.replica.ReplicaShard} reads, merges and lists
  * the rows of its shard for coordinators, and {@code PeerMerges} takes the rows that peers send.
  * The subpackages store the rows ({@code rows}, {@code elements}) and what follows each change of
- * them ({@code hints}, {@code hashtree}, {@code count}, {@code expiry}).
+ * them ({@code hints}, {@code hashtree}, {@code count}, {@code expiry}, {@code eviction}).
  *
  * <p>Where peers' bytes wait, and what limits them, besides what {@code rows} holds:
  *

@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  * for a node that cannot be reached.
  */
 public interface ClusterBus {
-  /** The number of the event that a key has expired; the front end numbers all others, up to 63. */
+  /** The number of the event that a key has expired; the front end numbers all others. */
   int EXPIRED = 0;
 
   /** The numbers of the events that a key is deleted, and that elements of it have expired. */
   int DELETED = 3;
 
   int ELEMENTS_EXPIRED = 17;
+
+  /** A cache has evicted a key. */
+  int EVICTED = 64;
 
   /** Sets who hears what arrives; until then it reaches nobody. */
   void listen(Listener listener);
@@ -38,7 +41,7 @@ public interface ClusterBus {
   /**
    * Says what this node wants to hear of from now on.
    *
-   * @param events a bit for the number of each
+   * @param events a bit for the number of each, modulo 64; so the listener may hear of more
    * @param prefixes of the keys of which it wants every change
    * @param done run when all nodes know that can be reached
    */

@@ -72,6 +72,9 @@ public interface Coordinator {
   /** How many owners certainly hold what was acknowledged, before this call, of some keys. */
   void copies(CopiesRequest request, Consumer<Result<Copies>> done);
 
+  /** A command has found a key, or has not: counts toward the hit rate of its cache, if any. */
+  default void onLookedUp(Key key, boolean exists) {}
+
   /** The keyspace that the key belongs to. */
   Keyspace keyspaceOf(Key key);
 

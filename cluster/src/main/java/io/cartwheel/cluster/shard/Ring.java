@@ -25,6 +25,11 @@ public interface Ring {
   /** Their latest change. */
   KeyspaceChange keyspaceChange();
 
+  /** Whether the entry is in a cache. A limit applies, or ends, as soon as its change begins. */
+  default boolean isCached(EntryId entry) {
+    return keyspaceChange().to().of(entry).isCache();
+  }
+
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */
   int clusterVersion();
 
@@ -177,6 +182,14 @@ public interface Ring {
   /** Whether this node is the first owner of the entry that can be reached. */
   default boolean heads(EntryId entry) {
     return table() != null && ownersOf(entry).head(this::isReachable).equals(self());
+  }
+
+  /** The node that coordinates writes: the first reachable owner, or else a fallback. */
+  default NodeName coordinatorOf(Owners owners) {
+    NodeName head = owners.head(this::isReachable, this::isDrained);
+    return isReachable(head)
+        ? head
+        : owners.fallbacks().stream().filter(this::isReachable).findFirst().orElse(self());
   }
 
   /** Whether a row that brings a value may be sent to a node. */

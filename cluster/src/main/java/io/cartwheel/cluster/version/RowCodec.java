@@ -273,8 +273,10 @@ public final class RowCodec {
     if (isCounted && form != Sibling.Form.VALUE) {
       throw new MalformedException("a tally without a value");
     }
+    int omittedBytes = 0;
     if (form == Sibling.Form.VALUE && !withValues && !Sibling.isCollection(type)) {
-      in.skipBytes();
+      omittedBytes = in.readCount(1);
+      in.skip(omittedBytes);
       form = Sibling.Form.OMITTED;
     }
     Sibling sibling =
@@ -286,6 +288,7 @@ public final class RowCodec {
             type,
             form,
             form == Sibling.Form.VALUE ? in.readBytes() : null,
+            omittedBytes,
             requestProcess,
             requestSequence,
             (flags & READ_MODIFY_WRITE) != 0);

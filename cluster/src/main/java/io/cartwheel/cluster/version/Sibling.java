@@ -33,6 +33,8 @@ public final class Sibling {
    */
   public static final byte EMPTIED = 15;
 
+  private static final Form[] FORMS = Form.values();
+
   private final long actor;
   private final long counter;
   private final long time;
@@ -40,9 +42,13 @@ public final class Sibling {
   private final long requestProcess;
   private final long requestSequence;
   private final int importMark;
+  private final int storedBytes;
   private final byte @Nullable [] value;
   private final @Nullable Tally tally;
-  private final Form form;
+
+  /** An index into {@link #FORMS}: a reference would add eight bytes to every sibling. */
+  private final byte form;
+
   private final byte type;
   private final boolean readModifyWrite;
 
@@ -85,6 +91,7 @@ public final class Sibling {
         type,
         form,
         value,
+        0,
         request.process(),
         request.sequence(),
         readModifyWrite);
@@ -99,6 +106,7 @@ public final class Sibling {
       byte type,
       Form form,
       byte @Nullable [] value,
+      int omittedBytes,
       long requestProcess,
       long requestSequence,
       boolean readModifyWrite) {
@@ -110,8 +118,9 @@ public final class Sibling {
     this.time = time;
     this.expiryMillis = expiryMillis;
     this.type = type;
-    this.form = form;
+    this.form = indexOf(form);
     this.value = value;
+    this.storedBytes = value == null ? omittedBytes : value.length;
     this.tally = null;
     this.importMark = NOT_IMPORTED;
     this.requestProcess = requestProcess;
@@ -126,13 +135,19 @@ public final class Sibling {
     this.time = whole.time;
     this.expiryMillis = whole.expiryMillis;
     this.type = whole.type;
-    this.form = form;
+    this.form = indexOf(form);
     this.value = form == Form.VALUE ? whole.value : null;
+    this.storedBytes = hasValue() ? whole.storedBytes : 0;
     this.tally = tally;
     this.importMark = importMark;
     this.requestProcess = whole.requestProcess;
     this.requestSequence = whole.requestSequence;
     this.readModifyWrite = whole.readModifyWrite;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // Neither stored nor sent.
+  private static byte indexOf(Form form) {
+    return (byte) form.ordinal();
   }
 
   public Dot dot() {
@@ -172,7 +187,7 @@ public final class Sibling {
   }
 
   public Form form() {
-    return form;
+    return FORMS[form];
   }
 
   /** The value's bytes; only for {@link Form#VALUE}. */
@@ -188,9 +203,9 @@ public final class Sibling {
 
   /** The same write with a tally, if there is one and the value is here. */
   public Sibling with(@Nullable Tally counted) {
-    return counted == null || form != Form.VALUE
+    return counted == null || form() != Form.VALUE
         ? this
-        : new Sibling(this, form, counted, importMark);
+        : new Sibling(this, form(), counted, importMark);
   }
 
   /**
@@ -203,7 +218,7 @@ public final class Sibling {
 
   /** The same write with this {@link #importMark}. */
   public Sibling marked(int mark) {
-    return mark == importMark ? this : new Sibling(this, form, tally, mark);
+    return mark == importMark ? this : new Sibling(this, form(), tally, mark);
   }
 
   long requestProcess() {
@@ -240,7 +255,7 @@ public final class Sibling {
 
   /** Whether its value is still stored, expired or not; this copy may have left it out. */
   public boolean hasValue() {
-    return form == Form.VALUE || form == Form.OMITTED;
+    return form() == Form.VALUE || form() == Form.OMITTED;
   }
 
   /** Whether it shows a value to readers at this time. */
@@ -252,7 +267,7 @@ public final class Sibling {
    * The same write without its value's bytes. A head keeps its few: {@link Deadlines} needs them.
    */
   public Sibling versionOnly() {
-    return form == Form.VALUE && !isCollection()
+    return form() == Form.VALUE && !isCollection()
         ? new Sibling(this, Form.OMITTED, null, importMark)
         : this;
   }
@@ -264,13 +279,38 @@ public final class Sibling {
 
   /** The same write, as readers see it together with concurrent ones that expire then. */
   Sibling expiringAt(long millis) {
-    return new Sibling(dot(), time, millis, type, form, value, request(), readModifyWrite)
+    return new Sibling(dot(), time, millis, type, form(), value, request(), readModifyWrite)
         .marked(importMark);
   }
 
   /** Whether it comes after the other by hybrid time, and then by dot. */
   public boolean isLaterThan(Sibling other) {
     return time != other.time ? time > other.time : compareDots(other) > 0;
+  }
+
+  /**
+   * The length of the value, also if this node has omitted it from a row of its own. Messages do
+   * not carry the length of an omitted value, so {@link #equals} ignores it.
+   */
+  public int storedBytes() {
+    return storedBytes;
+  }
+
+  /** This sibling, which is {@link Form#OMITTED}, with its {@link #storedBytes}. */
+  public Sibling omitting(int bytes) {
+    return new Sibling(
+            actor,
+            counter,
+            time,
+            expiryMillis,
+            type,
+            form(),
+            null,
+            bytes,
+            requestProcess,
+            requestSequence,
+            readModifyWrite)
+        .marked(importMark);
   }
 
   /** The length of the value that is here, 0 if there is none. */
@@ -292,7 +332,7 @@ public final class Sibling {
         && expiryMillis == that.expiryMillis
         && importMark == that.importMark
         && type == that.type
-        && form == that.form
+        && form() == that.form()
         && isOfRequestOf(that)
         && readModifyWrite == that.readModifyWrite
         && Arrays.equals(value, that.value)
@@ -306,6 +346,6 @@ public final class Sibling {
 
   @Override
   public String toString() {
-    return dot() + "=" + (value == null ? form : form + "(" + value.length + " B)");
+    return dot() + "=" + (value == null ? form() : form() + "(" + value.length + " B)");
   }
 }

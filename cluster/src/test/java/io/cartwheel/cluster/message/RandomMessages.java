@@ -169,6 +169,8 @@ final class RandomMessages {
     } else if (type == StoredVersion.class) {
       int active = 1 + random.nextInt(300);
       return new StoredVersion(active, active + random.nextInt(3));
+    } else if (type == String.class) {
+      return "text" + random.nextInt();
     } else if (type == Key.class) {
       return key();
     } else if (type == byte[].class && List.of("from", "to", "until").contains(name)) {

@@ -4,6 +4,8 @@ package io.cartwheel.cluster.simulate;
 enum Change {
   /** See {@link KeyspaceChanger}. */
   KEYSPACES,
+  /** See {@link CacheWorkload}. */
+  CACHES,
   /** See {@link Upgrader}. */
   UPGRADES
 }

@@ -1,10 +1,12 @@
 package io.cartwheel.cluster.simulate;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.CacheWrite;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -268,9 +270,10 @@ final class Machine {
                 task -> io(present, task),
                 around.time.newRandom(),
                 new Build(build, version -> true)),
-            around.plan.collections()
-                ? around.elements.apply(new Decision.Place(index, process))
-                : updates,
+            CacheWrite.besides(
+                around.plan.collections()
+                    ? around.elements.apply(new Decision.Place(index, process))
+                    : updates),
             metrics,
             cause -> around.onDiskFailed.run());
     node = started;
@@ -477,5 +480,10 @@ final class Machine {
   @Override
   public String toString() {
     return "n" + index;
+  }
+
+  /** 0 if the process has no such gauge. */
+  long gauge(String name) {
+    return metrics.getMetrics().get(name) instanceof Gauge<?> gauge ? (Long) gauge.getValue() : 0;
   }
 }

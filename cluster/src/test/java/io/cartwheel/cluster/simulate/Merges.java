@@ -52,6 +52,9 @@ final class Merges implements VirtualNetwork.Observer {
   }
 
   private void onMerge(NodeName from, long id, List<KeyedRow> rows, long readTime) {
+    if (CacheWorkload.owns(rows.get(0).entry().key())) {
+      return;
+    }
     sent.put(id, new Sent(rows, sent.size()));
     checkFresh(from, rows, readTime);
   }

@@ -235,6 +235,10 @@ final class Run implements Disks {
     faults.skewClocks();
     machines.subList(0, plan.nodes()).forEach(Machine::start);
     await(ring::allSeeEachOther, "formation");
+    CacheWorkload cache = new CacheWorkload(this, time);
+    if (changes.contains(Change.CACHES)) {
+      cache.begin();
+    }
     machines.subList(plan.nodes(), nodes()).forEach(Machine::start);
     workload.begin(plan.steps());
     faults.begin();
@@ -250,6 +254,7 @@ final class Run implements Disks {
       throw new Violation("clients wait for ever");
     }
     changer.end();
+    cache.end();
     if (upgrader != null) {
       upgrader.end();
     }
@@ -280,6 +285,9 @@ final class Run implements Disks {
     // What nodes keep for others reaches them, and is let go.
     awaitInSteps(() -> remains.heldForOthers() == null, remains::heldForOthers);
     convergence.demand(this);
+    if (changes.contains(Change.CACHES)) {
+      cache.judge();
+    }
     oracle.checkNothingIsLost(nowMillis());
     if (plan.transactions()) {
       transactions.judge();
@@ -382,7 +390,7 @@ final class Run implements Disks {
   }
 
   /** For what takes long to look at. */
-  private void awaitInSteps(BooleanSupplier condition, Supplier<String> otherwise) {
+  void awaitInSteps(BooleanSupplier condition, Supplier<String> otherwise) {
     long stepMillis = plan.collections() ? 10 * STEP_MILLIS : STEP_MILLIS;
     for (long waited = 0; !condition.getAsBoolean(); waited += stepMillis) {
       if (waited >= LIMIT_MILLIS) {
@@ -469,7 +477,7 @@ final class Run implements Disks {
       if (isMade || isDropped) {
         counts.add(isMade ? Fault.HINTED : Fault.HANDED_ON);
       }
-      if (isDropped && !plan.collections()) {
+      if (isDropped && !plan.collections() && !CacheWorkload.owns(RowProbe.hintKey(rowKey))) {
         oracle.onHintDropped(
             node,
             History.text(RowProbe.hintKey(rowKey)),
@@ -488,7 +496,7 @@ final class Run implements Disks {
     }
     // Whoever stores knows them; when rows are lost, nobody may run who could tell them.
     ownersOf(key);
-    if (plan.transactions()) {
+    if (plan.transactions() || CacheWorkload.owns(RowProbe.key(rowKey))) {
       return;
     }
     if (plan.counters()) {

@@ -92,14 +92,24 @@ class SimulationTest {
   @Test
   @Tag("long")
   void changesOfKeyspaces_keepAllPromises() throws InterruptedException {
-    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.KEYSPACES))
+    runWith(Change.KEYSPACES, "--keyspaces");
+  }
+
+  @Test
+  @Tag("long")
+  void caches_keepTheirLimits_andAllPromisesOfOtherKeys() throws InterruptedException {
+    runWith(Change.CACHES, "--caches");
+  }
+
+  private static void runWith(Change change, String option) throws InterruptedException {
+    new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(change))
         .run(
             FIRST,
             FIRST + Tier.size(10, 50, 200) - 1,
             report -> {
               assertNull(
                   report.failure(),
-                  "repeat by deploy/bin/simulate --keyspaces --seed " + report.plan().seed());
+                  "repeat by deploy/bin/simulate " + option + " --seed " + report.plan().seed());
               return true;
             });
   }

@@ -2,6 +2,7 @@ package io.cartwheel.server.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.resp.acl.User;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.Backoff;
@@ -11,6 +12,7 @@ import io.cartwheel.server.client.Replies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,11 @@ final class DefinitionLoader {
     Map<String, KeyspaceLine> existing = new HashMap<>();
     String lines = Replies.text(Backoff.call(target, "RING", "KEYSPACE", "LIST"));
     KeyspaceLine.parse(lines.lines().toList()).forEach(line -> existing.put(line.name(), line));
-    for (KeyspaceLine wanted : KeyspaceLine.parse(definitions.keyspaces())) {
+    // Caches come last, so that none holds the keys of a keyspace within it for a moment.
+    Comparator<KeyspaceLine> cachesLast =
+        Comparator.comparing(line -> line.pairs().containsKey(KeyspaceOptions.MAX_SIZE));
+    for (KeyspaceLine wanted :
+        KeyspaceLine.parse(definitions.keyspaces()).stream().sorted(cachesLast).toList()) {
       KeyspaceLine found = existing.get(wanted.name());
       if (found == null || !(keepsExisting || found.settings().equals(wanted.settings()))) {
         awaitKeyspaces();

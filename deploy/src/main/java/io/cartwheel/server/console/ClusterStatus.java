@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class ClusterStatus {
       List<HintBacklog> hints,
       RingAdmin.Progress moves,
       @Nullable KeyspaceProgress keyspaces,
+      List<CacheStatus> caches,
       List<TrafficHistory.Sample> samples) {}
 
   /**
@@ -97,6 +99,11 @@ final class ClusterStatus {
         List.copyOf(backlogs.values()),
         ring.admin().progress(),
         KeyspaceProgress.of(ring),
+        CacheStatus.merged(
+            all.values().stream()
+                .map(StatusReport::caches)
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)),
         history.samples());
   }
 

@@ -87,7 +87,8 @@ public final class NodeReporter implements Inspector.Reporter {
         Traffic.of(node.frontMetrics(), commands),
         hints,
         node.ring().hints().isPaused(),
-        metric(TransportMetrics.UNSAVED_SECRET) > 0);
+        metric(TransportMetrics.UNSAVED_SECRET) > 0,
+        CacheStatus.of(node.ring().admin().keyspaces().status().keyspaces(), this::metric));
   }
 
   private NodeStatus status() {

@@ -20,13 +20,15 @@ final class Reports {
 
   /**
    * @param hints how many it holds for each other node
+   * @param caches null from a node of release 1.0.0
    */
   record StatusReport(
       NodeStatus status,
       Traffic traffic,
       Map<String, Long> hints,
       boolean hintsPaused,
-      boolean unsavedSecret) {}
+      boolean unsavedSecret,
+      @Nullable List<CacheStatus> caches) {}
 
   /**
    * @param unavailable why it cannot serve, or null

@@ -57,6 +57,7 @@
  * @property {HintBacklog[]} hints
  * @property {{moved: number, left: number, millis: number}} moves
  * @property {{step: string, left: number, total: number, waitingFor: string[]} | null} keyspaces
+ * @property {{name: string, bytes: number, limitBytes: number, hits: number, misses: number}[]} caches
  * @property {Sample[]} samples
  */
 

@@ -4,7 +4,7 @@ import { chart } from "./chart.js";
 import { h, patch } from "./dom.js";
 import { count, latency, plural, shortCount, size, sum } from "./format.js";
 import { conflictCount, members, nodeLink, stateOf } from "./nodes.js";
-import { badge, card, icon, muted, pageHeading } from "./widgets.js";
+import { badge, card, icon, muted, pageHeading, table } from "./widgets.js";
 
 /** @import {Cluster, ClusterNode, Health} from "./api.js" */
 
@@ -16,6 +16,7 @@ export function overviewPage() {
   const health = h("div", { id: "health", role: "status" });
   const figures = h("div", { class: "figures" });
   const nodes = h("div");
+  const caches = h("div", { id: "caches" });
   const charts = [
     chart("Requests", [{ label: "per second", tone: "accent", value: (s) => s.requestsPerSecond }], {
       format: shortCount,
@@ -41,11 +42,14 @@ export function overviewPage() {
       health,
       figures,
       h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
+      caches,
     ),
     onCluster(cluster) {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
       patch(nodes, nodesCard(members(cluster)));
+      caches.hidden = cluster.caches.length === 0;
+      patch(caches, caches.hidden ? [] : cachesCard(cluster));
       for (const { show } of charts) {
         show(cluster.samples);
       }
@@ -93,6 +97,17 @@ function mainFigures(cluster) {
     figure("Conflicts", count(conflictCount(cluster)), "keys with siblings", "conflicts"),
     figure("Hints", shortCount(hints), "writes to hand over", "ring"),
   ];
+}
+
+/** @param {Cluster} cluster */
+function cachesCard({ caches }) {
+  const headings = ["Keyspace", "Fullest node", "Limit per node", "Hit rate"].map((text) => h("th", {}, text));
+  const rows = caches.map(({ name, bytes, limitBytes, hits, misses }) => {
+    const hitRate = hits + misses === 0 ? "–" : `${((100 * hits) / (hits + misses)).toFixed(1)} %`;
+    const cells = [name, size(bytes), size(limitBytes), hitRate].map((text) => h("td", {}, text));
+    return h("tr", {}, cells);
+  });
+  return card("Caches", muted("Hits since the nodes started"), table("Caches", headings, rows));
 }
 
 /** @param {ClusterNode[]} nodes */

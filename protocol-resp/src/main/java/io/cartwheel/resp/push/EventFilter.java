@@ -16,7 +16,7 @@ public final class EventFilter {
   private static final String LETTERS = ALL + "nKEm";
 
   private final String letters;
-  private final @Nullable KeyEvent[] byNumber = new KeyEvent[Long.SIZE];
+  private final @Nullable KeyEvent[] byNumber = new KeyEvent[2 * Long.SIZE];
   private final long events;
 
   /**

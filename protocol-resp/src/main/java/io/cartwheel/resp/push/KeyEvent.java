@@ -7,6 +7,7 @@ import java.util.Locale;
 /** What happens to keys, under the names and in the classes of Redis's keyspace notifications. */
 public enum KeyEvent {
   EXPIRED(ClusterBus.EXPIRED, 'x'),
+  EVICTED(ClusterBus.EVICTED, 'e'),
   NEW(1, 'n'),
   KEYMISS(2, 'm'),
   DEL(ClusterBus.DELETED, 'g'),

@@ -185,6 +185,18 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     open(key).open.read(index -> index.dead() == 0, then);
   }
 
+  /** Counts the elements that are live or await a sweep, and queues that sweep. */
+  public void countUnswept(Key key, LongConsumer then) {
+    PinnedKey held = open(key);
+    held.open.read(
+        index -> index,
+        index -> {
+          long count = index.live() + (index.needsSweep() ? index.dead() : 0);
+          look(held, index, true);
+          then.accept(count);
+        });
+  }
+
   /** Whether so many collections wait for their sweeps that the pass over all rows should wait. */
   public boolean hasSweepBacklog() {
     return sweeps.hasBacklog();

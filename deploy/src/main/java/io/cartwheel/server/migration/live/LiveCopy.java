@@ -148,7 +148,9 @@ public final class LiveCopy {
       report.warn(
           "the source evicts keys (maxmemory-policy "
               + policy
-              + "), and Cartwheel never does; set default-ttl for keys that have no expiry");
+              + "); Cartwheel evicts only in a keyspace with a limit: RING KEYSPACE SET prefix"
+              + " MAX-SIZE "
+              + source.field("maxmemory"));
     }
   }
 

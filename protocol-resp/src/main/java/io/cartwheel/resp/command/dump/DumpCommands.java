@@ -116,7 +116,7 @@ public final class DumpCommands {
     return value;
   }
 
-  /** Of RESTORE. IDLETIME and FREQ are only checked: they guide eviction, and there is none. */
+  /** Of RESTORE. IDLETIME and FREQ are only checked: a restored key counts as just used. */
   private record Options(boolean replaces, Expiry.Unit unit) {
     static Options of(Call call) throws ReplyException {
       boolean replaces = false;

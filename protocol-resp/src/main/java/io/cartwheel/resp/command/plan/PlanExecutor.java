@@ -241,15 +241,20 @@ public final class PlanExecutor {
       return missing.result();
     }
     if (write.update().answersValue() && !(result.reply() instanceof Reply.Error)) {
-      metrics.lookedUp(result.reply() instanceof Reply.Bulk);
+      count(write.keys().get(0), result.reply() instanceof Reply.Bulk);
     }
     return result;
   }
 
   private void onLookedUp(Key key, boolean exists) {
-    metrics.lookedUp(exists);
+    count(key, exists);
     if (!exists) {
       onMiss.accept(key);
     }
+  }
+
+  private void count(Key key, boolean exists) {
+    metrics.lookedUp(exists);
+    coordinator.onLookedUp(key, exists);
   }
 }

@@ -32,7 +32,7 @@ public final class KeyspaceCommand {
         .group("ring")
         .arguments(
             "SET prefix [DB index] [N n] [R r] [W w] [CONFLICTS mode] [DEFAULT-TTL duration]"
-                + " [FSYNC mode] [DURABLE-REPLICAS count] [CONSISTENCY level] | DEL prefix [DB index] | LIST | STATUS"
+                + " [FSYNC mode] [DURABLE-REPLICAS count] [MAX-SIZE size] [CONSISTENCY level] | DEL prefix [DB index] | LIST | STATUS"
                 + " | FORCE")
         .complexity("O(N), N the number of keyspaces; the change goes on after")
         .build("Shows or changes the keyspaces of the whole cluster.", KeyspaceCommand::plan);

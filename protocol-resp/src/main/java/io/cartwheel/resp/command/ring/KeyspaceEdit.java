@@ -63,8 +63,6 @@ final class KeyspaceEdit {
       String value = Args.text(call.arg(i + 1)).toLowerCase(Locale.ROOT);
       if (name.equals("db")) {
         edit.database = number(name, value, 0, call.services().config().databases() - 1);
-      } else if (name.equals(KeyspaceOptions.MAX_SIZE)) {
-        throw refused("max-size is not supported");
       } else if (KeyspaceOptions.NAMES.contains(name)) {
         edit.hasSettings = true;
         edit.options.put(name, Args.text(call.arg(i + 1)));

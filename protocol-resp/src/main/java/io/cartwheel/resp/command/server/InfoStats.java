@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.eviction.EvictionMetrics;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.resp.acl.AccessControl;
 import io.cartwheel.resp.acl.Denial;
@@ -22,7 +23,6 @@ final class InfoStats {
           "sync_partial_ok",
           "sync_partial_err",
           "expired_time_cap_reached_count",
-          "evicted_keys",
           "total_eviction_exceeded_time",
           "current_eviction_exceeded_time",
           "latest_fork_usec",
@@ -54,6 +54,7 @@ final class InfoStats {
     fields.put("rejected_connections", metrics.connectionsRejected.getCount());
     fields.put("expired_keys", node.counter(ReapMetrics.EXPIRED).getCount());
     fields.put("expired_stale_perc", "0.00");
+    fields.put("evicted_keys", node.counter(EvictionMetrics.EVICTED).getCount());
     fields.put("evicted_clients", metrics.connectionsEvicted.getCount());
     fields.put("keyspace_hits", metrics.keyspaceHits.getCount());
     fields.put("keyspace_misses", metrics.keyspaceMisses.getCount());

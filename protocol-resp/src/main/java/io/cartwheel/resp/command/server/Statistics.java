@@ -77,10 +77,11 @@ final class Statistics {
           if (metric != null) {
             lines.put(described.field(), value(metric));
           } else if (described.name().contains("<")) {
-            Pattern family = Pattern.compile(described.name().replaceAll("<\\w+>", "[^.]+"));
+            Pattern family = Pattern.compile(described.name().replaceAll("<\\w+>", "(?s:.+)"));
+            // A name can hold the prefix of a keyspace, which must not break its line.
             registry
                 .getGauges((name, any) -> family.matcher(name).matches())
-                .forEach((name, gauge) -> lines.put(name.replace('.', '_'), gauge.getValue()));
+                .forEach((name, gauge) -> lines.put(name.replaceAll("\\W", "_"), gauge.getValue()));
           }
         });
     return lines;

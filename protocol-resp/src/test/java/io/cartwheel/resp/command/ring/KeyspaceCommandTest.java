@@ -72,6 +72,8 @@ class KeyspaceCommandTest {
         "SET a CONFLICTS maybe|conflicts must be one of: siblings, newest",
         "SET a DEFAULT-TTL 30|default-ttl must be 0, or",
         "SET a DEFAULT-TTL 9999999999999d|default-ttl must be 0, or",
+        "SET a MAX-SIZE -1|max-size must be 0, or up to 1024tb in bytes, kb, mb, gb or tb, such as 2gb",
+        "SET a MAX-SIZE 1025tb|max-size must be 0, or up to 1024tb in bytes, kb, mb, gb or tb, such as 2gb",
         "SET a DURABLE-REPLICAS 1|durable-replicas 1 needs fsync always",
         "SET a CONSISTENCY strong|consistency must be one of: eventual, transactional, linearizable",
         "SET a CONSISTENCY transactional CONFLICTS siblings|consistency transactional needs conflicts newest",

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
-import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -12,7 +11,6 @@ import io.cartwheel.cluster.shard.Alarms;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.RequestId;
-import io.cartwheel.cluster.version.VersionVector;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -143,28 +141,12 @@ public final class CollectionMaintenance {
   }
 
   private void settleInPipeline(EntryId key, MaintenanceUpdate update) {
-    Write write =
-        new Write(
-            Write.Kind.READ_MODIFY_WRITE,
-            VersionVector.EMPTY,
-            0,
-            requests.get(),
-            0,
-            Long.MAX_VALUE,
-            false);
     Requester<byte[]> self =
         Requester.local(
             update,
             (how, unsettled) ->
                 onSettled(key, how.outcome() == Outcome.LOCKED || update.leftWork(unsettled)));
-    long deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
-    long epoch = shard.ring().ownersOf(key).epoch();
-    writes.submit(
-        new PendingWrite(
-            write,
-            List.of(key),
-            self,
-            PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
+    writes.submitOwn(key, Write.Kind.READ_MODIFY_WRITE, requests.get(), self);
   }
 
   private void onSettled(EntryId key, boolean triesAgain) {

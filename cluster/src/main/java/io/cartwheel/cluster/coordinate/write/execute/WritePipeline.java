@@ -3,10 +3,13 @@ package io.cartwheel.cluster.coordinate.write.execute;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +56,19 @@ public final class WritePipeline {
       arrived.add(write);
       arrivedKeys.add(write.entries().get(0));
     }
+  }
+
+  /** Coordinates a write that no client has asked for. It has one attempt. */
+  void submitOwn(EntryId key, Write.Kind kind, RequestId id, Requester<?> requester) {
+    Write write = new Write(kind, VersionVector.EMPTY, 0, id, 0, Long.MAX_VALUE, false);
+    long deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
+    long epoch = shard.ring().ownersOf(key).epoch();
+    submit(
+        new PendingWrite(
+            write,
+            List.of(key),
+            requester,
+            PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
   }
 
   /** In slices, so that the rows of each can be prefetched together. */

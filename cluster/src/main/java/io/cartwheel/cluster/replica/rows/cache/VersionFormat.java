@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -18,9 +19,10 @@ import java.util.List;
  * there are few, are named by one byte. For one thread.
  *
  * <pre>
- * row      0, as {@link RowCodec#writeVersions}
+ * row      0, count, length of each value (varint), as {@link RowCodec#writeVersions}
  *          or flags (1 byte), process of the request (1), its sequence (varint),
- *             [MINTED: process (1)], actor (8), counter (varint), time (8), [TYPED: type (1)]
+ *             [MINTED: process (1)], actor (8), counter (varint), time (8), [TYPED: type (1)],
+ *             [not DELETED: length of the value (varint)]
  * </pre>
  */
 final class VersionFormat {
@@ -44,7 +46,9 @@ final class VersionFormat {
   /** Appends a row to what the writer holds; its values are left out. */
   void write(ByteWriter out, StoredRow stored) {
     if (!isUsual(stored)) {
-      RowCodec.writeVersions(out.writeByte(0), stored);
+      out.writeByte(0)
+          .writeList(stored.row().siblings(), (to, s) -> to.writeVarint(s.storedBytes()));
+      RowCodec.writeVersions(out, stored);
       return;
     }
     Sibling only = stored.row().sibling(0);
@@ -64,11 +68,14 @@ final class VersionFormat {
     if (only.type() != Sibling.STRING) {
       out.writeByte(only.type());
     }
+    if (only.hasValue()) {
+      out.writeVarint(only.storedBytes());
+    }
   }
 
   StoredRow read(byte[] bytes, int from, int length) {
     if (bytes[from] == 0) {
-      return RowCodec.decodeVersions(bytes, from + 1, length - 1);
+      return readUnusual(new ByteReader(bytes, from + 1, length - 1));
     }
     ByteReader in = new ByteReader(bytes, from, length);
     int flags = in.readByte();
@@ -89,8 +96,24 @@ final class VersionFormat {
             (flags & READ_MODIFY_WRITE) != 0);
     VersionVector context = VersionVector.of(dot, time);
     return new StoredRow(
-        new Row(context, List.of(only)),
+        new Row(context, List.of(only.hasValue() ? only.omitting((int) in.readVarint()) : only)),
         isMinted ? new StoredRow.Mint(dot.actor(), dot.counter(), minter) : null);
+  }
+
+  private static StoredRow readUnusual(ByteReader in) {
+    List<Long> lengths = in.readList(ByteReader::readVarint);
+    StoredRow stored = RowCodec.decodeVersions(in.array(), in.position(), in.remaining());
+    Row row = stored.row();
+    if (row.isWhole()) {
+      return stored;
+    }
+    List<Sibling> siblings = new ArrayList<>(row.count());
+    for (int i = 0; i < row.count(); i++) {
+      Sibling one = row.sibling(i);
+      siblings.add(
+          one.form() == Sibling.Form.OMITTED ? one.omitting(lengths.get(i).intValue()) : one);
+    }
+    return new StoredRow(new Row(row.context(), siblings).knowing(row.elements()), stored.mint());
   }
 
   private boolean isUsual(StoredRow stored) {

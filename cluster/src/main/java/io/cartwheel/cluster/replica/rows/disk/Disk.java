@@ -300,6 +300,11 @@ public final class Disk {
     return engine.iterate(NodeStore.PAGES, from, to);
   }
 
+  /** A record in the table of the expiry index, or null; on an I/O thread. */
+  public byte @Nullable [] expiryRecord(byte[] key) {
+    return engine.get(NodeStore.EXPIRIES, key);
+  }
+
   /** Like {@link #snapshot}, for the expiry index. */
   public StorageIterator snapshotOfExpiries(byte[] from, byte[] to) {
     return engine.iterate(NodeStore.EXPIRIES, from, to);

@@ -33,7 +33,10 @@ public final class NodeStore implements Memory {
   /** The indexes of collections, in pages. */
   public static final Table PAGES = new Table("pages");
 
-  /** The keys that expire, by time. Derived from the rows, and rebuilt at each start. */
+  /**
+   * The keys that expire, by time, and the eviction queues. Derived from the rows, and rebuilt at
+   * each start.
+   */
   public static final Table EXPIRIES = new Table("expiries");
 
   /** The entries of the system database that every node holds. */

@@ -1,0 +1,114 @@
+package io.cartwheel.cluster.eviction;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.replica.eviction.SegmentStore;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the cache of a key, from any thread. The home shard keeps it in line with the keyspaces.
+ */
+final class Caches {
+  /**
+   * @param byKeyspace by identity, which saves hashing a record for each row; never iterated over
+   */
+  private record Snapshot(Keyspaces keyspaces, Map<Keyspace, Cache> byKeyspace) {
+    Snapshot(Keyspaces keyspaces) {
+      this(keyspaces, new IdentityHashMap<>());
+    }
+  }
+
+  /** Decides which keys belong to a cache: its path, and those of all keyspaces within it. */
+  private record Extent(String path, Set<String> nested) {
+    static Extent of(Keyspace cache, Keyspaces all) {
+      return new Extent(
+          cache.path(),
+          all.all().stream()
+              .filter(other -> other.prefix().startsWith(cache.prefix()))
+              .map(Keyspace::path)
+              .collect(Collectors.toSet()));
+    }
+  }
+
+  private final Shard home;
+  private final SegmentStore store;
+  private final long referenceBytes;
+  private final MetricRegistry registry;
+  private final Set<String> metricNames = new TreeSet<>();
+  private Map<Extent, Cache> byExtent = new LinkedHashMap<>();
+
+  /** Allocated for the first cache, and shared by all. */
+  private @Nullable ReferenceBits references;
+
+  /** Null while there is no cache. */
+  private volatile @Nullable Snapshot snapshot;
+
+  Caches(Shard home, SegmentStore store, long referenceBytes, MetricRegistry registry) {
+    this.home = home;
+    this.store = store;
+    this.referenceBytes = referenceBytes;
+    this.registry = registry;
+  }
+
+  @Nullable Cache of(EntryId id) {
+    Snapshot current = snapshot;
+    return current == null ? null : current.byKeyspace.get(current.keyspaces.of(id));
+  }
+
+  /** On the home shard's loop, like the following methods. An update does not change the result. */
+  Collection<Cache> all() {
+    return byExtent.values();
+  }
+
+  ReferenceBits references() {
+    if (references == null) {
+      references = new ReferenceBits(referenceBytes);
+    }
+    return references;
+  }
+
+  /** Keeps the caches whose keys stay the same, and creates the others. */
+  void update(Keyspaces keyspaces) {
+    Map<Extent, Cache> next = new LinkedHashMap<>();
+    Snapshot filled = new Snapshot(keyspaces);
+    metricNames.forEach(registry::remove);
+    metricNames.clear();
+    for (Keyspace keyspace : keyspaces.all()) {
+      if (keyspace.isCache()) {
+        Extent extent = Extent.of(keyspace, keyspaces);
+        Cache cache =
+            Objects.requireNonNullElseGet(
+                byExtent.get(extent), () -> new Cache(keyspace.path(), home, store, references()));
+        cache.limitTo(keyspace.options().maxSizeBytes());
+        next.put(extent, cache);
+        filled.byKeyspace.put(keyspace, cache);
+        register(keyspace, "size", cache.size::bytes);
+        register(keyspace, "limit", cache::limitBytes);
+        register(keyspace, "hits", cache.hits::getCount);
+        register(keyspace, "misses", cache.misses::getCount);
+      }
+    }
+    byExtent = next;
+    snapshot = next.isEmpty() ? null : filled;
+  }
+
+  private void register(Keyspace keyspace, String figure, Gauge<Long> metric) {
+    String name = EvictionMetrics.name(keyspace.name(), figure);
+    // The prefix "db1.a" has the same name as the prefix "a" in database 1.
+    if (metricNames.add(name)) {
+      registry.register(name, metric);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.cartwheel.cluster.eviction;
+
+import io.cartwheel.cluster.message.CacheMessage.Victim;
+import io.cartwheel.cluster.replica.elements.ElementShard;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowSurvey;
+import io.cartwheel.cluster.replica.rows.VersionReader;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * What eviction needs of one shard.
+ *
+ * @param reader used by nobody else
+ * @param coordinator evicts a key
+ */
+public record EvictionPorts(
+    Shard shard,
+    RowStore rows,
+    RowSurvey survey,
+    VersionReader reader,
+    ElementShard elements,
+    BiConsumer<Victim, Consumer<Victim.Fate>> coordinator) {}

@@ -1,0 +1,182 @@
+package io.cartwheel.cluster.eviction;
+
+import com.codahale.metrics.Counter;
+import io.cartwheel.cluster.message.CacheMessage.Evict;
+import io.cartwheel.cluster.message.CacheMessage.Victim;
+import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
+import io.cartwheel.cluster.message.Message.EvictEnded;
+import io.cartwheel.cluster.replica.elements.ElementShard;
+import io.cartwheel.cluster.replica.rows.VersionReader;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes batches of keys to the shards that hold them and to the nodes that coordinate them. Called,
+ * and calls back, on the home shard's loop.
+ */
+final class Victims {
+  /** A silent coordinator holds up the eviction of other keys for this long. */
+  private static final int PATIENCE_MILLIS = 250;
+
+  /** An entry of a queue, and what its shard has found out about it. */
+  static final class Candidate {
+    final QueuedKey entry;
+
+    /** Whether the key still has a value, and the entry's version. */
+    boolean isCurrent;
+
+    /** How many elements go with the key or, after its eviction, are still to be swept. */
+    long elements;
+
+    Candidate(QueuedKey entry) {
+      this.entry = entry;
+    }
+  }
+
+  private interface ShardWork<T> {
+    void run(EvictionPorts shard, List<T> items, Countdown parts);
+  }
+
+  private final List<EvictionPorts> shards;
+  private final Shard home;
+  private final int partitions;
+  private final Counter evicted;
+
+  Victims(List<EvictionPorts> shards, int partitions, Counter evicted) {
+    this.shards = shards;
+    this.home = shards.get(0).shard();
+    this.partitions = partitions;
+    this.evicted = evicted;
+  }
+
+  /** Compares the candidates with this node's rows. One call at a time. */
+  void check(List<Candidate> candidates, boolean countsElements, Runnable done) {
+    ShardWork<Candidate> work =
+        (shard, own, parts) -> {
+          List<VersionReader.Read> reads = new ArrayList<>(own.size());
+          for (Candidate one : own) {
+            ElementShard elements = countsElements ? shard.elements() : null;
+            reads.add(
+                new VersionReader.Read(
+                    one.entry.key(), stored -> check(one, stored.row(), elements, parts)));
+          }
+          shard.reader().readAll(reads, parts.fork());
+        };
+    onShards(candidates, one -> one.entry.key(), work, done);
+  }
+
+  private static void check(
+      Candidate one, Row row, @Nullable ElementShard elements, Countdown parts) {
+    boolean hasValue = QueuedKey.bytesOf(one.entry.key(), row) > 0;
+    one.isCurrent = hasValue && row.latestTime() == one.entry.version();
+    boolean isEvicted = one.entry.isRequested() && !hasValue;
+    if (elements != null && !row.elements().isEmpty() && (one.isCurrent || isEvicted)) {
+      Runnable counted = parts.fork();
+      elements.countUnswept(
+          one.entry.key(),
+          count -> {
+            one.elements = count;
+            counted.run();
+          });
+    }
+  }
+
+  /**
+   * Asks each victim's coordinator to evict it. Any of them may fail.
+   *
+   * @param done told how many were obsolete there
+   */
+  void evict(List<Victim> victims, IntConsumer done) {
+    Ring ring = home.ring();
+    Map<NodeName, List<Victim>> byCoordinator = new TreeMap<>();
+    for (Victim victim : victims) {
+      NodeName node = ring.coordinatorOf(ring.ownersOf(victim.key()));
+      byCoordinator.computeIfAbsent(node, any -> new ArrayList<>()).add(victim);
+    }
+    AtomicInteger obsolete = new AtomicInteger();
+    Countdown parts = new Countdown(() -> done.accept(obsolete.get()));
+    byCoordinator.forEach((node, theirs) -> ask(node, theirs, obsolete, parts.fork()));
+    parts.run();
+  }
+
+  private void ask(NodeName node, List<Victim> victims, AtomicInteger obsolete, Runnable done) {
+    // Counts below zero if both the reply and the timeout come, so it runs its task once.
+    Countdown first = new Countdown(done);
+    Calls.Answer answer =
+        (from, reply) -> {
+          obsolete.addAndGet(reply instanceof EvictEnded ended ? ended.obsolete() : 0);
+          first.run();
+        };
+    long call = home.calls().ask(node, id -> new Evict(id, victims), answer);
+    home.loop()
+        .schedule(
+            call == 0 ? 0 : PATIENCE_MILLIS,
+            () -> {
+              home.calls().close(call);
+              first.run();
+            });
+  }
+
+  /** A node, perhaps this one, takes this node for the victims' coordinator. */
+  void onEvict(NodeName from, Evict asked) {
+    AtomicInteger obsolete = new AtomicInteger();
+    ShardWork<Victim> work =
+        (shard, own, parts) -> {
+          for (Victim victim : own) {
+            Runnable ended = parts.fork();
+            shard
+                .coordinator()
+                .accept(
+                    victim,
+                    fate -> {
+                      evicted.inc(fate == Fate.EVICTED ? 1 : 0);
+                      obsolete.addAndGet(fate == Fate.OBSOLETE ? 1 : 0);
+                      ended.run();
+                    });
+          }
+        };
+    onShards(
+        asked.victims(),
+        Victim::key,
+        work,
+        () -> home.send(from, new EvictEnded(asked.id(), obsolete.get())));
+  }
+
+  private <T> void onShards(
+      List<T> items, Function<T, Key> keyOf, ShardWork<T> work, Runnable done) {
+    Map<Integer, List<T>> byShard = new TreeMap<>();
+    for (T item : items) {
+      int index = Share.shardOf(keyOf.apply(item).partition(partitions), shards.size());
+      byShard.computeIfAbsent(index, any -> new ArrayList<>()).add(item);
+    }
+    Countdown all = new Countdown(done);
+    byShard.forEach(
+        (index, own) -> {
+          EvictionPorts shard = shards.get(index);
+          Runnable ended = all.fork();
+          Countdown parts = new Countdown(() -> home.loop().execute(ended));
+          shard
+              .shard()
+              .loop()
+              .execute(
+                  () -> {
+                    work.run(shard, own, parts);
+                    parts.run();
+                  });
+        });
+    all.run();
+  }
+}

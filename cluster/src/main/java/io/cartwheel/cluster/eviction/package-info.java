@@ -1,0 +1,15 @@
+/**
+ * Keeps each cache keyspace within its size limit at this node.
+ *
+ * <p>{@code CacheWatcher} counts every shard's bytes, and appends each written key to its cache's
+ * {@code KeyQueue}, which is on disk. Reads only set {@code ReferenceBits}. An {@code EvictionPass}
+ * takes victims from the head of the queue, and {@code Victims} has their coordinators delete them.
+ * {@code WriteThrottle} delays writers that outrun it. All this state is rebuilt at each start.
+ *
+ * <p>The node's first shard, the <em>home</em> shard, runs the passes, so that there is one order
+ * of keys however they are spread over the shards.
+ *
+ * <p>May import {@code replica}, {@code request}, {@code shard} and the layers below. Start with
+ * {@link io.cartwheel.cluster.eviction.Evictor}, then {@code EvictionPass}.
+ */
+package io.cartwheel.cluster.eviction;
