@@ -150,6 +150,22 @@ class BackupTest extends BackupFixture {
     assertEquals("new", ask(node, "GET a:1"));
   }
 
+  @Test
+  @Tag("long")
+  @Tag("backup")
+  void restore_setsAndLiftsLimitsAsTheBackupHasThem() throws IOException {
+    RedisConnection node = node();
+    run(node, "RING KEYSPACE SET c: max-size 1mb", "RING KEYSPACE SET c:jobs: max-size 0");
+    String before = ask(node, "RING KEYSPACE LIST");
+    create(node);
+    run(node, "RING KEYSPACE SET c: max-size 0", "RING KEYSPACE SET c:jobs: max-size 2mb");
+
+    restore(node, Mode.REPLACE);
+
+    assertTrue(before.contains("max-size=1048576"), before);
+    assertEquals(before, ask(node, "RING KEYSPACE LIST"));
+  }
+
   /** The tombstones of FLUSHALL cover the versions that the keys had at the backup. */
   @Test
   @Tag("long")

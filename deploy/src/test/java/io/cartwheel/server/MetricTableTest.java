@@ -12,17 +12,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class MetricTableTest {
   @Test
+  @Timeout(30)
   void everyMetricOfANode_isDescribedOnce_andNothingElseIs(@TempDir Path directory)
-      throws IOException {
+      throws IOException, InterruptedException {
     Map<String, com.codahale.metrics.Metric> registered;
     try (OneNode node = new OneNode(directory);
         OneNode.Connection client = node.connect()) {
       client.line("GET");
       registered = node.server.metrics().getMetrics();
+      while (!registered.containsKey("eviction.c.misses")) {
+        // Refused until the new cluster has activated its version.
+        client.line("RING KEYSPACE SET c MAX-SIZE 1mb");
+        Thread.sleep(10);
+      }
     }
     List<String> wrong = new ArrayList<>();
     registered.forEach(

@@ -137,6 +137,10 @@ public final class Simulate {
     if (logs && from != to) {
       throw new IllegalArgumentException("--log goes with --seed only");
     }
+    if (changes.contains(Change.CACHES)
+        && (changes.contains(Change.KEYSPACES) || changes.contains(Change.UPGRADES))) {
+      throw new IllegalArgumentException("--caches goes without --keyspaces and --upgrades");
+    }
     if (records && mutants == null) {
       throw new IllegalArgumentException("--record goes with mutants only");
     }

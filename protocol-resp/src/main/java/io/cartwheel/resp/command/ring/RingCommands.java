@@ -173,6 +173,7 @@ public final class RingCommands {
                                 "KEYSPACE SET <prefix>|default [DB <index>] [N <n>] [R <r>] [W <w>]"
                                     + " [CONFLICTS siblings|newest] [DEFAULT-TTL <duration>]"
                                     + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]"
+                                    + " [MAX-SIZE <size>]"
                                     + " [CONSISTENCY eventual|transactional|linearizable]",
                                 "Change or add a keyspace on all nodes, while they serve.",
                                 "KEYSPACE DEL <prefix> [DB <index>]",
