@@ -112,6 +112,8 @@ class TlsPortTest {
 
   private SSLSocket secure(Socket plain) throws IOException {
     SSLSocket socket = (SSLSocket) client("node").createSocket(plain, "127.0.0.1", tlsPort, false);
+    // The garbage collector finalizes an unreachable SSLSocket, which ends its TLS session.
+    sockets.add(socket);
     socket.startHandshake();
     return socket;
   }
