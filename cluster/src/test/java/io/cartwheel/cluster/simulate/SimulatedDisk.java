@@ -297,6 +297,7 @@ final class SimulatedDisk {
       }
       unsynced.add(undo);
       packed.report(observer, counts);
+      OrphanMarks.check(SimulatedDisk.this, operations);
       observer.onApplied();
     }
 
