@@ -107,6 +107,44 @@ class ImportUnderFaultsTest extends MigrationFixture {
     }
   }
 
+  /** A correction in a later batch would be lost with its importer. */
+  @Test
+  void durationThatArrivesLate_isCorrectedInItsOwnBatch_alsoUnderANewName() throws Exception {
+    try (RealRedis source = redis("redis-6.2.6", directory, OPTIONS);
+        LinkProxy link =
+            new LinkProxy(loopback(TestCluster.freePorts(1).get(0)), loopback(source.port()));
+        RawClient atSource = new RawClient(source.port(), 60_000);
+        RawClient atTarget = first.connect(60_000)) {
+      new ImportControl(first).start("redis://127.0.0.1:" + link.port());
+      control.awaitFollowing();
+      link.cut();
+      ask(
+          source.port(),
+          "SETEX old 1000 v",
+          "RENAME old renamed",
+          "SETEX gone 1000 v",
+          "COPY gone copied",
+          "DEL gone",
+          "SET last v EX 1000");
+      Await.until("a lag", MigrationKit.WAIT_MILLIS, () -> millisLeft(atSource, "last") < 997_000);
+
+      link.heal();
+      Await.until("the keys", MigrationKit.WAIT_MILLIS, () -> millisLeft(atTarget, "last") > 0);
+
+      for (String key : List.of("last", "renamed", "copied")) {
+        long leftAtSource = millisLeft(atSource, key);
+        long leftAtTarget = millisLeft(atTarget, key);
+        assertTrue(
+            leftAtTarget > 0 && leftAtTarget < leftAtSource + 1_000, key + ": " + leftAtTarget);
+      }
+      control.cutOver(0);
+    }
+  }
+
+  private static long millisLeft(RawClient client, String key) throws IOException {
+    return Long.parseLong(client.ask("PTTL", key).substring(1));
+  }
+
   @Test
   void busyRedisCluster_arrivesWhole() throws Exception {
     try (RedisCluster source = new RedisCluster(3, directory, OPTIONS).assignSlots(true)) {

@@ -11,10 +11,12 @@ import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.migration.sink.BatchWriter;
 import io.cartwheel.server.migration.sink.BatchWriter.Step;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -25,10 +27,11 @@ import java.util.function.Supplier;
  * committed, and before the position moves past it. A successor may do that again, which is
  * harmless.
  *
- * <p>Only this object knows the {@link StaleKeys}. While there are any, it stores positions without
- * an offset, so that a successor begins with a snapshot.
+ * <p>Only this object knows the {@link StaleKeys}, and the {@link RelativeExpiries} that the source
+ * could not be asked about. While there are any, it stores positions without an offset, so that a
+ * successor begins with a snapshot.
  */
-final class CommandApplier {
+final class CommandApplier implements Closeable {
   private static final int BATCH_COMMANDS = 1_000;
   private static final int BATCH_BYTES = 1 << 20;
 
@@ -83,9 +86,17 @@ final class CommandApplier {
     this.appliedOffset = feed.firstOffset;
   }
 
-  /** What the applier needs to know of its master. */
+  /**
+   * What the applier needs to know of its master.
+   *
+   * @param isLinked whether the link is up; otherwise a question would only wait for its timeout
+   */
   record Master(
-      Supplier<ServerUrl> url, Translator translator, ReplicaOptions options, Report report) {}
+      Supplier<ServerUrl> url,
+      BooleanSupplier isLinked,
+      Translator translator,
+      ReplicaOptions options,
+      Report report) {}
 
   long appliedOffset() {
     return appliedOffset;
@@ -103,27 +114,25 @@ final class CommandApplier {
 
   /** Applies one batch, or waits a moment for it. Returns false if a new snapshot is needed. */
   boolean applyNext() throws IOException {
+    if (master.isLinked().getAsBoolean()) {
+      stale.askIfDue(master.url().get());
+    }
     restoreDueKeys();
     if (isIdle()) {
       feed.spool.awaitBytes(IDLE_MILLIS);
+      if (isIdle()) {
+        expiries.close(); // Before the source's idle timeout does.
+      }
     }
     for (int count = 0; hasRoom(count) && (isInTransaction || !isIdle()); count++) {
       LoggedCommand command = LoggedCommand.read(in, translator.maxValueBytes());
       if (!take(command, feed.firstOffset + in.offset())) {
         return false;
       }
-      correctExpiries();
       restoreDueKeys();
     }
-    correctExpiries();
     commit();
     return true;
-  }
-
-  /** May wait for the source, so it is only for when the link is up. */
-  void askForCorrections() throws IOException {
-    stale.askIfDue(master.url().get());
-    expiries.askIfDue(new StreamOffset(feed.replicationId, appliedOffset));
   }
 
   private boolean hasRoom(int commands) {
@@ -240,19 +249,18 @@ final class CommandApplier {
   }
 
   private void correctExpiries() throws IOException {
-    for (RelativeExpiries.Expiry expiry : expiries.takeDue(readOffset)) {
+    Supplier<Status.Line> unfinished = positionAt(readOffset);
+    for (RelativeExpiries.Expiry expiry : expiries.ask()) {
       List<?> words = List.of("PEXPIREAT", expiry.key(), expiry.atMillis());
-      steps.add(new Step(expiry.database(), words, positionAt(readOffset), result -> {}));
-      if (steps.size() >= TRANSACTION_BATCHES * BATCH_COMMANDS) {
-        commit();
-      }
+      steps.add(new Step(expiry.database(), words, unfinished, result -> {}));
     }
   }
 
   private Supplier<Status.Line> positionAt(long offset) {
     int selected = database;
+    boolean isExact = expiries.isExact();
     return () ->
-        isResumable
+        isResumable && isExact
             ? counts.get().put("id", feed.replicationId).put("offset", offset).put("db", selected)
             : counts.get();
   }
@@ -262,7 +270,11 @@ final class CommandApplier {
   }
 
   private void commit() throws IOException {
-    if (readOffset != appliedOffset || !steps.isEmpty()) {
+    boolean wasExact = expiries.isExact();
+    if (!wasExact && master.isLinked().getAsBoolean()) {
+      correctExpiries();
+    }
+    if (readOffset != appliedOffset || !steps.isEmpty() || wasExact != expiries.isExact()) {
       List<Step> batch = steps;
       steps = new ArrayList<>();
       batch.add(Step.moveTo(positionAt(readOffset)));
@@ -277,5 +289,10 @@ final class CommandApplier {
       writer.callRepeatable(List.copyOf(messages));
       messages.clear();
     }
+  }
+
+  @Override
+  public void close() throws IOException {
+    expiries.close();
   }
 }

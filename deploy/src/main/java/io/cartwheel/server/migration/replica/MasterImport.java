@@ -107,12 +107,14 @@ final class MasterImport {
       try {
         int database = feed.hasSnapshot ? load(feed, writer, sink) : (int) stored.number("db");
         CommandApplier.Master of =
-            new CommandApplier.Master(() -> master, translator, options, report);
-        CommandApplier applier = new CommandApplier(feed, database, writer, sink::position, of);
-        if (feed.hasSnapshot) {
-          applier.storePosition();
+            new CommandApplier.Master(() -> master, link::isStreaming, translator, options, report);
+        try (CommandApplier applier =
+            new CommandApplier(feed, database, writer, sink::position, of)) {
+          if (feed.hasSnapshot) {
+            applier.storePosition();
+          }
+          follow(applier, link, feed);
         }
-        follow(applier, link, feed);
         writer.apply(List.of(BatchWriter.Step.moveTo(sink::position)));
         return;
       } catch (Receiver.SupersededException e) {
@@ -194,9 +196,7 @@ final class MasterImport {
       link.onApplied(feed, applier.appliedOffset());
       settled = new StreamOffset(feed.replicationId, applier.settledOffset());
       snapshotsInARow = applier.isIdle() ? 0 : snapshotsInARow;
-      if (link.isStreaming()) {
-        applier.askForCorrections();
-      }
+
     } while (applier.applyNext());
   }
 }

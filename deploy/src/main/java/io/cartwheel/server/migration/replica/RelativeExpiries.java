@@ -9,29 +9,30 @@ import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the expiries that a source before Redis 7 replicates as durations. Applied late, they
  * would end late by as much.
  *
- * <p>So the source is asked for the true times of such keys, and then for its replication offset.
- * An answer is applied at that offset, unless its key has been written on the way there.
+ * <p>So each batch ends with the expiries that the source has for such keys at that moment, and a
+ * successor has nothing to catch up on. An answer may be ahead of the stream. That does no harm:
+ * imported expiries are held, and the command that has changed the expiry is still to come.
  */
-final class RelativeExpiries {
+final class RelativeExpiries implements Closeable {
   private static final int MAX_BYTES = 8 << 20;
 
   private static final int KEY_OVERHEAD_BYTES = 128;
-  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int PAGE_KEYS = 1_000;
   private static final int REPLY_MILLIS = 5_000;
 
@@ -42,11 +43,12 @@ final class RelativeExpiries {
   private final Set<KeyName> inexact = new LinkedHashSet<>();
   private long bytes;
 
-  /** The source's answers, which are valid at {@link #answerOffset}. */
-  private final Map<KeyName, Long> answers = new LinkedHashMap<>();
+  private @Nullable RedisConnection connection;
+  private boolean hasSeenDuration;
 
-  private long answerOffset = -1;
-  private long askedOffset;
+  /** Assumed until the source has told its version. */
+  private boolean isBeforeRedis7 = true;
+
   private long exactOffset = -1;
   private long dueNanos = System.nanoTime();
 
@@ -55,40 +57,46 @@ final class RelativeExpiries {
     this.report = report;
   }
 
+  /** Whether no key waits for its correction. */
+  boolean isExact() {
+    return inexact.isEmpty();
+  }
+
   /** Up to which offset all expiries are exact, given how far all is applied. */
   long exactOffset(long appliedOffset) {
-    if (inexact.isEmpty() && answerOffset < 0) {
+    if (isExact()) {
       exactOffset = appliedOffset;
     }
     return exactOffset;
   }
 
   void onWrite(int database, LoggedCommand command) {
-    for (int i = 1; !answers.isEmpty() && i < command.words().size(); i++) {
-      KeyName key = keyOf(database, command, i);
-      if (answers.remove(key) != null) {
-        add(key);
+    if (hasDuration(command)) {
+      hasSeenDuration = true;
+      add(keyOf(database, command, 1));
+    } else if (sendsDurations()) {
+      // The source may have been asked about the old name when the key had already left it.
+      switch (command.name()) {
+        case "RENAME", "RENAMENX", "COPY" ->
+            add(keyOf(Translator.destinationDatabase(database, command), command, 2));
+        case "MOVE" -> add(keyOf(Translator.destinationDatabase(database, command), command, 1));
+        default -> {}
       }
     }
-    switch (command.name()) {
-      case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> add(keyOf(database, command, 1));
-      case "SET" -> {
-        if (hasOption(command, 3, "EX") || hasOption(command, 3, "PX")) {
-          add(keyOf(database, command, 1));
-        }
-      }
-      case "RESTORE" -> {
-        if (command.number(2) > 0 && !hasOption(command, 4, "ABSTTL")) {
-          add(keyOf(database, command, 1));
-        }
-      }
-      case "RENAME", "RENAMENX" -> {
-        if (inexact.contains(keyOf(database, command, 1))) {
-          add(keyOf(database, command, 2));
-        }
-      }
-      default -> {}
-    }
+  }
+
+  /** A newer server passes on the durations of an older master. */
+  private boolean sendsDurations() {
+    return isBeforeRedis7 || hasSeenDuration;
+  }
+
+  private static boolean hasDuration(LoggedCommand command) {
+    return switch (command.name()) {
+      case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> true;
+      case "SET" -> hasOption(command, 3, "EX") || hasOption(command, 3, "PX");
+      case "RESTORE" -> command.number(2) > 0 && !hasOption(command, 4, "ABSTTL");
+      default -> false;
+    };
   }
 
   private static boolean hasOption(LoggedCommand command, int from, String option) {
@@ -107,70 +115,81 @@ final class RelativeExpiries {
     }
   }
 
-  /**
-   * Asks the source about all keys noted so far, at most once a second.
-   *
-   * @param applied how far the stream is applied
-   */
-  void askIfDue(StreamOffset applied) throws IOException {
-    if (inexact.isEmpty() || answerOffset >= 0 || System.nanoTime() - dueNanos < 0) {
-      return;
+  /** The true expiries of all noted keys. If the source does not answer, the keys stay noted. */
+  List<Expiry> ask() throws IOException {
+    if (isExact() || System.nanoTime() - dueNanos < 0) {
+      return List.of();
     }
-    try (RedisConnection source = RedisConnection.open(master.get(), REPLY_MILLIS)) {
-      List<KeyName> keys = List.copyOf(inexact);
+    try {
+      RedisConnection source = connect();
+      List<KeyName> keys = sendsDurations() ? List.copyOf(inexact) : List.of();
+      List<Expiry> answers = new ArrayList<>();
       for (int from = 0; from < keys.size(); from += PAGE_KEYS) {
-        ask(source, keys.subList(from, Math.min(keys.size(), from + PAGE_KEYS)));
+        answers.addAll(
+            askPage(source, keys.subList(from, Math.min(keys.size(), from + PAGE_KEYS))));
       }
-      StreamOffset now = SourceLocator.offsetOf(new ServerInfo(source));
-      if (now.replicationId().equals(applied.replicationId())) {
-        answerOffset = now.offset();
-        askedOffset = applied.offset();
-        forgetKeys();
-      }
+      forgetKeys();
+      return answers;
     } catch (LinkException e) {
-      // The replication link shows that too. The keys stay noted.
+      // The replication link reports that too.
     } catch (ErrorReplyException e) {
       if (!e.isTransient()) {
         warn("it refuses to tell the true times: " + e.withoutArguments());
         forgetKeys();
       }
     }
-    if (answerOffset < 0) {
-      answers.clear();
-    }
-    dueNanos = System.nanoTime() + INTERVAL_NANOS;
+    close();
+    dueNanos = System.nanoTime() + (isExact() ? 0 : RETRY_NANOS);
+    return List.of();
   }
 
-  private void ask(RedisConnection source, List<KeyName> keys) throws IOException {
+  private RedisConnection connect() throws IOException {
+    ServerUrl url = master.get();
+    if (connection == null || !connection.url().equals(url)) {
+      close();
+      connection = RedisConnection.open(url, REPLY_MILLIS);
+      isBeforeRedis7 = new ServerInfo(connection).field("redis_version").matches("[1-6]\\..*");
+    }
+    return connection;
+  }
+
+  private static List<Expiry> askPage(RedisConnection source, List<KeyName> keys)
+      throws IOException {
     for (KeyName key : keys) {
       source.send("SELECT", key.database());
       source.send("PTTL", key.bytes());
     }
+    // Taken afterwards, so that no key expires early.
+    source.send("TIME");
     List<Reply> durations = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       Replies.checked(source.receive());
       durations.add(source.receive());
     }
-    // Taken afterwards, so that no key expires early.
-    long nowMillis = Replies.timeMillis(source.call("TIME"));
+    long nowMillis = Replies.timeMillis(Replies.checked(source.receive()));
+    List<Expiry> answers = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       if (durations.get(i) instanceof Reply.Int left && left.value() >= 0) {
-        answers.put(keys.get(i), nowMillis + left.value());
+        answers.add(
+            new Expiry(keys.get(i).database(), keys.get(i).bytes(), nowMillis + left.value()));
+      } else if (durations.get(i) instanceof Reply.Error error) {
+        ErrorReplyException refusal = new ErrorReplyException(error.text());
+        // A key whose slot is moving arrives with the snapshots that follow the move.
+        if (!refusal.isRedirection()) {
+          throw refusal;
+        }
       }
     }
+    return answers;
   }
 
-  /** The expiries to set once the stream has reached an offset; each is returned once. */
-  List<Expiry> takeDue(long offset) {
-    if (answerOffset < 0 || offset < answerOffset) {
-      return List.of();
+  /** Closes the connection to the source; the next question opens another. */
+  @Override
+  public void close() throws IOException {
+    if (connection != null) {
+      connection.close();
+      connection = null;
     }
-    List<Expiry> due = new ArrayList<>();
-    answers.forEach((key, at) -> due.add(new Expiry(key.database(), key.bytes(), at)));
-    answers.clear();
-    answerOffset = -1;
-    exactOffset = askedOffset;
-    return due;
   }
 
   private void forgetKeys() {

@@ -152,7 +152,7 @@ final class Translator {
         : effect;
   }
 
-  private static int destinationDatabase(int database, LoggedCommand command) {
+  static int destinationDatabase(int database, LoggedCommand command) {
     if (command.has(0, "MOVE")) {
       return (int) command.number(2);
     }
