@@ -2,10 +2,13 @@ package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.migration.report.Report;
+import io.cartwheel.server.migration.report.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -23,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class CopyLoops {
   private static final String EXPORT_CHANNEL = "cartwheel:export:";
-  private static final Pattern SOURCE_IDS = Pattern.compile("(?m)^import_source_ids:(\\S+)");
+  private static final Pattern SOURCE_IDS = Pattern.compile("(?m)^import_source_ids:(\\S*)");
 
   private CopyLoops() {}
 
@@ -72,8 +75,30 @@ public final class CopyLoops {
   }
 
   /** Empty if no import runs; can be {@link ImportHealth#UNKNOWN_SOURCE}. */
-  static List<String> importSources(RedisConnection node) throws IOException {
+  static List<String> importSources(RedisConnection node, Report report) throws IOException {
     Matcher ids = SOURCE_IDS.matcher(Replies.text(Backoff.call(node, "INFO", "ring")));
-    return ids.find() ? List.of(ids.group(1).split(",")) : List.of();
+    if (!ids.find()) {
+      return isImportingAtOldNode(node, report) ? List.of(ImportHealth.UNKNOWN_SOURCE) : List.of();
+    }
+    return ids.group(1).isEmpty() ? List.of() : List.of(ids.group(1).split(","));
+  }
+
+  /** Release 1.0.0 shows an import only in its status, and without the source's identities. */
+  private static boolean isImportingAtOldNode(RedisConnection node, Report report)
+      throws IOException {
+    try {
+      Status.Line job =
+          Status.parse(Replies.text(Backoff.call(node, "RING", "IMPORT", "STATUS"))).summary();
+      return job.text("state").matches("copying|following|stopping")
+          && !job.text("dry-run").equals("yes")
+          && !job.text("cut-over").equals("yes");
+    } catch (ErrorReplyException e) {
+      if (!e.code().equals("NOPERM")) {
+        throw e;
+      }
+      report.warn(
+          "make sure that no import reads from the target; at a node of 1.0.0, checking that needs +ring|import");
+      return false;
+    }
   }
 }

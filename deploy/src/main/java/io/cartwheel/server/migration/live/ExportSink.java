@@ -2,6 +2,7 @@ package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.resp.rdb.RdbRecord;
+import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerInfo;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExportSink implements KeySink {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long ANNOUNCEMENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Resources resources;
   private final RedisConnection node;
@@ -62,12 +64,7 @@ public final class ExportSink implements KeySink {
               resources.add(target.open()),
               report);
       resources.add((Closeable) opened::endAnnouncement);
-      if (opened.check().contains(ImportHealth.UNKNOWN_SOURCE)) {
-        throw new IOException(
-            "an import is running, and this node cannot tell whether "
-                + redis
-                + " is its source; try again at the node that cartwheel import status names");
-      }
+      opened.check(0);
       return opened;
     } catch (IOException e) {
       resources.close();
@@ -75,20 +72,31 @@ public final class ExportSink implements KeySink {
     }
   }
 
-  /** Returns the identities of the import's source. */
-  private List<String> check() throws IOException {
+  /** Waits so long for an import to announce its source. Nothing is written meanwhile. */
+  private void check(long patienceNanos) throws IOException {
     dueNanos = System.nanoTime() + INTERVAL_NANOS;
     List<String> ids = new ServerInfo(redis).identities();
     if (!ids.equals(announcedIds)) {
       announce(ids);
     }
-    List<String> sources = CopyLoops.importSources(node);
+    List<String> sources = CopyLoops.importSources(node, report);
+    long deadlineNanos = System.nanoTime() + patienceNanos;
+    while (sources.contains(ImportHealth.UNKNOWN_SOURCE)) {
+      if (System.nanoTime() - deadlineNanos >= 0) {
+        throw new IOException(
+            "an import is running, and this node cannot tell whether "
+                + redis.url()
+                + " is its source; stop it, or try again at the node that cartwheel import status names,"
+                + " if that is newer than 1.0.0");
+      }
+      Backoff.sleep(TimeUnit.NANOSECONDS.toMillis(INTERVAL_NANOS));
+      sources = CopyLoops.importSources(node, report);
+    }
     if (!Collections.disjoint(ids, sources)) {
       throw new IOException(
           redis.url()
               + " is the source of the running import, and the two would corrupt it; first run cartwheel import stop --wait");
     }
-    return sources;
   }
 
   private void announce(List<String> ids) throws IOException {
@@ -112,7 +120,7 @@ public final class ExportSink implements KeySink {
   private KeySink checked() throws IOException {
     try {
       if (System.nanoTime() - dueNanos >= 0) {
-        check();
+        check(ANNOUNCEMENT_NANOS);
       }
     } catch (ErrorReplyException e) {
       if (!e.isTransient()) { // Wrapped, or it would count as the problem of a single key.
