@@ -195,6 +195,8 @@ final class RowQuorumRead extends QuorumRead {
       fetch = null;
       answers.addFetched(shard.self(), row, isCurrent());
       step();
+    } else {
+      onOwn(row);
     }
   }
 
@@ -203,6 +205,8 @@ final class RowQuorumRead extends QuorumRead {
     if (fetch != null && node.equals(fetch.from)) {
       fetch = null;
       answers.withdraw(node);
+      // This node's disk may only be slow, and its late answer counts like a peer's.
+      ownWasRead &= !node.equals(shard.self());
     } else {
       super.onFailed(node);
     }
