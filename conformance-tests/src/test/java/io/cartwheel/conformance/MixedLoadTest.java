@@ -45,6 +45,36 @@ class MixedLoadTest {
   @Test
   @Timeout(1_200)
   void noNodeExits_noCommandFails_noKeyHasSiblings_andAllBudgetsComeFree() throws Exception {
+    List<Action> actions = new ArrayList<>();
+    actions.addAll(
+        Collections.nCopies(
+            4,
+            (node, random) ->
+                transaction(node, "multi:" + random.nextInt(4), random.nextInt(2, 31))));
+    actions.addAll(Collections.nCopies(4, MixedLoadTest::largeValue));
+    actions.addAll(
+        Collections.nCopies(2, (node, random) -> script(node, random, random.nextInt(1, 71))));
+    actions.addAll(
+        List.of(MixedLoadTest::fillCache, MixedLoadTest::broadcast, MixedLoadTest::hangUp));
+    assertSurvives(actions, SECONDS);
+  }
+
+  @Test
+  @Timeout(1_200)
+  void transactionsScriptsAndValuesAllNearTheirLimits_fitTheHeap() throws Exception {
+    List<Action> actions = new ArrayList<>(List.of(MixedLoadTest::fillCache));
+    for (int i = 0; i < 8; i++) {
+      String prefix = "multi:" + i;
+      actions.add((node, random) -> transaction(node, prefix, 36));
+    }
+    actions.addAll(Collections.nCopies(2, (node, random) -> script(node, random, 70)));
+    actions.addAll(
+        Collections.nCopies(
+            4, (node, random) -> setAndGet(node, "large:" + random.nextInt(4), 15 * MIB)));
+    assertSurvives(actions, SECONDS / 3);
+  }
+
+  private void assertSurvives(List<Action> actions, int seconds) throws Exception {
     long seed = Long.getLong("cartwheel.seed", System.nanoTime());
     System.out.println("MixedLoadTest: repeat with -Dcartwheel.seed=" + seed);
     try (TestCluster cluster = TestCluster.prepare(3)) {
@@ -59,7 +89,7 @@ class MixedLoadTest {
                       .start());
       cluster.nodes().forEach(TestNode::awaitServing);
 
-      runClients(cluster, new SplittableRandom(seed));
+      runClients(cluster, actions, seconds, new SplittableRandom(seed));
 
       assertEquals(":" + scripts, cluster.node(1).ask("INCRBY", "scripts", "0"));
       for (TestNode node : cluster.nodes()) {
@@ -70,18 +100,10 @@ class MixedLoadTest {
     }
   }
 
-  private void runClients(TestCluster cluster, SplittableRandom seeded) throws Exception {
-    List<Action> actions = new ArrayList<>();
-    actions.addAll(Collections.nCopies(4, MixedLoadTest::transaction));
-    actions.addAll(Collections.nCopies(4, MixedLoadTest::largeValue));
-    actions.addAll(
-        List.of(
-            this::script,
-            this::script,
-            MixedLoadTest::fillCache,
-            MixedLoadTest::broadcast,
-            MixedLoadTest::hangUp));
-    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+  private static void runClients(
+      TestCluster cluster, List<Action> actions, int seconds, SplittableRandom seeded)
+      throws Exception {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     List<Callable<Integer>> clients = new ArrayList<>();
     for (Action action : actions) {
       SplittableRandom random = seeded.split();
@@ -114,10 +136,9 @@ class MixedLoadTest {
     }
   }
 
-  private static void transaction(TestNode node, SplittableRandom random) throws IOException {
+  private static void transaction(TestNode node, String prefix, int values) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      int values = random.nextInt(2, 31);
-      queueValues(client, "multi:" + random.nextInt(4), values);
+      queueValues(client, prefix, values);
       assertEquals("*" + values + "\r\n" + "+OK\r\n".repeat(values), client.call("EXEC"));
     }
   }
@@ -130,18 +151,20 @@ class MixedLoadTest {
   }
 
   private static void largeValue(TestNode node, SplittableRandom random) throws IOException {
+    String key = "large:" + random.nextInt(30);
+    setAndGet(node, key, random.nextInt(MIB / 10, random.nextInt(10) == 0 ? 15 * MIB : 2 * MIB));
+  }
+
+  private static void setAndGet(TestNode node, String key, int bytes) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      String key = "large:" + random.nextInt(30);
-      int bytes = random.nextInt(MIB / 10, random.nextInt(10) == 0 ? 15 * MIB : 2 * MIB);
       assertEquals("+OK", client.ask("SET", key, "v".repeat(bytes)));
       assertOneValue(client, key);
     }
   }
 
-  private void script(TestNode node, SplittableRandom random) throws IOException {
+  private void script(TestNode node, SplittableRandom random, int megabytes) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      String reply =
-          client.ask("EVAL", HOLD, "0", "" + random.nextInt(1, 71), "" + random.nextInt(4));
+      String reply = client.ask("EVAL", HOLD, "0", "" + megabytes, "" + random.nextInt(4));
       assertTrue(reply.startsWith(":"), reply);
       scripts.incrementAndGet();
     }

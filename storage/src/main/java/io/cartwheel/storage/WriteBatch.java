@@ -126,7 +126,7 @@ public final class WriteBatch implements AutoCloseable {
       if (needed > MOST_BYTES) {
         throw new IllegalArgumentException("a batch of " + needed + " bytes");
       }
-      bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, MOST_BYTES)));
+      grow(needed);
     }
     bytes[end] = (byte) place;
     INTS.set(bytes, end + 1, keyBytes);
@@ -135,6 +135,15 @@ public final class WriteBatch implements AutoCloseable {
     end = (int) needed;
     size++;
     return keyAt;
+  }
+
+  /** A large batch grows by less, and has slack for the short rows that follow a long one. */
+  private void grow(long neededBytes) {
+    long wanted =
+        neededBytes <= KEPT_BYTES
+            ? Math.max(neededBytes, 2L * bytes.length)
+            : Math.max(neededBytes + neededBytes / 16, 3L * bytes.length / 2);
+    bytes = Arrays.copyOf(bytes, (int) Math.min(wanted, MOST_BYTES));
   }
 
   // Callers pass the same few objects.

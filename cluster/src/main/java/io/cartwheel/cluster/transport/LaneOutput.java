@@ -13,6 +13,9 @@ import java.util.Arrays;
  * few if there are many. On the lane's loop, except for {@link #send}.
  */
 final class LaneOutput {
+  /** A sender may encode its next message into an array of up to this size. */
+  static final int MAX_REUSED_BYTES = 1 << 20;
+
   /**
    * So many bytes do not wait for the end of the turn, unless they are one long message: the peer
    * can begin with them while this node goes on.
@@ -65,7 +68,8 @@ final class LaneOutput {
   }
 
   /**
-   * Queues an encoded message.
+   * Queues an encoded message. An array of more than {@link #MAX_REUSED_BYTES} must not be changed
+   * afterwards.
    *
    * @param from the loop that the caller runs on
    * @param isKept whether the message, if long, is kept until the peer has room for it
@@ -77,12 +81,19 @@ final class LaneOutput {
       return false;
     }
     if (from == loop) {
-      add(bytes, size, isKept);
+      add(size > Frames.CHUNK_BYTES ? toKeep(bytes, size) : bytes, size, isKept);
     } else {
-      byte[] copy = Arrays.copyOf(bytes, size);
-      loop.execute(() -> add(copy, size, isKept));
+      byte[] kept = toKeep(bytes, size);
+      loop.execute(() -> add(kept, size, isKept));
     }
     return true;
+  }
+
+  /** Takes a large array over, unless it is much longer than the size that the budget counts. */
+  private static byte[] toKeep(byte[] bytes, int size) {
+    return bytes.length > MAX_REUSED_BYTES && bytes.length - size <= size / 16
+        ? bytes
+        : Arrays.copyOf(bytes, size);
   }
 
   private void add(byte[] bytes, int size, boolean isKept) {

@@ -83,10 +83,8 @@ final class NettyTransport implements Network.Links {
   /** How long what is under way has to leave when the transport closes. */
   private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
-  /** An encoder that has grown larger is dropped. */
-  private static final int MAX_IDLE_WRITER_BYTES = 1 << 20;
-
   private final NettyLoops loops;
+
   private final NettyEventLoop control;
   private final HybridClock clock;
   private final TransportSettings settings;
@@ -240,7 +238,7 @@ final class NettyTransport implements Network.Links {
     boolean queued =
         size <= settings.maxMessageBytes()
             && lane.output().send(loops.home(shard), out.buffer(), size, Refusal.isNever(message));
-    if (out.buffer().length > MAX_IDLE_WRITER_BYTES) {
+    if (out.buffer().length > LaneOutput.MAX_REUSED_BYTES) {
       writers[shard - Share.CONTROL] = new ByteWriter();
     }
     return queued;

@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -50,15 +49,17 @@ final class Outbox {
   private static final class Stream {
     private final int id;
     private final byte[] message;
+    private final int size;
     private final boolean isKept;
     private int sent;
 
     /** Whether it may be forgotten once it has been sent. */
     private boolean isTaken;
 
-    Stream(int id, byte[] message, boolean isKept) {
+    Stream(int id, byte[] message, int size, boolean isKept) {
       this.id = id;
       this.message = message;
+      this.size = size;
       this.isKept = isKept;
       this.isTaken = !isKept;
     }
@@ -157,7 +158,8 @@ final class Outbox {
   }
 
   /**
-   * Appends a message for which room was taken; the array may change afterwards.
+   * Appends a message for which room was taken; a short one is copied, and the array of a long one
+   * is kept.
    *
    * @param isKept whether it is kept until the receiver has room; makes no difference for a short
    *     one
@@ -168,7 +170,7 @@ final class Outbox {
       return;
     }
     if (size > Frames.CHUNK_BYTES) {
-      waiting.add(new Stream(++lastStream, Arrays.copyOf(bytes, size), isKept));
+      waiting.add(new Stream(++lastStream, bytes, size, isKept));
       return;
     }
     Batch batch = batches.peekLast();
@@ -210,9 +212,9 @@ final class Outbox {
   private Piece nextChunk() {
     Stream stream = underWay.remove();
     int from = stream.sent;
-    int size = Math.min(Frames.CHUNK_BYTES, stream.message.length - from);
+    int size = Math.min(Frames.CHUNK_BYTES, stream.size - from);
     stream.sent += size;
-    int rest = stream.message.length - stream.sent;
+    int rest = stream.size - stream.sent;
     if (rest > 0) {
       underWay.add(stream);
     } else if (!stream.isTaken) {
@@ -228,14 +230,14 @@ final class Outbox {
     ByteBuf chunk =
         Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(stream.message, from, size));
     boolean isGone = rest == 0 && stream.isTaken;
-    return new Piece(chunk, isGone ? wireBytes(stream.message.length) : 0);
+    return new Piece(chunk, isGone ? wireBytes(stream.size) : 0);
   }
 
   /** The receiver has room for the message of a stream. */
   void onTaken(int id) {
     Stream sent = removeKeptBack(id);
     if (sent != null) {
-      onLeft(wireBytes(sent.message.length));
+      onLeft(wireBytes(sent.size));
       return;
     }
     underWay.stream().filter(s -> s.id == id).forEach(s -> s.isTaken = true);
@@ -287,7 +289,7 @@ final class Outbox {
     }
     batches.clear();
     for (Collection<Stream> streams : List.of(underWay, waiting, keptBack)) {
-      streams.forEach(stream -> onLeft(wireBytes(stream.message.length)));
+      streams.forEach(stream -> onLeft(wireBytes(stream.size)));
       streams.clear();
     }
   }

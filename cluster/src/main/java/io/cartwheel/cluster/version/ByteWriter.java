@@ -20,6 +20,9 @@ public final class ByteWriter {
 
   private static final int DEFAULT_CAPACITY_BYTES = 128;
 
+  /** Slack behind a large value, so that the short fields after it do not double the buffer. */
+  private static final int SLACK_SHARE = 64;
+
   private byte[] bytes;
   private int size;
 
@@ -160,6 +163,7 @@ public final class ByteWriter {
     int needed = Math.addExact(size, more);
     // Doubling in long arithmetic: a buffer past 1 GB must not turn negative.
     long doubled = Math.min((long) bytes.length * 2, Integer.MAX_VALUE - 8);
-    bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, needed));
+    long padded = Math.min((long) needed + needed / SLACK_SHARE, Integer.MAX_VALUE - 8);
+    bytes = Arrays.copyOf(bytes, (int) Math.max(doubled, padded));
   }
 }

@@ -88,7 +88,9 @@ final class Records {
       more[current] = new byte[wanted];
       pages = more;
     } else if (pages[current].length < wanted) {
-      byte[][] changed = pages.clone();
+      // The long page replaces as many bytes of unused pages, which sizeBytes does not count.
+      int kept = Math.max(current + 1, pages.length - wanted / PAGE_BYTES + 1);
+      byte[][] changed = Arrays.copyOf(pages, kept);
       changed[current] = new byte[wanted];
       pages = changed;
     }
@@ -182,15 +184,14 @@ final class Records {
     return earlierBytes + end - FIRST;
   }
 
-  /** Forgets all rows, and keeps the pages for others; nobody may be reading. */
+  /** What all pages take, the unused ones included. */
+  long capacityBytes() {
+    return Arrays.stream(pages).mapToLong(page -> page.length).sum();
+  }
+
+  /** Forgets all rows, and keeps the pages of usual size; nobody may be reading. */
   void clear() {
-    byte[][] kept = pages.clone();
-    for (int i = 0; i < kept.length; i++) {
-      if (kept[i].length > PAGE_BYTES) {
-        kept[i] = new byte[PAGE_BYTES];
-      }
-    }
-    pages = kept;
+    pages = Arrays.stream(pages).filter(page -> page.length == PAGE_BYTES).toArray(byte[][]::new);
     earlierBytes = 0;
     current = 0;
     end = FIRST;

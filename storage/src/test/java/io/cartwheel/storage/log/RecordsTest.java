@@ -32,4 +32,19 @@ class RecordsTest {
     records.clear();
     assertEquals(0, records.sizeBytes());
   }
+
+  @Test
+  void longRows_takeThePlaceOfUnusedPages() {
+    for (int i = 0; i < 12; i++) {
+      add(new byte[1_000_000]);
+    }
+    records.clear();
+
+    add(new byte[5 << 20]);
+    add(new byte[5 << 20]);
+
+    assertTrue(records.capacityBytes() < 13 << 20, records.capacityBytes() + " bytes");
+    records.clear();
+    assertEquals(2 << 20, records.capacityBytes());
+  }
 }

@@ -31,7 +31,6 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
   private final WritePipeline pipeline;
   private final WriteRequest<R> request;
   private final RequestId id;
-  private byte @Nullable [] encoded;
 
   /** The last attempt; null before the first. */
   private @Nullable Write last;
@@ -99,8 +98,8 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
       pipeline.submit(new PendingWrite(write, request.entries(), localRequester(), arrival));
       return;
     }
-    byte[] bytes = encoded == null ? update.encode() : encoded;
-    encoded = bytes;
+    // Not kept for the next attempt: no budget counts this copy.
+    byte[] bytes = update.encode();
     forward(
         call ->
             new Message.Forward(

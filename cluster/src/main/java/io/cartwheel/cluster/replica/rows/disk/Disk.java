@@ -61,6 +61,7 @@ public final class Disk {
   private final AtomicLong syncedUpTo = new AtomicLong();
 
   private final RefusedBatches refused = new RefusedBatches();
+  private final LargeReads largeReads = new LargeReads();
 
   private volatile long lastProgressNanos;
   private volatile LongConsumer onCommitted = bytes -> {};
@@ -144,7 +145,7 @@ public final class Disk {
 
   /** The same undecoded; null if there is none. */
   public byte @Nullable [] record(EntryId id) {
-    return engine.get(NodeStore.ROWS, StorageKey.bytesOf(id));
+    return largeReads.read(() -> engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
   }
 
   /** The same at once; {@link StorageEngine#COLD} if only the disk knows, or it is broken. */
@@ -226,7 +227,7 @@ public final class Disk {
           }
           T result;
           try {
-            result = work.run();
+            result = largeReads.during(work::run);
           } catch (UnavailableException away) {
             // Others need this thread meanwhile: the log is synced by one of them.
             loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
@@ -270,7 +271,7 @@ public final class Disk {
 
   /** The same without the elements of packed collections; from any thread. */
   public StorageIterator records(StorageKey from, StorageKey to) {
-    return engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes());
+    return largeReads.guard(engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes()));
   }
 
   /**

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnpackingIterator implements StorageIterator {
 
+  private static final byte[] NONE = {};
+
   private final StorageIterator records;
   private final byte[] from;
   private final byte[] to;
@@ -28,8 +30,8 @@ final class UnpackingIterator implements StorageIterator {
   /** The keys and rows of the current pack's elements that are still to come. */
   private final ArrayDeque<Map.Entry<byte[], Pack.Entry>> elements = new ArrayDeque<>();
 
-  private byte[] key = {};
-  private byte[] value = {};
+  private byte[] key = NONE;
+  private byte[] value = NONE;
 
   /**
    * @param records of the range
@@ -68,6 +70,7 @@ final class UnpackingIterator implements StorageIterator {
       return false;
     }
     key = records.key();
+    value = NONE; // A large record must not stay while the next one is read.
     value = records.value();
     Pack pack = unpack(key, value);
     if (pack != null) {
