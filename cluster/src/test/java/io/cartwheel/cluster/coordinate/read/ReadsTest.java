@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorMetrics;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.HedgeDelay;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Sent;
@@ -373,5 +374,31 @@ class ReadsTest {
     Result<Reading> last = small.await(all.get(5));
     assertInstanceOf(Failure.Busy.class, last.failure());
     all.subList(0, 5).forEach(get -> assertFalse(small.await(get).value().exists()));
+  }
+
+  @Test
+  void valueThatWasDroppedForLackOfMemory_isTakenFromTheOwnDisk_howeverSlow() {
+    ByteBudget full = new ByteBudget(1);
+    assertTrue(full.take(1 << 20));
+    ByteBudget free = ByteBudget.unlimited();
+    CoordinatorSettings.Limits limits =
+        CoordinatorSettings.Limits.DEFAULTS.with(
+            new CoordinatorSettings.Budgets(free, free, free, free, full));
+    CoordinatorSettings settings =
+        new CoordinatorSettings(1_000, 300, 150, 100, 1 << 20, 5_000, 30_000, limits);
+    CoordinatorCluster tight =
+        new CoordinatorCluster(3, 3, settings, CoordinatorCluster.keyspace(3, 2, 2));
+    String value = "v".repeat(100_000);
+    tight.awaitReply(tight.set(1, "k", value));
+    tight.settle();
+    tight.node(1).rows.coldMillis = 1;
+    tight.extraMillis = message -> message instanceof ReadRow ? 20 : 0;
+    tight.lost = sent -> sent.message() instanceof ReadRow asked && !asked.versionsOnly();
+
+    Later<Result<Reading>> read = tight.get(1, "k");
+    tight.time.advanceMillis(10);
+    tight.node(1).rows.coldMillis = 800;
+
+    assertEquals(List.of(value), tight.values(tight.await(read)));
   }
 }
