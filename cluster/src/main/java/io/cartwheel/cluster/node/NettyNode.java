@@ -17,6 +17,7 @@ import io.cartwheel.cluster.transport.handshake.ClusterFacts;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.cluster.transport.loop.Io;
 import io.cartwheel.cluster.transport.loop.IoThreads;
+import io.cartwheel.cluster.transport.loop.LargeReads;
 import io.cartwheel.cluster.transport.loop.NettyLoops;
 import io.cartwheel.cluster.transport.loop.SystemClock;
 import io.cartwheel.storage.StorageEngine;
@@ -106,6 +107,7 @@ public final class NettyNode implements AutoCloseable {
               host.metrics(),
               host.memory());
       List<EventLoop> shards = new ArrayList<>(loops.all());
+      LargeReads largeReads = new LargeReads();
       this.node =
           new Node(
               settings,
@@ -116,8 +118,9 @@ public final class NettyNode implements AutoCloseable {
                   network,
                   engine,
                   host.space(),
-                  io,
+                  largeReads.limiting(io),
                   readers,
+                  largeReads,
                   host.random().split(),
                   host.build(),
                   host.memory()),

@@ -173,6 +173,7 @@ public final class Node {
             ports.engine(),
             ports.io(),
             ports.readers(),
+            ports.readLimiter(),
             ports.clock(),
             new StorageMetrics(metrics, ports.engine()),
             failure -> {

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.node;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
@@ -38,6 +39,7 @@ public record NodePorts(
     DiskSpace space,
     Executor io,
     Executor readers,
+    ReadLimiter readLimiter,
     SplittableRandom random,
     Build build,
     NodeMemory memory) {
@@ -62,6 +64,7 @@ public record NodePorts(
         space,
         io,
         readers,
+        ReadLimiter.NONE,
         random,
         build,
         NodeMemory.unlimited());

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
@@ -139,6 +140,7 @@ public final class OneShard {
         storage,
         io,
         task -> onReader(io, task),
+        ReadLimiter.NONE,
         time,
         new StorageMetrics(metrics, storage),
         broken::add);

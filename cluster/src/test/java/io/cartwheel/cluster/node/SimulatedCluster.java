@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.FakeEventLoop;
@@ -222,6 +223,7 @@ final class SimulatedCluster implements AutoCloseable {
                   space,
                   io,
                   io,
+                  ReadLimiter.NONE,
                   time.newRandom(),
                   new Build(build, version -> true),
                   memory),

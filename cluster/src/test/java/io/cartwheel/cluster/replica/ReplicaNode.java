@@ -4,6 +4,7 @@ import static io.cartwheel.cluster.kit.OneShard.key;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
@@ -84,6 +85,7 @@ final class ReplicaNode {
             engine,
             time.newExecutor(1, 5),
             Runnable::run,
+            ReadLimiter.NONE,
             time,
             new StorageMetrics(metrics, engine),
             failure -> {

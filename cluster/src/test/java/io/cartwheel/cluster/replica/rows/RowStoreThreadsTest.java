@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -83,7 +84,14 @@ class RowStoreThreadsTest {
     ExecutorService io = Executors.newFixedThreadPool(SHARDS + 1);
     try {
       Disk disk =
-          new Disk(engine, io, io, clock, new StorageMetrics(metrics, engine), failures::add);
+          new Disk(
+              engine,
+              io,
+              io,
+              ReadLimiter.NONE,
+              clock,
+              new StorageMetrics(metrics, engine),
+              failures::add);
       List<RowStore> rows = new ArrayList<>();
       List<DotAllocator> minters = new ArrayList<>();
       for (int i = 0; i < SHARDS; i++) {

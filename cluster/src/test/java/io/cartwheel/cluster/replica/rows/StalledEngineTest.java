@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.replica.rows.commit.WriteStall;
@@ -165,7 +166,14 @@ class StalledEngineTest {
   void shardsThatWait_areServedInTheOrderOfTheirFirstAttempts() {
     StorageMetrics metrics = new StorageMetrics(new MetricRegistry(), engine);
     Disk disk =
-        new Disk(engine, Runnable::run, Runnable::run, shard.time, metrics, shard.broken::add);
+        new Disk(
+            engine,
+            Runnable::run,
+            Runnable::run,
+            ReadLimiter.NONE,
+            shard.time,
+            metrics,
+            shard.broken::add);
     WriteBatch first = batchOf("first");
     WriteBatch second = batchOf("second");
     engine.stalls = true;

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -49,6 +50,7 @@ public final class Disk {
   private final StorageEngine engine;
   private final Executor io;
   private final Executor readers;
+  private final ReadLimiter limiter;
   private final Clock clock;
   private final StorageMetrics metrics;
   private final Consumer<StorageException> onBroken;
@@ -61,7 +63,6 @@ public final class Disk {
   private final AtomicLong syncedUpTo = new AtomicLong();
 
   private final RefusedBatches refused = new RefusedBatches();
-  private final LargeReads largeReads = new LargeReads();
 
   private volatile long lastProgressNanos;
   private volatile LongConsumer onCommitted = bytes -> {};
@@ -85,12 +86,14 @@ public final class Disk {
       StorageEngine engine,
       Executor io,
       Executor readers,
+      ReadLimiter limiter,
       Clock clock,
       StorageMetrics metrics,
       Consumer<StorageException> onBroken) {
     this.engine = engine;
     this.io = io;
     this.readers = readers;
+    this.limiter = limiter;
     this.clock = clock;
     this.metrics = metrics;
     this.onBroken = onBroken;
@@ -145,7 +148,7 @@ public final class Disk {
 
   /** The same undecoded; null if there is none. */
   public byte @Nullable [] record(EntryId id) {
-    return largeReads.read(() -> engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
+    return limiter.read(() -> engine.get(NodeStore.ROWS, StorageKey.bytesOf(id)));
   }
 
   /** The same at once; {@link StorageEngine#COLD} if only the disk knows, or it is broken. */
@@ -227,7 +230,7 @@ public final class Disk {
           }
           T result;
           try {
-            result = largeReads.during(work::run);
+            result = work.run();
           } catch (UnavailableException away) {
             // Others need this thread meanwhile: the log is synced by one of them.
             loop.schedule(AGAIN_MILLIS, () -> on(threads, work, loop, then));
@@ -271,7 +274,7 @@ public final class Disk {
 
   /** The same without the elements of packed collections; from any thread. */
   public StorageIterator records(StorageKey from, StorageKey to) {
-    return largeReads.guard(engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes()));
+    return new LimitedIterator(engine.iterate(NodeStore.ROWS, from.bytes(), to.bytes()), limiter);
   }
 
   /**

@@ -1,7 +1,7 @@
-package io.cartwheel.cluster.replica.rows.disk;
+package io.cartwheel.cluster.transport.loop;
 
-import io.cartwheel.storage.StorageIterator;
-import java.util.Objects;
+import io.cartwheel.cluster.environment.ReadLimiter;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,25 +11,30 @@ import org.jspecify.annotations.Nullable;
  * because its size is known only once it is read, and decoding it takes as much again. So a thread
  * that has to wait drops the record, and reads it again. Safe for use by all threads.
  */
-final class LargeReads {
+public final class LargeReads implements ReadLimiter {
   static final int LARGE_BYTES = 4 << 20;
 
   private final ReentrantLock lock = new ReentrantLock(true);
   private final ThreadLocal<Boolean> mayWait = ThreadLocal.withInitial(() -> false);
 
-  /** Only reads within such work wait, so an event loop never does. */
-  <T> T during(Supplier<T> work) {
+  /** Only reads within the tasks of this executor wait, so an event loop never does. */
+  public Executor limiting(Executor threads) {
+    return task -> threads.execute(() -> run(task));
+  }
+
+  private void run(Runnable task) {
     mayWait.set(true);
     try {
-      return work.get();
+      task.run();
     } finally {
       mayWait.set(false);
       release();
     }
   }
 
-  /** After a large record, the thread has the lock until its next read, or the end of its work. */
-  byte @Nullable [] read(Supplier<byte @Nullable []> source) {
+  /** After a large record, the thread has the lock until its next read, or the end of its task. */
+  @Override
+  public byte @Nullable [] read(Supplier<byte @Nullable []> source) {
     release();
     byte[] record = source.get();
     if (record == null
@@ -46,31 +51,5 @@ final class LargeReads {
     if (lock.isHeldByCurrentThread()) {
       lock.unlock();
     }
-  }
-
-  /** The same records, each through {@link #read}. */
-  StorageIterator guard(StorageIterator records) {
-    Supplier<byte @Nullable []> value = () -> records.value();
-    return new StorageIterator() {
-      @Override
-      public boolean next() {
-        return records.next();
-      }
-
-      @Override
-      public byte[] key() {
-        return records.key();
-      }
-
-      @Override
-      public byte[] value() {
-        return Objects.requireNonNull(read(value));
-      }
-
-      @Override
-      public void close() {
-        records.close();
-      }
-    };
   }
 }

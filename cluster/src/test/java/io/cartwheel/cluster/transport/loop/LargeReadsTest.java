@@ -1,4 +1,4 @@
-package io.cartwheel.cluster.replica.rows.disk;
+package io.cartwheel.cluster.transport.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,13 +16,14 @@ class LargeReadsTest {
   private final byte[] large = new byte[LargeReads.LARGE_BYTES];
   private final byte[] small = new byte[1];
   private final LargeReads reads = new LargeReads();
+  private final Executor limited = reads.limiting(Runnable::run);
   private final AtomicInteger timesRead = new AtomicInteger();
 
   /** Returns when the other thread has ended, or waits. */
   private CompletableFuture<byte[]> readElsewhere(byte[] record) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     Thread thread =
-        new Thread(() -> result.complete(reads.during(() -> reads.read(() -> counted(record)))));
+        new Thread(() -> limited.execute(() -> result.complete(reads.read(() -> counted(record)))));
     thread.start();
     while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();
@@ -36,18 +38,16 @@ class LargeReadsTest {
 
   @Test
   void secondLargeRecord_waitsUntilTheFirstReaderMovesOn_andIsReadAgain() {
-    byte[] second =
-        reads.during(
-            () -> {
-              reads.read(() -> large);
-              CompletableFuture<byte[]> waiting = readElsewhere(large);
-              assertSame(small, readElsewhere(small).join());
-              assertFalse(waiting.isDone());
-              reads.read(() -> small);
-              return waiting.join();
-            });
+    limited.execute(
+        () -> {
+          reads.read(() -> large);
+          CompletableFuture<byte[]> waiting = readElsewhere(large);
+          assertSame(small, readElsewhere(small).join());
+          assertFalse(waiting.isDone());
+          reads.read(() -> small);
+          assertSame(large, waiting.join());
+        });
 
-    assertSame(large, second);
     assertEquals(3, timesRead.get());
   }
 
@@ -56,7 +56,7 @@ class LargeReadsTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            reads.during(
+            limited.execute(
                 () -> {
                   reads.read(() -> large);
                   throw new IllegalStateException();
