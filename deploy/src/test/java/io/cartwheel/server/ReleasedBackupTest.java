@@ -1,8 +1,10 @@
 package io.cartwheel.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.backup.Catalog;
 import io.cartwheel.server.backup.Pruner;
 import io.cartwheel.server.backup.Repository;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
@@ -70,6 +72,24 @@ class ReleasedBackupTest extends BackupFixture {
       Files.delete(file);
     }
     assertEquals(List.of(), problems(later));
+  }
+
+  @Test
+  void newerBackupOfTheRelease_isNotPassedOver() throws IOException {
+    RedisConnection node = node();
+    create(node);
+    Path newer = Files.createDirectory(directory().resolve("backups/29990101T000000Z"));
+    try (Stream<Path> released =
+        Files.list(Path.of("src/test/resources/released-backup/backups"))) {
+      Files.copy(released.findFirst().orElseThrow().resolve("manifest"), newer.resolve("manifest"));
+    }
+
+    try (Repository repository = open(Store.Use.READ)) {
+      Catalog catalog = Catalog.read(repository, listener);
+      IOException refusal =
+          assertThrows(IOException.class, () -> catalog.latest(null, node.url(), listener));
+      assertTrue(refusal.getMessage().contains("29990101T000000Z"), refusal.getMessage());
+    }
   }
 
   private Set<Path> seenByRelease() throws IOException {

@@ -102,6 +102,12 @@ public final class Catalog {
       if (own.size() != 1) {
         throw new IOException(this + "; choose with --cluster, or name a backup");
       }
+      SortedSet<String> withoutId = clusters.get(new Cluster(own.get(0).name, ""));
+      if (withoutId != null && withoutId.last().compareTo(backupsOf(own.get(0)).last()) > 0) {
+        throw new IOException(
+            "backup %s, made by release 1.0.0, may be the target's latest; name a backup"
+                .formatted(withoutId.last()));
+      }
       listener.note(this + "; taking the latest of the target itself, " + own.get(0));
       return own.get(0);
     }
