@@ -154,6 +154,20 @@ groups:
         annotations:
           summary: "The import is {{ $value }} s behind its source"
           description: Let it catch up before you cut over. If the lag grows, reduce the source's writes.
+      - alert: CartwheelSiteLagging
+        expr: max by (job) (cartwheel_site_lag_seconds) > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Another site lacks this site's recent writes
+          description: RING SITE STATUS shows which site, and why. Losing this site would lose those writes.
+      - alert: CartwheelSiteBlocksPurge
+        expr: max by (job) (cartwheel_site_purge_blocked_seconds) > 21600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Another site has kept tombstones from being purged for six hours
+          description: Bring back its missing nodes, or remove them or the site.
       - alert: CartwheelClockWrong
         expr: max by (job) (cartwheel_clock_wrong_members) > 0
         for: 5m

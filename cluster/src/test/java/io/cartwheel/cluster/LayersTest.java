@@ -101,14 +101,18 @@ class LayersTest {
         .definedBy("io.cartwheel.cluster.bus..")
         .layer("system")
         .definedBy("io.cartwheel.cluster.system..")
+        .layer("site")
+        .definedBy("io.cartwheel.cluster.site..")
         .layer("node")
         .definedBy("io.cartwheel.cluster.node..")
         .whereLayer("node")
         .mayNotBeAccessedByAnyLayer()
+        .whereLayer("site")
+        .mayOnlyBeAccessedByLayers("node")
         .whereLayer("handoff")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("antientropy")
-        .mayOnlyBeAccessedByLayers("node")
+        .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("reap")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("eviction")
@@ -118,18 +122,28 @@ class LayersTest {
         .whereLayer("bus")
         .mayOnlyBeAccessedByLayers("node")
         .whereLayer("system")
-        .mayOnlyBeAccessedByLayers("node")
+        .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("request")
-        .mayOnlyBeAccessedByLayers("coordinate", "bus", "system", "inspect", "eviction", "node")
+        .mayOnlyBeAccessedByLayers(
+            "site", "coordinate", "bus", "system", "inspect", "eviction", "node")
         .whereLayer("coordinate")
-        .mayOnlyBeAccessedByLayers("node")
+        .mayOnlyBeAccessedByLayers("site", "node")
         .whereLayer("replica")
         .mayOnlyBeAccessedByLayers(
-            "handoff", "antientropy", "reap", "bus", "system", "inspect", "eviction", "node")
+            "site",
+            "handoff",
+            "antientropy",
+            "reap",
+            "bus",
+            "system",
+            "inspect",
+            "eviction",
+            "node")
         .whereLayer("membership")
         .mayOnlyBeAccessedByLayers("handoff", "antientropy", "reap", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers(
+            "site",
             "coordinate",
             "replica",
             "membership",
@@ -143,6 +157,7 @@ class LayersTest {
             "node")
         .whereLayer("message")
         .mayOnlyBeAccessedByLayers(
+            "site",
             "transport",
             "shard",
             "request",
@@ -159,7 +174,7 @@ class LayersTest {
             "node")
         .whereLayer("transport")
         .mayOnlyBeAccessedByLayers(
-            "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")
+            "site", "coordinate", "replica", "membership", "handoff", "antientropy", "reap", "node")
         .check(CLASSES);
     only("format").check(CLASSES);
     only("version", "environment", "format").check(CLASSES);

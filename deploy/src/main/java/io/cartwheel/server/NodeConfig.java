@@ -99,6 +99,8 @@ final class NodeConfig implements ServerConfig {
           "masterauth",
           "requirepass",
           "sentinel.password",
+          "site.old-secret",
+          "site.secret",
           "tls-key-file-pass");
 
   /** Redis's names for settings of ours that are read at the start. */

@@ -98,6 +98,9 @@ final class NodeSecurity implements AutoCloseable {
     TlsFiles.Loaded loaded = files.load(settings.text("tls-key-file-pass"), settings.protocols());
     String problem =
         settings.requiresPeerTls() ? loaded.context().problemAsNode(settings.peerAddress()) : null;
+    if (problem == null && settings.site().requiresTls()) {
+      problem = loaded.context().problemAsNode(settings.site().address());
+    }
     if (problem != null) {
       throw new TlsFileException(
           "other nodes would refuse " + files.certificates() + ": it " + problem);

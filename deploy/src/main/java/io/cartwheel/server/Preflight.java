@@ -61,6 +61,11 @@ final class Preflight {
             "clients on", new InetSocketAddress(host, settings.number("sentinel.port")), "", taken);
       }
     }
+    SiteSettings site = new SiteSettings(settings);
+    site.check();
+    for (String host : site.port() == 0 ? List.<String>of() : settings.hosts("site")) {
+      probe("other sites at", new InetSocketAddress(host, site.port()), "", taken);
+    }
     // If the default port for HTTP is taken, the node only warns.
     for (String host : settings.hosts("http")) {
       if (settings.isSet("http.port") && settings.httpPort() != 0) {

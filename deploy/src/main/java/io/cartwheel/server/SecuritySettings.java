@@ -92,6 +92,10 @@ final class SecuritySettings {
     return List.of(text("tls-protocols").strip().replaceAll("(?i)tlsv", "TLSv").split("[\\s,]+"));
   }
 
+  SiteSettings site() {
+    return new SiteSettings(node);
+  }
+
   String peerAddress() {
     return node.peerAnnounce();
   }
@@ -101,7 +105,8 @@ final class SecuritySettings {
     boolean servesClients =
         node.number("tls-port") != 0
             || (node.number("sentinel.port") != 0 && node.yes("sentinel.tls"));
-    boolean needsCertificate = servesClients || requiresPeerTls() || node.yes("http.tls");
+    boolean needsCertificate =
+        servesClients || requiresPeerTls() || node.yes("http.tls") || site().requiresTls();
     if (!TlsContext.PROTOCOLS.containsAll(protocols())) {
       return "tls-protocols is '" + text("tls-protocols") + "'; allowed: TLSv1.2, TLSv1.3 or both";
     } else if (text("tls-cert-file").isEmpty() != text("tls-key-file").isEmpty()) {
@@ -110,6 +115,8 @@ final class SecuritySettings {
       return "TLS is turned on, but tls-cert-file and tls-key-file are not set";
     } else if (!text("tls-ca-cert-file").isEmpty()) {
       return null;
+    } else if (site().requiresTls()) {
+      return "site.tls needs tls-ca-cert-file, with which sites check each other";
     } else if (requiresPeerTls()) {
       return "tls-cluster needs tls-ca-cert-file, with which nodes check each other";
     }

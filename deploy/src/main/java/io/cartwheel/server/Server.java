@@ -126,7 +126,8 @@ final class Server implements AutoCloseable {
                   Server::halt,
                   new Build(
                       DataFormat.SUPPORTED, version -> ClusterVersionFile.tryWrite(data, version)),
-                  memory));
+                  memory,
+                  new SiteSettings(settings).endpoint(security.forPeers())));
     } catch (StorageException | StartRefusedException e) {
       throw new UserError(UserError.OTHER, String.valueOf(e.getMessage()));
     } catch (Io.UnavailableException e) {

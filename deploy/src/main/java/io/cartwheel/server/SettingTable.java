@@ -127,6 +127,19 @@ final class SettingTable {
               "peer.announce",
               "",
               "host:port advertised to the other nodes; peer.bind and peer.port if empty"),
+          text(
+              "site.name", "", "this cluster's name among linked sites; the same on all its nodes"),
+          bind("site.bind", "addresses on which the nodes of other sites are served"),
+          number("site.port", 0, 0, 65535, "port for the nodes of other sites; 0 for none"),
+          text(
+              "site.announce",
+              "",
+              "host:port advertised to other sites; site.bind and site.port if empty"),
+          secret(
+              "site.secret", "shared secret of all sites; required if site.bind is not loopback"),
+          secret(
+              "site.old-secret", "a former site.secret that is still accepted, during a rotation"),
+          TlsSettingTable.SITE,
           bind("http.bind", "addresses on which the console, metrics and health probes are served"),
           new Setting(
               "http.port",

@@ -199,6 +199,7 @@ final class Settings {
                 peerPort(),
                 clusterPort(),
                 number("sentinel.port"),
+                number("site.port"),
                 number("tls-port"),
                 tlsClusterPort())
             .contains(port);
@@ -418,18 +419,18 @@ final class Settings {
     }
   }
 
-  private String announce(String side, int port) {
+  String announce(String side, int port) {
     String announce = text(side + ".announce");
     return announce.isEmpty() ? new Address(announced(side).host(), port).toString() : announce;
   }
 
   /** What others are told if nothing else is set: the first address that is not optional. */
-  private BindAddress announced(String side) {
+  BindAddress announced(String side) {
     List<BindAddress> all = bind(side);
     return all.stream().filter(address -> !address.isOptional()).findFirst().orElse(all.get(0));
   }
 
-  private List<BindAddress> bind(String side) {
+  List<BindAddress> bind(String side) {
     return list(side + ".bind").stream().map(BindAddress.class::cast).toList();
   }
 

@@ -11,6 +11,8 @@ final class TlsSettingTable {
           "the Sentinel port uses TLS, and names the nodes' TLS ports",
           "no",
           "yes");
+  static final Setting SITE =
+      choice("site.tls", "whether this node requires mutual TLS with other sites", "no", "yes");
   static final Setting HTTP =
       choice("http.tls", "the HTTP port uses TLS; it asks for no client certificate", "no", "yes");
 

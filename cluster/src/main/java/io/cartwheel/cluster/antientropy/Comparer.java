@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.ChildrenCompared;
 import io.cartwheel.cluster.message.Message.CompareChildren;
 import io.cartwheel.cluster.message.Message.CompareRoots;
 import io.cartwheel.cluster.message.Message.CompareRows;
@@ -10,7 +9,6 @@ import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.message.Message.RootsCompared;
 import io.cartwheel.cluster.message.Message.RowsCompared;
 import io.cartwheel.cluster.replica.RowComparison;
-import io.cartwheel.cluster.replica.hashtree.HashTree;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -77,18 +75,7 @@ final class Comparer {
       return;
     }
     long[] leaves = ports.replica().trees(ports.index()).leaves(asked.partition(), copies);
-    List<Long> ours = LeafRanges.children(leaves);
-    List<Integer> children = new ArrayList<>();
-    List<Long> told = new ArrayList<>();
-    for (int child = 0; child < Math.min(ours.size(), asked.hashes().size()); child++) {
-      if (!ours.get(child).equals(asked.hashes().get(child))) {
-        children.add(child);
-        for (int i = 0; i < HashTree.FANOUT; i++) {
-          told.add(leaves[child * HashTree.FANOUT + i]);
-        }
-      }
-    }
-    ports.shard().send(from, new ChildrenCompared(asked.id(), children, told));
+    ports.shard().send(from, LeafRanges.compare(leaves, asked));
   }
 
   private void onCompareRows(NodeName from, CompareRows asked) {

@@ -10,7 +10,6 @@ import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.RowsCompared;
 import io.cartwheel.cluster.replica.RowRanges;
-import io.cartwheel.cluster.replica.hashtree.HashTree;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -96,17 +95,10 @@ final class PartitionExchange {
   }
 
   private void onChildren(ChildrenCompared compared) {
-    if (compared.leaves().size() != compared.children().size() * HashTree.FANOUT) {
+    BitSet differing = LeafRanges.differing(leaves(), compared);
+    if (differing == null) {
       conversation.fail();
       return;
-    }
-    long[] ours = leaves();
-    BitSet differing = new BitSet(HashTree.LEAVES);
-    for (int c = 0; c < compared.children().size(); c++) {
-      int first = compared.children().get(c) * HashTree.FANOUT;
-      for (int i = 0; i < HashTree.FANOUT && first < HashTree.LEAVES; i++) {
-        differing.set(first + i, ours[first + i] != compared.leaves().get(c * HashTree.FANOUT + i));
-      }
     }
     long rows = ports.replica().rowCount(ports.index(), shared.partition());
     ranges.addAll(LeafRanges.of(differing, rows, shared.partition(), shared.partitions()));

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ClusterEvent;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.request.ClusterBus;
@@ -83,7 +84,19 @@ public final class NodeBus implements ClusterBus {
   @Override
   public void publish(byte[] channel, byte[] payload, boolean sharded, LongConsumer done) {
     ClusterEvent published = new ClusterEvent.Published(channel, payload, sharded);
-    first.shard.loop().execute(() -> first.streams.tellAll(published, done));
+    first
+        .shard
+        .loop()
+        .execute(
+            () -> {
+              for (NodeName gateway : first.shard.ring().sites().gateways()) {
+                first
+                    .shard
+                    .calls()
+                    .tell(gateway, id -> new SiteMessages.Publish(id, channel, payload, sharded));
+              }
+              first.streams.tellAll(published, done);
+            });
   }
 
   @Override
@@ -162,6 +175,11 @@ public final class NodeBus implements ClusterBus {
         tracked.onTrack(from, asked);
       } else if (message instanceof Message.Notify batch) {
         inbox.onNotify(from, batch);
+      } else if (message instanceof SiteMessages.Publish remote) {
+        ClusterEvent published =
+            new ClusterEvent.Published(remote.channel(), remote.payload(), remote.sharded());
+        streams.tell(shard.self(), published);
+        shard.ring().reachable().forEach(member -> streams.tell(member, published));
       } else {
         return false;
       }

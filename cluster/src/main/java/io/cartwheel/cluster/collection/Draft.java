@@ -5,6 +5,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Deadlines;
+import io.cartwheel.cluster.version.Derivations;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
@@ -285,7 +286,11 @@ public final class Draft {
     set(sum, Sibling.STRING, sumExpiryMillis);
     isReplaced = wasReplaced;
     if (!strings.isEmpty()) {
-      strings = List.of(StringCounters.counted(strings.get(0), shown, original.context()));
+      Sibling fresh = strings.get(0);
+      if (execution.coordinator().isLinked()) {
+        fresh = fresh.derived(Derivations.of(fresh, shown, original.context()));
+      }
+      strings = List.of(StringCounters.counted(fresh, shown, original.context()));
     }
   }
 
@@ -322,6 +327,14 @@ public final class Draft {
                 .elements()
                 .covers(
                     CollectionMetadata.besideNext(before.row(), execution.nowMillis()).elements()));
+  }
+
+  /** When the head was last written, or one of its deadlines has passed. */
+  public long lastEventMillis() {
+    return before.row().siblings().stream()
+        .mapToLong(Sibling::expiryMillis)
+        .filter(deadline -> deadline <= execution.nowMillis())
+        .reduce(HybridClock.millisOf(before.row().latestTime()), Math::max);
   }
 
   /** Has the head written, unless it is settled. */

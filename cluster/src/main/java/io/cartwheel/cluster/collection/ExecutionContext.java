@@ -33,9 +33,33 @@ public final class ExecutionContext {
    * @param place in the preference list; 0 for the first owner
    * @param maxBytes that a step may read, and write
    * @param clusterVersion the active one, whose formats are to be written
+   * @param site the number of its site, or {@link #NO_SITE}
    */
   public record Coordinator(
-      DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {}
+      DotAllocator dots,
+      HybridClock clock,
+      int place,
+      long maxBytes,
+      int clusterVersion,
+      int site) {
+    public static final int NO_SITE = -1;
+    private static final int PLACES_PER_SITE = 100;
+
+    /** In a cluster that is linked to no other. */
+    public Coordinator(
+        DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {
+      this(dots, clock, place, maxBytes, clusterVersion, NO_SITE);
+    }
+
+    boolean isLinked() {
+      return site != NO_SITE;
+    }
+
+    /** Tells it from the key's other coordinators, at all sites. */
+    public int globalPlace() {
+      return isLinked() ? PLACES_PER_SITE * site + place : place;
+    }
+  }
 
   private final Coordinator coordinator;
   private final RequestId request;

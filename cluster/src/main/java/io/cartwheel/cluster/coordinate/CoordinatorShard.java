@@ -1,10 +1,12 @@
 package io.cartwheel.cluster.coordinate;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.read.CopiesOperation;
 import io.cartwheel.cluster.coordinate.read.GetOperation;
 import io.cartwheel.cluster.coordinate.read.Queries;
@@ -13,6 +15,7 @@ import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.coordinate.walk.CountOperation;
 import io.cartwheel.cluster.coordinate.walk.RandomKeyOperation;
 import io.cartwheel.cluster.coordinate.walk.ScanOperation;
+import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.coordinate.write.execute.CollectionMaintenance;
 import io.cartwheel.cluster.coordinate.write.execute.EvictionWrites;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
@@ -114,6 +117,22 @@ public final class CoordinatorShard implements ShardService {
       request.update().onNamed(id);
       new ForwardOperation<>(shard, writes, request, id, done).start();
     }
+  }
+
+  /** Merges rows of another site here, and tells whether a write quorum has stored them. */
+  void merge(RemoteRows rows, Consumer<Boolean> done) {
+    if (shard.isStopped()) {
+      done.accept(false);
+      return;
+    }
+    Requester<byte[]> site =
+        new Requester<>(rows) {
+          @Override
+          public void onEnded(AttemptResult how) {
+            done.accept(how.isDone());
+          }
+        };
+    writes.submitOwn(rows.keys(), Message.Write.Kind.READ_MODIFY_WRITE, nextRequest(), site);
   }
 
   /** Reads collections of this shard, all of one slot. */
@@ -267,7 +286,7 @@ public final class CoordinatorShard implements ShardService {
                         1, () -> await(shard.underWay().watchAll(ReplicationRound.class), task)));
   }
 
-  private void await(BooleanSupplier condition, Runnable task) {
+  void await(BooleanSupplier condition, Runnable task) {
     if (condition.getAsBoolean()) {
       task.run();
     } else {

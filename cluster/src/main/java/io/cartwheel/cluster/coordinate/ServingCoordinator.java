@@ -85,7 +85,7 @@ public final class ServingCoordinator implements Coordinator {
     if (reason != null || node.ring().table() == null) {
       return new Failure.NotReady(reason != null ? reason : "the first table is being made");
     }
-    return null;
+    return node.ring().sites().isFilling() ? new Failure.Filling() : null;
   }
 
   @Override
@@ -108,7 +108,8 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   private void read(GetRequest request, Consumer<Result<Reading>> done) {
-    Reading seen = stopping ? null : behind.tryLocalRead(request);
+    Reading seen =
+        stopping || node.ring().sites().isFilling() ? null : behind.tryLocalRead(request);
     if (seen != null) {
       done.accept(new Result<>(seen, null));
       return;
@@ -139,8 +140,21 @@ public final class ServingCoordinator implements Coordinator {
     if (!admits(done)) {
       return;
     }
+    String readOnly = null;
+    boolean isAnyWritable = false;
+    for (int k = 0; k < request.entries().size(); k++) {
+      String reason = node.ring().sites().readOnlyReason(request.entries().get(k));
+      readOnly = reason != null ? reason : readOnly;
+      isAnyWritable |= reason == null;
+    }
+    if (readOnly != null && !isAnyWritable && !request.update().mayOnlyRead()) {
+      done.accept(new Result<>(null, new Failure.ReadOnly(readOnly)));
+      return;
+    }
+    // Only a transaction can refuse a request by the keys that it turns out to change.
     boolean isTransactional =
-        node.ring().keyspaces().consistencyOf(request.entries()).isTransactional();
+        readOnly != null
+            || node.ring().keyspaces().consistencyOf(request.entries()).isTransactional();
     if (!isTransactional && !WriteHold.appliesTo(request)) {
       behind.write(request, done);
     } else if (!hold.tryBegin()) {

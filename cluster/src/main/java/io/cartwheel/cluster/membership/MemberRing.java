@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
 import java.util.List;
 import java.util.SortedSet;
@@ -17,13 +18,15 @@ public final class MemberRing implements Ring {
   private final NodeName self;
 
   private final Membership membership;
+  private final LinkedSites sites;
 
   private volatile @Nullable Learned learned;
 
   /** Who owns what by the table that was current at the last call; null before the first. */
   private volatile @Nullable Ownership known;
 
-  public MemberRing(NodeName self, Membership membership) {
+  public MemberRing(NodeName self, Membership membership, LinkedSites sites) {
+    this.sites = sites;
     this.self = self;
 
     this.membership = membership;
@@ -32,6 +35,11 @@ public final class MemberRing implements Ring {
   @Override
   public NodeName self() {
     return self;
+  }
+
+  @Override
+  public LinkedSites sites() {
+    return sites;
   }
 
   @Override

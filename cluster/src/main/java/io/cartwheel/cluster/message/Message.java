@@ -28,6 +28,9 @@ public sealed interface Message
         MergeAll,
         Control,
         CacheMessage,
+        SiteMessages.Flush,
+        SiteMessages.Publish,
+        SiteMessages.Report,
         Message.Count,
         Message.RandomKey,
         Message.Checkpoint,
@@ -617,6 +620,18 @@ public sealed interface Message
   /** A transaction's request to a partition's shard; see {@link TransactionMessages}. */
   sealed interface TransactionRequest extends Request
       permits TransactionMessages.Lock, TransactionMessages.Fetch, TransactionMessages.Apply {}
+
+  /** A request from another site; see {@link SiteMessages}. */
+  sealed interface SiteRequest extends Request
+      permits SiteMessages.Ship, SiteMessages.ListVersions {
+    @Override
+    default long epoch() {
+      return 0;
+    }
+  }
+
+  /** The reply to one of the {@link SiteMessages}. */
+  sealed interface SiteReply extends Reply permits SiteMessages.Done {}
 
   /** The reply to a transaction's message. */
   sealed interface TransactionReply extends Reply

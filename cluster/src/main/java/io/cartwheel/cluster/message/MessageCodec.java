@@ -38,6 +38,7 @@ public final class MessageCodec {
               ExchangeFormats.ALL,
               ClusterEventFormats.ALL,
               SystemFormats.ALL,
+              SiteFormats.ALL,
               ElementFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)

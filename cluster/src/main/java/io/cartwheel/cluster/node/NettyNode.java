@@ -10,6 +10,7 @@ import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
@@ -65,7 +66,17 @@ public final class NettyNode implements AutoCloseable {
       MetricRegistry metrics,
       Consumer<Throwable> onBroken,
       Build build,
-      NodeMemory memory) {}
+      NodeMemory memory,
+      @Nullable SiteEndpoint site) {}
+
+  /** Where this node listens for other sites; the first three are as in {@link SitePort}. */
+  public record SiteEndpoint(
+      String name,
+      String address,
+      String terms,
+      List<String> bindHosts,
+      int bindPort,
+      PeerSecurity security) {}
 
   private final NodeSettings settings;
   private final NettyLoops loops;
@@ -73,6 +84,9 @@ public final class NettyNode implements AutoCloseable {
   private final IoThreads readers;
   private final StorageEngine engine;
   private final NettyNetwork network;
+  private final @Nullable SiteEndpoint site;
+  private @Nullable NettyNetwork siteNetwork;
+  private volatile PeerSecurity peerSecurity;
   private final Node node;
   private boolean closed;
 
@@ -82,6 +96,8 @@ public final class NettyNode implements AutoCloseable {
       Update.Decoder decoder,
       Host host) {
     this.settings = settings;
+    this.site = host.site();
+    this.peerSecurity = settings.peering().security();
     this.engine = storage.apply(Node.TABLES);
     try {
       this.loops = new NettyLoops(host.loops(), host.io(), host.onBroken());
@@ -123,7 +139,8 @@ public final class NettyNode implements AutoCloseable {
                   largeReads,
                   host.random().split(),
                   host.build(),
-                  host.memory()),
+                  host.memory(),
+                  sitePort(host)),
               decoder,
               host.metrics(),
               host.onBroken());
@@ -131,6 +148,28 @@ public final class NettyNode implements AutoCloseable {
       release();
       throw e;
     }
+  }
+
+  private @Nullable SitePort sitePort(Host host) {
+
+    if (site == null) {
+      return null;
+    }
+    siteNetwork =
+        new NettyNetwork(
+            loops,
+            ClusterFacts.ofSites(settings.partitions()),
+            site.security(),
+            TransportSettings.of(
+                site.bindHosts(),
+                site.bindPort(),
+                settings.limits().maxValueSizeBytes(),
+                NodeBudgets.ofTransport(settings.limits())),
+            host.random().split(),
+            // The transport's metrics tell of the peers alone.
+            new MetricRegistry(),
+            host.memory());
+    return new SitePort(siteNetwork, site.name(), site.address(), site.terms());
   }
 
   /**
@@ -162,7 +201,20 @@ public final class NettyNode implements AutoCloseable {
 
   /** As {@link NettyNetwork#changeSecurity}; only after {@link #start}. */
   public @Nullable String changeSecurity(PeerSecurity security) {
-    return network.changeSecurity(security);
+    NettyNetwork sites = siteNetwork;
+    String refusal = network.changeSecurity(security);
+    if (refusal == null && sites != null && site != null) {
+      // The node's certificate serves both ports, so a new one must suit both.
+      refusal =
+          sites.changeSecurity(
+              new PeerSecurity(
+                  site.security().secrets(), security.tls(), site.security().requiresTls()));
+      if (refusal != null) {
+        network.changeSecurity(peerSecurity);
+      }
+    }
+    peerSecurity = refusal == null ? security : peerSecurity;
+    return refusal;
   }
 
   /** Runs {@code action} on a loop once this node serves. */

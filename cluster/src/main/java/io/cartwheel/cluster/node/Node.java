@@ -52,6 +52,9 @@ import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.site.SiteMetrics;
+import io.cartwheel.cluster.site.SiteView;
+import io.cartwheel.cluster.site.Sites;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
@@ -104,6 +107,7 @@ public final class Node {
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
   private final SystemReplica system;
+  private final @Nullable Sites sites;
   private final Inspector inspector;
   private final NodeBus notices;
   private final ServingCoordinator coordinator;
@@ -162,7 +166,14 @@ public final class Node {
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
-    Ring seen = new MemberRing(self.name(), membership);
+    SiteView siteView =
+        new SiteView(
+            () -> system().contents(),
+            () -> membership.gate().identity().id(),
+            () -> membership.view().keyspaces(),
+            settings.partitions(),
+            ports.clock());
+    Ring seen = new MemberRing(self.name(), membership, siteView);
     for (EventLoop loop : ports.loops()) {
       batchers.add(new Batcher(batchers.size(), loop, this::transmit, seen::isReachable));
     }
@@ -224,6 +235,20 @@ public final class Node {
             new NodeDrain.Parts(
                 seen, membership, coordinators, freshness, new DrainMark(store, ports.io())));
     WriteHold hold = new WriteHold();
+    this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
+    this.sites =
+        ports.site() == null
+            ? null
+            : new Sites(
+                ports.site(),
+                siteView,
+                assembly.sitePorts(coordinators, hold, isAnyHandingOn(handoff), ports.memory()),
+                system,
+                membership.gate(),
+                metrics);
+    if (sites == null) {
+      SiteMetrics.registerZeros(metrics);
+    }
     this.ring =
         new NodeRing(
             settings.clusterName(),
@@ -237,14 +262,15 @@ public final class Node {
                 assembly.snapshots(ports.io(), hold, transactions, disk),
                 new NodeKeyspaces(membership, ports.control(), settings.keyspaces()),
                 drain,
-                new NodeUpgrade(self.name(), membership, ports.control(), metrics)),
+                new NodeUpgrade(self.name(), membership, ports.control(), metrics),
+                sites == null ? null : sites.admin()),
             handoff,
             antiEntropy,
             inspector,
             reclaimer::compact);
     this.checkpoints =
         new Checkpoints(all.get(0), settings.timeouts().request(), this::memberNames);
-    this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
+
     List<List<ShardService>> parts = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       parts.add(
@@ -268,6 +294,9 @@ public final class Node {
     Evictor evictor = assembly.evictor(coordinators, disk);
     // The first shard gets the messages that name no partition.
     parts.set(0, Stream.concat(parts.get(0).stream(), Stream.of(system, evictor)).toList());
+    for (int i = 0; sites != null && i < all.size(); i++) {
+      parts.set(i, Stream.concat(parts.get(i).stream(), sites.services(i).stream()).toList());
+    }
     this.shards = new Shards(all, parts);
     this.coordinator =
         new ServingCoordinator(
@@ -393,6 +422,9 @@ public final class Node {
     PeerEvents events = new PeerEvents(membership, shards);
     Network.Links opened = ports.network().open(self, clock, events, membership.gate());
     links = opened;
+    if (sites != null) {
+      sites.open(self);
+    }
     ports
         .control()
         .execute(
@@ -410,6 +442,9 @@ public final class Node {
       int receiver = Transport.shardOf(message, ports.loops().size());
       ports.loops().get(receiver).execute(() -> shards.onMessage(receiver, to, message));
       return true;
+    }
+    if (sites != null && sites.isRemote(to)) {
+      return sites.send(shard, to, message);
     }
     return shard == Share.CONTROL
         ? transmit(shard, to, message)
@@ -530,6 +565,9 @@ public final class Node {
     closed = true;
     if (links != null) {
       links.close();
+    }
+    if (sites != null) {
+      sites.close();
     }
     stopped.run();
   }

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ record NodeAdmin(
     SnapshotAdmin snapshots,
     KeyspaceAdmin keyspaces,
     DrainAdmin drain,
-    UpgradeAdmin upgrade)
+    UpgradeAdmin upgrade,
+    @Nullable SiteAdmin sites)
     implements RingAdmin {
   @Override
   public int copies() {

@@ -67,4 +67,9 @@ record NodeBudgets(
   private static long parts(NodeSettings.Limits limits, int count) {
     return limits.waitingBytes() / PARTS * count;
   }
+
+  /** For the rows that other sites have yet to acknowledge. */
+  static long ofSites(NodeSettings.Limits limits) {
+    return limits.waitingBytes() / 8;
+  }
 }

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.memory.MemoryMetrics;
 import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.reap.ReapMetrics;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.site.SiteMetrics;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class NodeMetrics {
               MemoryMetrics.ALL,
               RepairMetrics.ALL,
               ReapMetrics.ALL,
+              SiteMetrics.ALL,
               EvictionMetrics.ALL,
               BusMetrics.ALL,
               TransportMetrics.ALL,

@@ -7,11 +7,13 @@ import io.cartwheel.cluster.environment.ReadLimiter;
 import io.cartwheel.cluster.membership.Build;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.storage.StorageEngine;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that differs between a node in production and one in a simulation.
@@ -29,6 +31,7 @@ import java.util.concurrent.Executor;
  * @param random fresh at every start of a process
  * @param build which cluster versions the node supports
  * @param memory the total for its budgets and caches
+ * @param site to the nodes of other sites; null if the node has no site port
  */
 public record NodePorts(
     Clock clock,
@@ -42,7 +45,8 @@ public record NodePorts(
     ReadLimiter readLimiter,
     SplittableRandom random,
     Build build,
-    NodeMemory memory) {
+    NodeMemory memory,
+    @Nullable SitePort site) {
   /** Without a total for memory. */
   public NodePorts(
       Clock clock,
@@ -67,7 +71,8 @@ public record NodePorts(
         ReadLimiter.NONE,
         random,
         build,
-        NodeMemory.unlimited());
+        NodeMemory.unlimited(),
+        null);
   }
 
   /** For {@link Build#UNMARKED}. */

@@ -210,6 +210,13 @@ public record NodeSettings(
     long maxRowAgeMillis() {
       return reapFloorMillis / 2;
     }
+
+    /**
+     * Rarer than within a cluster: bytes between sites cost more, and every gap starts a repair.
+     */
+    long siteRepairIntervalMillis() {
+      return 10L * antiEntropyIntervalMillis;
+    }
   }
 
   /**

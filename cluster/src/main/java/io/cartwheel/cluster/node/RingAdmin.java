@@ -2,6 +2,7 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,11 @@ public interface RingAdmin {
 
   /** The cluster version. */
   UpgradeAdmin upgrade();
+
+  /** The links to other sites; null if this node has no site port. */
+  default @Nullable SiteAdmin sites() {
+    return null;
+  }
 
   /** This node's part in backups. */
   SnapshotAdmin snapshots();

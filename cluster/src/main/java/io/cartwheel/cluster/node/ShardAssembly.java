@@ -8,15 +8,18 @@ import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
+import io.cartwheel.cluster.coordinate.RemoteWrites;
 import io.cartwheel.cluster.coordinate.WriteHold;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.transaction.Transactions;
+import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.eviction.EvictionPorts;
 import io.cartwheel.cluster.eviction.Evictor;
 import io.cartwheel.cluster.handoff.HandoffPorts;
 import io.cartwheel.cluster.handoff.HandoffShard;
 import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.reap.DeadRows;
 import io.cartwheel.cluster.reap.ExpiryPorts;
@@ -34,6 +37,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.site.ShardPorts;
 import io.cartwheel.cluster.system.SystemReplica;
 import io.cartwheel.cluster.version.DotAllocator;
 import java.util.List;
@@ -243,6 +247,25 @@ record ShardAssembly(
                     replica.elements(shard.index()),
                     isAnyHandingOn),
                 reapMetrics));
+  }
+
+  List<ShardPorts> sitePorts(
+      List<CoordinatorShard> coordinators,
+      WriteHold hold,
+      IntPredicate isAnyHandingOn,
+      NodeMemory memory) {
+    ByteBudget budget = memory.newBudget(MemoryUse.SENT, NodeBudgets.ofSites(settings.limits()));
+    return each(
+        shard ->
+            new ShardPorts(
+                shard,
+                replica,
+                freshness,
+                new RemoteWrites(coordinators.get(shard.index()), hold),
+                isAnyHandingOn,
+                budget,
+                settings.repair().maxRowAgeMillis(),
+                settings.repair().siteRepairIntervalMillis()));
   }
 
   List<RepairShard> exchanges(SplittableRandom random) {

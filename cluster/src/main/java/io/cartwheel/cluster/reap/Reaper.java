@@ -47,6 +47,8 @@ import java.util.function.IntPredicate;
  * sweeper starts over. A row that one owner has not forgotten comes back to the others when that
  * owner starts over, and is then removed from all.
  *
+ * <p>Each linked site counts as one more owner: one of its nodes answers for all owners there.
+ *
  * <p>A crash may undo the forgetting at one owner, never the storing before it. One thing this
  * cannot prevent: if an old copy of a disk is put back after the row has gone, the old value comes
  * back with it.
@@ -136,6 +138,11 @@ final class Reaper {
     Owners owners = shard.ring().owners(partition, copies);
     List<NodeName> others = new ArrayList<>(owners.committed());
     others.remove(shard.self());
+    List<NodeName> sites = shard.ring().sites().purgePeers(partition);
+    if (sites == null) {
+      return false;
+    }
+    others.addAll(sites);
     Reaping reaping = new Reaping(partition, owners.epoch(), List.copyOf(others), rows);
     if (waitingBytes >= MAX_WAITING_BYTES || !isSettled(reaping)) {
       return false;
@@ -298,6 +305,10 @@ final class Reaper {
 
   private boolean isSettled(Reaping reaping) {
     Owners owners = shard.ring().owners(reaping.partition);
+    List<NodeName> sites = shard.ring().sites().purgePeers(reaping.partition);
+    if (sites == null || !reaping.others.containsAll(sites)) {
+      return false;
+    }
     return owners.epoch() == reaping.epoch
         && owners.isSettled()
         && shard.ring().isWhole()

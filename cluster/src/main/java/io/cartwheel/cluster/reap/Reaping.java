@@ -27,7 +27,7 @@ final class Reaping {
   final int partition;
   final long epoch;
 
-  /** All owners but this node. */
+  /** All owners but this node, and one node of each other site. */
   final List<NodeName> others;
 
   /** The rows that all who have answered hold just like this; empty once all have answered. */

@@ -20,6 +20,12 @@ public sealed interface Failure {
    */
   record NoSpace(int roomy, int needed) implements Failure {}
 
+  /** Another site takes the writes of a key; nothing was executed. */
+  record ReadOnly(String reason) implements Failure {}
+
+  /** This site is being filled from the others; nothing was executed. */
+  record Filling() implements Failure {}
+
   /** This node is not serving yet; nothing was executed. */
   record NotReady(String reason) implements Failure {}
 

@@ -36,6 +36,11 @@ public interface Update<R> {
     return false;
   }
 
+  /** Whether it comes as a write even if it only reads, as a script does. */
+  default boolean mayOnlyRead() {
+    return false;
+  }
+
   /** The same update for a transaction, where it must do all its work in one step. */
   default Update<R> inTransaction() {
     return this;

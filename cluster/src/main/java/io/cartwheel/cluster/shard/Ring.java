@@ -33,6 +33,11 @@ public interface Ring {
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */
   int clusterVersion();
 
+  /** The other clusters that share this one's data. */
+  default LinkedSites sites() {
+    return LinkedSites.NONE;
+  }
+
   /** The current table, or null if this node has none yet. */
   @Nullable PartitionTable table();
 

@@ -67,7 +67,18 @@ public final class DotAllocator {
   public static StoredRow counted(StoredRow stamped, Reading read) {
     Row row = stamped.row();
     Sibling sum = StringCounters.counted(row.sibling(0), read.single(), read.context());
-    return new StoredRow(new Row(row.context(), sum).knowing(row.elements()), stamped.mint());
+    return withOnly(stamped, sum);
+  }
+
+  /** Records the {@link Derivation} of such a write. */
+  public static StoredRow derived(StoredRow stamped, Reading read) {
+    Sibling fresh = stamped.row().sibling(0);
+    return withOnly(stamped, fresh.derived(Derivations.of(fresh, read.single(), read.context())));
+  }
+
+  private static StoredRow withOnly(StoredRow stamped, Sibling sibling) {
+    Row row = stamped.row();
+    return new StoredRow(new Row(row.context(), sibling).knowing(row.elements()), stamped.mint());
   }
 
   private StoredRow stamp(StoredRow.@Nullable Mint held, Row seen, NewValue value, long time) {

@@ -51,7 +51,8 @@ public record Reading(VersionVector context, List<Sibling> live) {
    * @param newest whether the keyspace shows only the latest of all siblings, nothing if that one
    *     is dead
    */
-  public static Reading of(Row row, boolean newest, long nowMillis) {
+  public static Reading of(Row merged, boolean newest, long nowMillis) {
+    Row row = Derivations.resolved(merged);
     Sibling collection =
         row.count() > 1 ? collectionOf(Deadlines.imposedOn(row, nowMillis), nowMillis) : null;
     if (collection != null) {

@@ -14,7 +14,8 @@ import java.util.List;
  *           index of its actor in the vector (varint), flags (1 byte), type (1 byte),
  *           [LAST unset: counter (varint), time (8 bytes)] [EXPIRES: ms (8 bytes)],
  *           request (8 bytes, varint), [form VALUE: length (varint), bytes],
- *           [IMPORTED: mark (4 bytes)], [COUNTED: tally, see {@link TallyCodec}]
+ *           [IMPORTED: mark (4 bytes)], [DERIVED: three times (24 bytes)],
+ *           [COUNTED: tally, see {@link TallyCodec}]
  * head    = 0, 1 (no row begins so), element context, row: in place of a row that has one
  * stored  = format (1 byte), local flags (1 byte),
  *           [MINT: actor (8 bytes), counter (varint), process (8 bytes)], row
@@ -37,8 +38,8 @@ public final class RowCodec {
   private static final int COUNTED = 0x20;
   private static final int IMPORTED = 0x40;
 
-  private static final int SIBLING_FLAGS =
-      FORM_MASK | EXPIRES | READ_MODIFY_WRITE | LAST | COUNTED | IMPORTED;
+  /** From cluster version 2 on. */
+  private static final int DERIVED = 0x80;
 
   private static final int LOCAL_MINT = 0x01;
   private static final int LOCAL_FLAGS = LOCAL_MINT;
@@ -218,6 +219,7 @@ public final class RowCodec {
     boolean expires = sibling.expiryMillis() != Sibling.NO_EXPIRY;
     boolean isImported = sibling.importMark() != Sibling.NOT_IMPORTED;
     Tally tally = sibling.tally();
+    Derivation derivation = sibling.derivation();
     out.writeVarint(index);
     out.writeByte(
         numberOf(sibling.form())
@@ -225,6 +227,7 @@ public final class RowCodec {
             | (sibling.readModifyWrite() ? READ_MODIFY_WRITE : 0)
             | (last ? LAST : 0)
             | (tally != null ? COUNTED : 0)
+            | (derivation != null ? DERIVED : 0)
             | (isImported ? IMPORTED : 0));
     out.writeByte(sibling.type());
     if (!last) {
@@ -240,6 +243,11 @@ public final class RowCodec {
     if (isImported) {
       out.writeInt(sibling.importMark());
     }
+    if (derivation != null) {
+      out.writeLong(derivation.bornTime())
+          .writeLong(derivation.valueTime())
+          .writeLong(derivation.expiryTime());
+    }
     if (tally != null) {
       TallyCodec.write(out, tally);
     }
@@ -252,9 +260,7 @@ public final class RowCodec {
   private static Sibling readSibling(ByteReader in, VersionVector context, boolean withValues) {
     int index = in.readVarint(context.size() - 1);
     int flags = in.readByte();
-    if ((flags & ~SIBLING_FLAGS) != 0) {
-      throw new MalformedException("sibling flags " + flags);
-    }
+
     byte type = (byte) in.readByte();
     boolean last = (flags & LAST) != 0;
     long counter = last ? context.counterAt(index) : counter(in);
@@ -297,6 +303,9 @@ public final class RowCodec {
       if (sibling.importMark() == Sibling.NOT_IMPORTED) {
         throw new MalformedException("an import mark of none");
       }
+    }
+    if ((flags & DERIVED) != 0) {
+      sibling = sibling.derived(new Derivation(time(in), time(in), time(in)));
     }
     if (isCounted && form == Sibling.Form.OMITTED) {
       TallyCodec.skip(in);

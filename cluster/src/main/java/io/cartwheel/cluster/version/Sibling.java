@@ -44,13 +44,19 @@ public final class Sibling {
   private final int importMark;
   private final int storedBytes;
   private final byte @Nullable [] value;
-  private final @Nullable Tally tally;
+
+  /**
+   * Null, a {@link Tally} or a {@link Derived}: two fields would add eight bytes to every sibling.
+   */
+  private final @Nullable Object history;
 
   /** An index into {@link #FORMS}: a reference would add eight bytes to every sibling. */
   private final byte form;
 
   private final byte type;
   private final boolean readModifyWrite;
+
+  private record Derived(@Nullable Tally tally, Derivation derivation) {}
 
   /** How much of the value a copy holds. When copies of one dot are merged, the later form wins. */
   public enum Form {
@@ -121,7 +127,7 @@ public final class Sibling {
     this.form = indexOf(form);
     this.value = value;
     this.storedBytes = value == null ? omittedBytes : value.length;
-    this.tally = null;
+    this.history = null;
     this.importMark = NOT_IMPORTED;
     this.requestProcess = requestProcess;
     this.requestSequence = requestSequence;
@@ -130,6 +136,16 @@ public final class Sibling {
 
   /** The same write, with less of its value, a tally or a mark. */
   private Sibling(Sibling whole, Form form, @Nullable Tally tally, int importMark) {
+    this(whole, form, tally, importMark, whole.derivation());
+  }
+
+  private Sibling(
+      Sibling whole,
+      Form form,
+      @Nullable Tally tally,
+      int importMark,
+      @Nullable Derivation derivation) {
+
     this.actor = whole.actor;
     this.counter = whole.counter;
     this.time = whole.time;
@@ -138,7 +154,7 @@ public final class Sibling {
     this.form = indexOf(form);
     this.value = form == Form.VALUE ? whole.value : null;
     this.storedBytes = hasValue() ? whole.storedBytes : 0;
-    this.tally = tally;
+    this.history = derivation == null ? tally : new Derived(tally, derivation);
     this.importMark = importMark;
     this.requestProcess = whole.requestProcess;
     this.requestSequence = whole.requestSequence;
@@ -198,7 +214,7 @@ public final class Sibling {
 
   /** How a counter came by its value; null for any other value, and where the value is not here. */
   public @Nullable Tally tally() {
-    return tally;
+    return history instanceof Derived derived ? derived.tally : (Tally) history;
   }
 
   /** The same write with a tally, if there is one and the value is here. */
@@ -218,7 +234,24 @@ public final class Sibling {
 
   /** The same write with this {@link #importMark}. */
   public Sibling marked(int mark) {
-    return mark == importMark ? this : new Sibling(this, form(), tally, mark);
+    return mark == importMark ? this : new Sibling(this, form(), tally(), mark);
+  }
+
+  /** Null unless a linked site has computed it from the string before. */
+  public @Nullable Derivation derivation() {
+    return history instanceof Derived derived ? derived.derivation : null;
+  }
+
+  /** The recorded one, or else that of a write that has kept nothing. */
+  Derivation impliedDerivation() {
+    return history instanceof Derived derived
+        ? derived.derivation
+        : new Derivation(time, time, time);
+  }
+
+  /** The same write with a {@link #derivation}, if there is one. */
+  public Sibling derived(@Nullable Derivation from) {
+    return from == null ? this : new Sibling(this, form(), tally(), importMark, from);
   }
 
   long requestProcess() {
@@ -318,9 +351,12 @@ public final class Sibling {
     return value == null ? 0 : value.length;
   }
 
-  /** The same, with about what its tally takes. */
+  /** The same, with about what its tally and derivation take. */
   public int contentBytes() {
-    return valueBytes() + (tally == null ? 0 : TallyCodec.sizeBytes(tally));
+    Tally tally = tally();
+    return valueBytes()
+        + (tally == null ? 0 : TallyCodec.sizeBytes(tally))
+        + (derivation() == null ? 0 : Derivation.BYTES);
   }
 
   /** Compares contents, including the value's bytes. */
@@ -336,7 +372,7 @@ public final class Sibling {
         && isOfRequestOf(that)
         && readModifyWrite == that.readModifyWrite
         && Arrays.equals(value, that.value)
-        && Objects.equals(tally, that.tally);
+        && Objects.equals(history, that.history);
   }
 
   @Override

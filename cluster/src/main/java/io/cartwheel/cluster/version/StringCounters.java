@@ -33,6 +33,10 @@ public final class StringCounters {
     return sums;
   }
 
+  static boolean addUp(Sibling a, Sibling b) {
+    return addedUp(List.of(a, b)).size() == 1;
+  }
+
   private static void add(Sibling sibling, List<Sibling> sums) {
     for (int i = 0; i < sums.size(); i++) {
       Count sum = sumOf(sums.get(i), sibling);
@@ -65,6 +69,7 @@ public final class StringCounters {
   private static Sibling inPlaceOf(Sibling a, Sibling b, Count sum) {
     long actor = Hashing.xxh3_64().hashLongLongLongToLong(a.actor(), a.counter(), b.actor());
     boolean lasts = a.expiryMillis() == Sibling.NO_EXPIRY || b.expiryMillis() == Sibling.NO_EXPIRY;
+    boolean isDerived = a.derivation() != null || b.derivation() != null;
     Sibling later = a.isLaterThan(b) ? a : b;
     return new Sibling(
             new Dot(actor, b.counter()),
@@ -76,6 +81,7 @@ public final class StringCounters {
             later.request(),
             true)
         .with(sum.tally())
+        .derived(isDerived ? a.impliedDerivation().plus(b.impliedDerivation()) : null)
         .marked(a.importMark() == Sibling.NOT_IMPORTED ? Sibling.NOT_IMPORTED : b.importMark());
   }
 }

@@ -116,7 +116,8 @@ final class NettyCluster implements AutoCloseable {
                 metrics[i],
                 broken::add,
                 Build.UNMARKED,
-                NodeMemory.unlimited()));
+                NodeMemory.unlimited(),
+                null));
   }
 
   private StorageEngine openEngine(int i, List<Table> tables) {

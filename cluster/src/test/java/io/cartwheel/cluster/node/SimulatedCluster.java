@@ -29,6 +29,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VersionVector;
@@ -64,9 +65,14 @@ final class SimulatedCluster implements AutoCloseable {
 
   NodeSettings.Repair repair = NodeSettings.Repair.DEFAULTS;
   Keyspaces keyspaces;
+  int partitions = PARTITIONS;
+
+  /** Null for nodes without a site port. */
+  String siteName;
 
   private final Path directory;
   private final long seed;
+  private final int subnet;
   final SimulatedTime time;
   final VirtualNetwork network;
   private final int shards;
@@ -90,10 +96,24 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   SimulatedCluster(Path directory, long seed, int size, int shards, Keyspaces keyspaces) {
+    this(directory, seed, size, shards, keyspaces, null);
+  }
+
+  /**
+   * @param previous a cluster whose time and network this one shares, in the next subnet; or null
+   */
+  SimulatedCluster(
+      Path directory,
+      long seed,
+      int size,
+      int shards,
+      Keyspaces keyspaces,
+      SimulatedCluster previous) {
+    this.subnet = previous == null ? 0 : previous.subnet + 1;
     this.directory = directory;
     this.seed = seed;
-    this.time = new SimulatedTime(seed);
-    this.network = new VirtualNetwork(time, this::onTheWire);
+    this.time = previous != null ? previous.time : new SimulatedTime(seed);
+    this.network = previous != null ? previous.network : new VirtualNetwork(time, this::onTheWire);
     this.shards = shards;
     this.keyspaces = keyspaces;
     List<String> seeds = new ArrayList<>();
@@ -109,8 +129,8 @@ final class SimulatedCluster implements AutoCloseable {
     return new Keyspace(prefix, n, r, w, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC);
   }
 
-  private static String address(int index) {
-    return "10.0.0." + (index + 1) + ":16379";
+  private String address(int index) {
+    return "10.0." + subnet + "." + (index + 1) + ":16379";
   }
 
   private Message onTheWire(Message message) {
@@ -132,6 +152,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** From the next start on. */
     int weight = 1;
+
+    String rack = "";
 
     int loopCount = shards;
     VersionRange build = DataFormat.SUPPORTED;
@@ -161,7 +183,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     NodeName name() {
-      return new NodeName("n" + index);
+      return new NodeName(Character.toString('n' + subnet) + index);
     }
 
     /** Keys of all rows on the disk. */
@@ -205,10 +227,10 @@ final class SimulatedCluster implements AutoCloseable {
           new Node(
               new NodeSettings(
                   "simulated",
-                  PARTITIONS,
+                  partitions,
                   keyspaces,
                   new NodeSettings.Self(
-                      name(), "", weight, address(), address() + "0", address() + "1"),
+                      name(), rack, weight, address(), address() + "0", address() + "1"),
                   new NodeSettings.Peering(List.of(), 0, seeds, ""),
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,
@@ -226,7 +248,11 @@ final class SimulatedCluster implements AutoCloseable {
                   ReadLimiter.NONE,
                   time.newRandom(),
                   new Build(build, version -> true),
-                  memory),
+                  memory,
+                  siteName == null
+                      ? null
+                      : new SitePort(
+                          network.forProcess(control, loops), siteName, siteAddress(), "")),
               decoder,
               metrics,
               SimulatedCluster::broken);
@@ -288,7 +314,11 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     String address() {
-      return SimulatedCluster.address(index);
+      return SimulatedCluster.this.address(index);
+    }
+
+    String siteAddress() {
+      return address().replace(":16379", ":17379");
     }
 
     /** As by {@code kill -9}: what was committed is kept. */
@@ -296,6 +326,7 @@ final class SimulatedCluster implements AutoCloseable {
       loops.forEach(FakeEventLoop::stop);
       control.stop();
       network.kill(address());
+      network.kill(siteAddress());
       node = null;
     }
 

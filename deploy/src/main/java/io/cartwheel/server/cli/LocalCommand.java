@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import picocli.CommandLine.Command;
@@ -85,9 +86,26 @@ final class LocalCommand implements Callable<Integer> {
           "Level of all keys: eventual, transactional or linearizable. Default: eventual.")
   private String consistency = Consistency.EVENTUAL.word();
 
+  @Option(
+      names = "--sites",
+      paramLabel = "N",
+      converter = SiteCount.class,
+      description =
+          "Number of linked clusters, each 10 ports after the one before, 1 to "
+              + LocalSites.MAX
+              + "."
+              + " Their nodes also use their port + 11000, and show the newest of concurrent values. Default: 1.")
+  private int sites = 1;
+
   private final Class<?> main;
   private final List<LocalNode> started = new ArrayList<>();
   private volatile boolean stopping;
+
+  static final class SiteCount extends WholeNumber {
+    SiteCount() {
+      super(1, LocalSites.MAX);
+    }
+  }
 
   static final class NodeCount extends WholeNumber {
     NodeCount() {
@@ -104,13 +122,15 @@ final class LocalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int lastOffset = sentinel ? SENTINEL_PORT_OFFSET : PEER_PORT_OFFSET;
-    if (port + nodes - 1 + lastOffset > MAX_PORT) {
+    int lastOffset =
+        sentinel ? SENTINEL_PORT_OFFSET : sites > 1 ? LocalSites.PORT_OFFSET : PEER_PORT_OFFSET;
+    int lastNode = offsets().max().orElseThrow();
+    if (port + lastNode + lastOffset > MAX_PORT) {
       throw UserError.usage(
           "option --port is '"
               + port
               + "'; allowed: up to "
-              + (MAX_PORT - lastOffset - nodes + 1)
+              + (MAX_PORT - lastOffset - lastNode)
               + ", because each node also uses its"
               + " port + "
               + lastOffset);
@@ -128,23 +148,27 @@ final class LocalCommand implements Callable<Integer> {
         "starting "
             + nodes
             + (nodes == 1 ? " node" : " nodes")
+            + (sites == 1 ? "" : " at each of " + sites + " sites")
             + ", data and logs in "
             + directory);
-    for (int i = 0; i < nodes; i++) {
+    for (int i : offsets().toArray()) {
       LocalNode node =
           new LocalNode(
               i + 1,
               first.at(first.host(), port + i),
               directory.resolve("node-" + (i + 1)),
               overrides(i));
-      node.start(seeds(), main);
+      node.start(seeds(i - i % LocalSites.STRIDE), main);
       started.add(node);
     }
     for (LocalNode node : started) {
       node.awaitServing();
     }
+    if (sites > 1) {
+      new LocalSites(first, sites, nodes).link();
+    }
     report(console);
-    CountDownLatch left = new CountDownLatch(nodes);
+    CountDownLatch left = new CountDownLatch(started.size());
     for (LocalNode node : started) {
       node.process()
           .onExit()
@@ -164,6 +188,11 @@ final class LocalCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** How far each node's port is from the first. */
+  private IntStream offsets() {
+    return IntStream.range(0, sites * LocalSites.STRIDE).filter(i -> i % LocalSites.STRIDE < nodes);
+  }
+
   private Consistency level() {
     try {
       return Consistency.parse(consistency);
@@ -173,7 +202,10 @@ final class LocalCommand implements Callable<Integer> {
   }
 
   private void prepare() {
-    for (int i = 0; i < nodes; i++) {
+    for (int i : offsets().toArray()) {
+      if (sites > 1) {
+        requireFree(port + i + LocalSites.PORT_OFFSET);
+      }
       for (int offset : new int[] {0, CLUSTER_PORT_OFFSET, PEER_PORT_OFFSET}) {
         requireFree(port + i + offset);
       }
@@ -182,7 +214,7 @@ final class LocalCommand implements Callable<Integer> {
       }
     }
     Path shape = directory.resolve("cluster");
-    String mine = "nodes=" + nodes + " port=" + port;
+    String mine = "nodes=" + nodes + " port=" + port + (sites == 1 ? "" : " sites=" + sites);
     try {
       Files.createDirectories(directory);
       if (Files.exists(shape)) {
@@ -234,6 +266,9 @@ final class LocalCommand implements Callable<Integer> {
     if (level().isTransactional()) {
       overrides.add("-Dcartwheel.keyspaces.default.consistency=" + level().word());
     }
+    if (sites > 1) {
+      overrides.addAll(LocalSites.overrides(node / LocalSites.STRIDE, port + node, usesTls));
+    }
     if (standalone || sentinel) {
       overrides.add("-Dcartwheel.resp.mode=standalone");
     }
@@ -276,10 +311,10 @@ final class LocalCommand implements Callable<Integer> {
     return "none, because port " + (port + HTTP_PORT_OFFSET) + " is in use";
   }
 
-  private List<String> seeds() {
+  private List<String> seeds(int firstNode) {
     List<String> seeds = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
-      seeds.add("127.0.0.1:" + (port + i + PEER_PORT_OFFSET));
+      seeds.add("127.0.0.1:" + (port + firstNode + i + PEER_PORT_OFFSET));
     }
     return seeds;
   }
@@ -310,6 +345,15 @@ final class LocalCommand implements Callable<Integer> {
               + " -p "
               + (port + SENTINEL_PORT_OFFSET)
               + " SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
+    }
+    for (int site = 1; site < sites; site++) {
+      System.out.println(
+          "at "
+              + LocalSites.name(site)
+              + ":            "
+              + cli
+              + " -p "
+              + (port + site * LocalSites.STRIDE));
     }
     System.out.println("web console:          " + console);
     if (!onPath("redis-cli")) {

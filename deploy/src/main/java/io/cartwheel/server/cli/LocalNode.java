@@ -178,11 +178,15 @@ final class LocalNode {
     try (NodeClient client = NodeClient.connect(url)) {
       return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals);
     } catch (ErrorReplyException e) {
-      // The users of an earlier run keep this client out, so the cluster is there.
-      return List.of("NOAUTH", "WRONGPASS", "NOPERM").contains(e.code());
+      return isLockedOut(e);
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** The users of an earlier run keep this client out, so the cluster is there. */
+  static boolean isLockedOut(ErrorReplyException error) {
+    return List.of("NOAUTH", "WRONGPASS", "NOPERM").contains(error.code());
   }
 
   private String lastLogLine() {

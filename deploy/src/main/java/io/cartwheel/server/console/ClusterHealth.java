@@ -2,9 +2,11 @@ package io.cartwheel.server.console;
 
 import com.google.gson.annotations.SerializedName;
 import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Whether the cluster is healthy.
  *
  * @param summary one sentence on the gravest problem
- * @param findings one sentence on each further problem
+ * @param findings one sentence on each further problem, and on each linked site
  */
 record ClusterHealth(Level level, String summary, List<String> findings) {
   /** Further nodes are only counted. */
@@ -44,6 +46,25 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
         unavailable == null ? Level.WARNING : Level.CRITICAL,
         problems.get(0),
         problems.subList(1, problems.size()));
+  }
+
+  /** The same with a finding on each linked site. */
+  ClusterHealth with(List<SiteAdmin.Link> links) {
+    List<String> all = new ArrayList<>(findings);
+    boolean isAnyBehind = false;
+    for (SiteAdmin.Link link : links) {
+      isAnyBehind |= link.lagMillis() > SiteAdmin.WORRYING_LAG_MILLIS;
+      all.add(
+          String.format(
+              Locale.ROOT,
+              "Site %s is %.1f s behind.",
+              link.site().name(),
+              link.lagMillis() / 1000.0));
+    }
+    return isAnyBehind && level == Level.OK
+        ? new ClusterHealth(
+            Level.WARNING, "Another site lacks recent writes; see RING SITE STATUS.", all)
+        : new ClusterHealth(level, summary, all);
   }
 
   /** The gravest first. */

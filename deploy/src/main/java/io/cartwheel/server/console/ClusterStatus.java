@@ -9,6 +9,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.server.console.Reports.StatusReport;
 import java.util.ArrayList;
@@ -87,6 +88,7 @@ final class ClusterStatus {
     backlogs = backlogs(all);
     RingView ring = node.ring();
     List<ClusterNode> nodes = nodes(ring, all);
+    SiteAdmin sites = ring.admin().sites();
     return new Cluster(
         ring.clusterName(),
         ring.self().value(),
@@ -94,7 +96,8 @@ final class ClusterStatus {
         nowMillis,
         node.config().databases(),
         keys,
-        ClusterHealth.of(nodes, ring.unavailableReason()),
+        ClusterHealth.of(nodes, ring.unavailableReason())
+            .with(sites == null ? List.of() : sites.status().links()),
         nodes,
         List.copyOf(backlogs.values()),
         ring.admin().progress(),

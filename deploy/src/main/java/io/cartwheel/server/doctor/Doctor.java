@@ -27,6 +27,9 @@ public final class Doctor {
     checks.put("racks", ClusterChecks.racks(survey));
     checks.put("import", ImportCheck.examine(survey));
     checks.put("security", onEachNode(survey, NodeChecks::security));
+    if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
+      checks.put("sites", onEachNode(survey, NodeChecks::sites));
+    }
     return checks;
   }
 

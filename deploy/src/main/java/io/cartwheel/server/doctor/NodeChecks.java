@@ -3,6 +3,7 @@ package io.cartwheel.server.doctor;
 import static io.cartwheel.server.doctor.Finding.failure;
 import static io.cartwheel.server.doctor.Finding.warning;
 
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -197,6 +198,16 @@ final class NodeChecks {
               "Once all nodes have the new one, send each CONFIG SET cluster.old-secret \"\"."));
     }
     return findings;
+  }
+
+  static List<Finding> sites(NodeReport node) {
+    long lagMillis = node.info().number("site_lag");
+    return lagMillis <= SiteAdmin.WORRYING_LAG_MILLIS
+        ? List.of()
+        : List.of(
+            warning(
+                "%s finds another site %d s behind".formatted(node.name(), lagMillis / 1000),
+                "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."));
   }
 
   private static String size(long bytes) {

@@ -2,6 +2,7 @@ package io.cartwheel.server.migration;
 
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.report.Status;
 import java.util.List;
@@ -49,8 +50,9 @@ final class ImportScheduler {
     this.system = system;
     this.ring = ring;
     this.host = host;
-    this.runner =
-        new Status.Line().put("node", ring.self()).put("process", UUID.randomUUID()).toString();
+    Status.Line line = new Status.Line().put("node", ring.self()).put("process", UUID.randomUUID());
+    SiteAdmin sites = ring.admin().sites();
+    this.runner = (sites == null ? line : line.put("site", sites.status().name())).toString();
   }
 
   /** The value of {@link Fact#RUNNER} that names this process. */
@@ -121,7 +123,7 @@ final class ImportScheduler {
     scheduleCheck();
     if (hasMajority && isRunnerOf(job)) {
       run(job);
-    } else if (hasMajority && isAbandoned(job, reachable)) {
+    } else if (hasMajority && !isOfOtherSite(job) && isAbandoned(job, reachable)) {
       claim(job);
     }
   }
@@ -152,6 +154,14 @@ final class ImportScheduler {
     } else if (turnAt(job) != null) {
       turn.onRecord(job);
     }
+  }
+
+  /** Sites share the record, but a cut between them must not start a second runner. */
+  private boolean isOfOtherSite(JobRecord job) {
+    SiteAdmin sites = ring.admin().sites();
+    return sites != null
+        && sites.status().links().stream()
+            .anyMatch(link -> link.site().name().equals(job.runnerSite()));
   }
 
   /** Its progress reaches this node through others too, so one broken link is no reason. */

@@ -183,6 +183,11 @@ record JobRecord(String id, Contents contents) {
     return line(Fact.REQUEST).text("flags").contains(flag.name());
   }
 
+  /** Empty if the runner has no site port. */
+  String runnerSite() {
+    return line(Fact.RUNNER).text("site");
+  }
+
   String runnerNode() {
     return line(Fact.RUNNER).text("node");
   }

@@ -3,6 +3,8 @@ package io.cartwheel.server.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.site.Site;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.server.console.ClusterHealth.Level;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import java.util.ArrayList;
@@ -33,6 +35,17 @@ class ClusterHealthTest {
     assertEquals(
         new ClusterHealth(Level.OK, "The cluster is healthy: all 3 nodes are up.", List.of()),
         ClusterHealth.of(nodes, null));
+  }
+
+  @Test
+  void siteThatLags_isAWarning() {
+    Site west = new Site(1, "west", 1, 0, Site.State.ACTIVE, List.of());
+    ClusterHealth health =
+        ClusterHealth.of(nodes(3, 0), null)
+            .with(List.of(new SiteAdmin.Link(west, 0, 31_000, 0, 0, true)));
+
+    assertEquals(Level.WARNING, health.level());
+    assertEquals(List.of("Site west is 31.0 s behind."), health.findings());
   }
 
   @Test

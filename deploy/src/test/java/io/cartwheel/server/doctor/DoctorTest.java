@@ -72,6 +72,7 @@ class DoctorTest {
           info     | transport_old_secret=1        | security WARNING b still accepts the former cluster.secret
           info     | import_stalled=1 import_lag_seconds=9 | import FAILURE the import is stalled 9 s behind
           info     | import_state=following import_lag_seconds=61 | import WARNING the import is 61 s behind
+          info     | site_lag=31000                | sites WARNING b finds another site 31 s behind
           ring     | rack=x                        | racks WARNING no rack is set on a, c
           """)
   void oneFault_givesOneFinding(String source, String change, String expected) {

@@ -75,6 +75,11 @@ public final class UserStore {
     return hasChanged;
   }
 
+  /** Whether any command has ever changed the users. */
+  public boolean hasStoredUsers() {
+    return !stored.isUnused();
+  }
+
   StoredUsers stored() {
     return stored;
   }

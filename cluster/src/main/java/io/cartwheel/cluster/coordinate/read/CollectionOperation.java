@@ -64,7 +64,12 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     long maxBytes = shard.settings().writeLimitBytes() - STEP_BYTES;
     this.coordinator =
         new ExecutionContext.Coordinator(
-            shard.dots(), shard.hybrid(), place, maxBytes, shard.ring().clusterVersion());
+            shard.dots(),
+            shard.hybrid(),
+            place,
+            maxBytes,
+            shard.ring().clusterVersion(),
+            shard.ring().sites().ownNumber());
   }
 
   /**

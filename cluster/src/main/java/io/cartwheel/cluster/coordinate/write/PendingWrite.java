@@ -56,6 +56,11 @@ public final class PendingWrite extends PendingRequest {
     this.isFirstInReach = arrival.isFirstInReach;
   }
 
+  /** Whether it brings rows of another site. */
+  public boolean isRemote() {
+    return !isEnded() && requester().update() instanceof RemoteRows;
+  }
+
   public Write write() {
     return write;
   }
@@ -84,6 +89,9 @@ public final class PendingWrite extends PendingRequest {
 
   /** Whether it may begin together with an earlier write of its key. */
   public boolean joins(PendingWrite first) {
+    if (isRemote() || first.isRemote()) {
+      return false;
+    }
     return first.usesElements() ? write.kind().reads() : !usesElements();
   }
 

@@ -51,6 +51,11 @@ final class PeerDigests {
   private @Nullable Sibling ownWrite;
 
   private Frontier spent = Frontier.EMPTY;
+
+  /** The next {@link #spent}, once all sites have the writes up to {@link #unstableTime}. */
+  private @Nullable Frontier unstable;
+
+  private long unstableTime;
   private boolean asksForSpent;
 
   /**
@@ -72,6 +77,10 @@ final class PeerDigests {
       onOwnWrite(after.sibling(0), !Element.isIn(after));
     } else {
       arrivals++;
+      if (after.count() > 0 && !Element.isIn(after) && shard.ring().sites().isLinked()) {
+        // A queue may be filled here and emptied at another site.
+        removalTime = Math.min(removalTime, after.latestTime());
+      }
     }
   }
 
@@ -151,7 +160,21 @@ final class PeerDigests {
 
   /** As {@link StoredKey#spent}. */
   Frontier spent() {
+    if (unstable != null && unstableTime <= shard.ring().sites().stableTime()) {
+      spent = unstable;
+      unstable = null;
+    }
     return spent;
+  }
+
+  /** An earlier candidate keeps its place, or none would become stable behind a slow link. */
+  private void onSpent(Frontier candidate) {
+    if (!shard.ring().sites().isLinked()) {
+      spent = candidate;
+    } else if (unstable == null) {
+      unstable = candidate;
+      unstableTime = shard.hybrid().tick();
+    }
   }
 
   /**
@@ -182,7 +205,7 @@ final class PeerDigests {
     Consumer<NodeName> onSame =
         owner -> {
           if (missing.remove(owner) && missing.isEmpty()) {
-            spent = candidate;
+            onSpent(candidate);
             removalTime = Long.MAX_VALUE;
           }
         };

@@ -224,11 +224,11 @@ public final class Handshake {
   String secretReason(Card theirs) {
     NodeName there = theirs.member().name();
     if (own().hasSecret() == theirs.hasSecret()) {
-      return "cluster.secret of " + there + " differs from that of " + self.name();
+      return facts.secretSetting() + " of " + there + " differs from that of " + self.name();
     }
     return theirs.hasSecret()
-        ? "cluster.secret is set at " + there + " and not at " + self.name()
-        : "cluster.secret is set at " + self.name() + " and not at " + there;
+        ? facts.secretSetting() + " is set at " + there + " and not at " + self.name()
+        : facts.secretSetting() + " is set at " + self.name() + " and not at " + there;
   }
 
   /**

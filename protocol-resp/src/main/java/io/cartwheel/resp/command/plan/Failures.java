@@ -79,6 +79,10 @@ public final class Failures {
     } else if (failure instanceof Failure.TooManySiblings many) {
       return new Reply.Error(
           "ERR key has " + many.count() + " concurrent values; resolve them first");
+    } else if (failure instanceof Failure.ReadOnly readOnly) {
+      return new Reply.Error("READONLY " + readOnly.reason());
+    } else if (failure instanceof Failure.Filling) {
+      return new Reply.Error("LOADING this site is being filled; see RING SITE STATUS");
     } else if (failure instanceof Failure.Defect) {
       return Reply.err("internal error, see the log of the key's coordinator; nothing was written");
     } else if (failure instanceof Failure.TooLarge) {

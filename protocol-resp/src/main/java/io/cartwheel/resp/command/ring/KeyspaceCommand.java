@@ -91,7 +91,7 @@ public final class KeyspaceCommand {
   }
 
   /** With escapes as in redis-cli, so that no prefix can break a line or a pair. */
-  private static String shown(String prefix) {
+  static String shown(String prefix) {
     StringBuilder text = new StringBuilder();
     for (byte b : prefix.getBytes(UTF_8)) {
       boolean isPlain = b > ' ' && b < 0x7f && b != '\\';

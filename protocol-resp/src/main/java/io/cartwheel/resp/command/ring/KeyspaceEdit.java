@@ -73,7 +73,7 @@ final class KeyspaceEdit {
     return edit;
   }
 
-  private static String prefix(byte[] word) throws ReplyException {
+  static String prefix(byte[] word) throws ReplyException {
     String text = new String(word, UTF_8);
     if (word.length > MAX_PREFIX_BYTES || !Arrays.equals(word, text.getBytes(UTF_8))) {
       throw refused("a prefix is UTF-8 text of at most " + MAX_PREFIX_BYTES + " bytes");

@@ -38,7 +38,7 @@ public final class RingCommands {
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
                     + " | SYNC | REPAIR [node] | COMPACT | IMPORT action | KEYSPACE action"
-                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | HELP")
+                    + " | DRAIN | UNDRAIN | OKTOSTOP [node] | UPGRADE action | SITE action | HELP")
             .subcommands(
                 List.of(
                     ring("nodes", 2)
@@ -121,6 +121,7 @@ public final class RingCommands {
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
                     UpgradeCommand.spec(),
+                    SiteCommand.spec(),
                     change("drain", 2)
                         .build(
                             "Has other nodes coordinate all writes, so that this one can stop.",
@@ -187,6 +188,8 @@ public final class RingCommands {
                                 "End that; so does a restart.",
                                 "OKTOSTOP [<node>]",
                                 "Answer OK if it is safe to stop this node, or that one; else say why not.",
+                                "SITE STATUS|ADD|JOIN|REMOVE|HOME|WAIT ...",
+                                "Link this cluster to others, which all take writes; RING SITE alone lists the arguments.",
                                 "UPGRADE STATUS|FINALIZE",
                                 "Show the cluster versions of the members; or activate the newest one,"
                                     + " after which no node can be rolled back.",

@@ -95,6 +95,11 @@ record ScriptUpdate(Engine engine, ScriptCall call, boolean isNew)
   }
 
   @Override
+  public boolean mayOnlyRead() {
+    return true;
+  }
+
+  @Override
   public byte[] encode() {
     return call.write(opcode(engine).begin(valueBytes())).finish();
   }

@@ -37,7 +37,8 @@ final class EntryCommands {
       return Reply.NULL;
     }
     StreamId id =
-        wanted.after(stream.lastId(), step.nowMillis(), step.execution().coordinator().place());
+        wanted.after(
+            stream.lastId(), step.nowMillis(), step.execution().coordinator().globalPlace());
     Trimming before = new Trimming(step, stream, options, Portion.toRemove(step));
     if (!before.isComplete()) {
       // The entry comes in the last step, so that it comes once.

@@ -65,6 +65,11 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   }
 
   @Override
+  public boolean mayOnlyRead() {
+    return true;
+  }
+
+  @Override
   public byte[] encode() {
     return OPCODE
         .begin(64 + 64 * steps.size())

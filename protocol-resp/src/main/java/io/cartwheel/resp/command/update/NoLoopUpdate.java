@@ -31,6 +31,11 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
   }
 
   @Override
+  public boolean mayOnlyRead() {
+    return update.mayOnlyRead();
+  }
+
+  @Override
   public byte[] encode() {
     return update.encode();
   }

@@ -79,8 +79,7 @@ final class BatchAttempt implements Run.Host {
             plan.age,
             peers.isEmpty() ? List.of(shard.self()) : peers);
     this.workspace =
-        new Workspace(
-            shard.hybrid(), shard.ring().clusterVersion(), memory, shard.events().areWanted());
+        new Workspace(shard.hybrid(), shard.ring(), memory, shard.events().areWanted());
     this.scope =
         new KeyRequests.Scope(
             attempt,

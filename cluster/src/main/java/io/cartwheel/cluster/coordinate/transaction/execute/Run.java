@@ -123,8 +123,13 @@ final class Run<R> implements TransactionRun<R> {
       return new Result<>(result, null);
     } catch (CacheMiss miss) {
       if (context.isOverdue()) {
-        execute(workspace.usedKeys(), REMOVE_EXPIRED, isOnLoop);
+        Result<Boolean> removal = execute(workspace.usedKeys(), REMOVE_EXPIRED, isOnLoop);
+        if (removal != null && removal.failure() != null) {
+          return new Result<>(null, removal.failure());
+        }
       }
+    } catch (ReadOnlyException refused) {
+      return new Result<>(null, new Failure.ReadOnly(refused.reason));
     } catch (StepTooLarge tooMuch) {
       needsWorker |= isOnLoop;
       if (!isOnLoop) {

@@ -12,6 +12,8 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ final class Workspace {
 
   private final HybridClock clock;
   private final int clusterVersion;
+  private final LinkedSites sites;
   private final ExecutorMemory.Account memory;
   private final boolean wantsEvents;
   private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
@@ -56,10 +59,10 @@ final class Workspace {
   private long changes;
   private long work;
 
-  Workspace(
-      HybridClock clock, int clusterVersion, ExecutorMemory.Account memory, boolean wantsEvents) {
+  Workspace(HybridClock clock, Ring ring, ExecutorMemory.Account memory, boolean wantsEvents) {
     this.clock = clock;
-    this.clusterVersion = clusterVersion;
+    this.clusterVersion = ring.clusterVersion();
+    this.sites = ring.sites();
     this.memory = memory;
     this.wantsEvents = wantsEvents;
   }
@@ -147,7 +150,8 @@ final class Workspace {
     int place =
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     return new ExecutionContext(
-        new ExecutionContext.Coordinator(RemoteKey.DOTS, clock, place, maxBytes, clusterVersion),
+        new ExecutionContext.Coordinator(
+            RemoteKey.DOTS, clock, place, maxBytes, clusterVersion, sites.ownNumber()),
         request,
         nowMillis);
   }
@@ -168,6 +172,7 @@ final class Workspace {
       T result = update.execute(set);
       List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
       drafts.forEach(draft -> made.add(draft.finish()));
+      made.forEach(this::requireWritable);
       for (int k = 0; k < made.size(); k++) {
         apply(used.get(k).copy(), made.get(k));
       }
@@ -209,6 +214,13 @@ final class Workspace {
       throw miss;
     }
     return drafts;
+  }
+
+  private void requireWritable(List<Draft.Made> ofKey) {
+    String reason = ofKey.isEmpty() ? null : sites.readOnlyReason(ofKey.get(0).id());
+    if (reason != null) {
+      throw new ReadOnlyException(reason);
+    }
   }
 
   private void apply(RemoteKey key, List<Draft.Made> made) {

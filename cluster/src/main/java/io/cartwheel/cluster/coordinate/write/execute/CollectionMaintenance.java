@@ -2,14 +2,17 @@ package io.cartwheel.cluster.coordinate.write.execute;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
+import io.cartwheel.cluster.coordinate.write.execute.MaintenanceUpdate.Scope;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Alarms;
+import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -33,6 +36,9 @@ public final class CollectionMaintenance {
 
   /** One that cannot be settled now is looked at again after so long. */
   private static final int AGAIN_MILLIS = 500;
+
+  /** While a linked site lags, the pause grows with the lag, up to this. */
+  private static final int MAX_AGAIN_MILLIS = 15_000;
 
   private final RequestShard shard;
   private final WritePipeline writes;
@@ -114,10 +120,12 @@ public final class CollectionMaintenance {
       return;
     }
     boolean isCurrent = shard.freshness().isCurrent(shard.ring().ownersOf(key).partition());
+    LinkedSites sites = shard.ring().sites();
+    Scope scope = !isCurrent ? Scope.ELEMENTS : shard.ring().isWhole() ? Scope.ALL : Scope.HEAD;
     MaintenanceUpdate update =
-        !isCurrent
-            ? MaintenanceUpdate.ELEMENTS
-            : shard.ring().isWhole() ? MaintenanceUpdate.ALL : MaintenanceUpdate.HEAD;
+        new MaintenanceUpdate(
+            sites.settles(key) ? scope : Scope.FOREIGN_HEAD,
+            HybridClock.millisOf(sites.stableTime()));
     underWay++;
     if (shard.ring().keyspaces().of(key).consistency().isTransactional()) {
       settleInTransaction(Key.of(key), update);
@@ -146,14 +154,16 @@ public final class CollectionMaintenance {
             update,
             (how, unsettled) ->
                 onSettled(key, how.outcome() == Outcome.LOCKED || update.leftWork(unsettled)));
-    writes.submitOwn(key, Write.Kind.READ_MODIFY_WRITE, requests.get(), self);
+    writes.submitOwn(List.of(key), Write.Kind.READ_MODIFY_WRITE, requests.get(), self);
   }
 
   private void onSettled(EntryId key, boolean triesAgain) {
     underWay--;
     shard.loop().execute(this::settleNext);
     if (triesAgain) {
-      settleAt(key, shard.hybrid().expiry().nowMillis() + AGAIN_MILLIS);
+      long nowMillis = shard.hybrid().expiry().nowMillis();
+      long lagMillis = nowMillis - HybridClock.millisOf(shard.ring().sites().stableTime());
+      settleAt(key, nowMillis + Math.max(AGAIN_MILLIS, Math.min(MAX_AGAIN_MILLIS, lagMillis / 2)));
     }
   }
 

@@ -60,7 +60,7 @@ public final class EvictionWrites {
                   result == null ? Fate.FAILED : result == EVICTED ? Fate.EVICTED : Fate.OBSOLETE);
             });
     // A blind write: a value that this replica has not seen survives beside the tombstone.
-    writes.submitOwn(victim.key(), Message.Write.Kind.PLAIN, requests.get(), self);
+    writes.submitOwn(List.of(victim.key()), Message.Write.Kind.PLAIN, requests.get(), self);
   }
 
   /** A node that is cut off, or has only just returned, may have missed that a limit was lifted. */

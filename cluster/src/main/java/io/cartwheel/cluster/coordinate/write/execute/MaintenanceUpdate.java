@@ -7,19 +7,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The update that brings a head in line with its elements, and removes what has expired. Its reply
- * is empty if there was nothing to do.
+ * is empty unless it is to be repeated.
+ *
+ * @param stableMillis a head that was written or has expired since stays as it is: its elements, or
+ *     a new deadline, may be on their way from another site
  */
-enum MaintenanceUpdate implements Update<byte[]> {
-  /** This replica may lack something: only expired elements go. */
-  ELEMENTS,
-  /** It is current: the head follows the elements, unless a deadline has passed. */
-  HEAD,
-  /** And no node is away, at which a PERSIST may be waiting: an expired collection is deleted. */
-  ALL;
+record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[]> {
 
-  /** Whether its result says that the head is still to be settled, once the replica is current. */
+  enum Scope {
+    /** Another site settles the head: only expired elements go. */
+    FOREIGN_HEAD,
+
+    /** This replica may lack something: only expired elements go. */
+    ELEMENTS,
+    /** It is current: the head follows the elements, unless a deadline has passed. */
+    HEAD,
+    /** And no node is away, at which a PERSIST may be waiting: an expired collection is deleted. */
+    ALL
+  }
+
+  /** Whether its result says that the head is still to be settled, a little later. */
   boolean leftWork(byte @Nullable [] result) {
-    return this == ELEMENTS && result != null && result.length > 0;
+    return result != null && result.length > 0;
   }
 
   @Override
@@ -35,10 +44,12 @@ enum MaintenanceUpdate implements Update<byte[]> {
   @Override
   public byte[] execute(WorkingSet keys) {
     Draft key = keys.drafts().get(0);
-    if (this == ALL || (this == HEAD && !key.deletesExpired())) {
+    boolean isEarly = scope == Scope.ELEMENTS || key.lastEventMillis() >= stableMillis;
+    if (!isEarly && (scope == Scope.ALL || (scope == Scope.HEAD && !key.deletesExpired()))) {
       key.settle();
     }
-    return new byte[key.isSettled() ? 0 : 1];
+
+    return new byte[isEarly && scope != Scope.FOREIGN_HEAD && !key.isSettled() ? 1 : 0];
   }
 
   @Override

@@ -214,7 +214,8 @@ final class RowExecutor {
               keys.get(k).showsNewest());
     }
     WriteVersioner.Ports ports =
-        new WriteVersioner.Ports(shard.dots(), shard.hybrid(), shard.events(), shard.settings());
+        new WriteVersioner.Ports(
+            shard.dots(), shard.hybrid(), shard.events(), shard.settings(), shard.ring().sites());
     return new WriteVersioner(ports, Arrays.asList(known));
   }
 

@@ -61,7 +61,8 @@ final class WriteOperation {
    * another node may be its first owner, and would execute the next write without seeing these.
    */
   @Nullable AttemptResult refusal(List<PendingWrite> writes) {
-    if (shard.ring().keyspaces().consistencyOf(group.keys()).isTransactional()) {
+    if (shard.ring().keyspaces().consistencyOf(group.keys()).isTransactional()
+        && !group.requests().get(0).isRemote()) {
       // The sender tries again, and starts a transaction once it has learned of the level.
       return AttemptResult.BUSY;
     }

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
@@ -59,14 +60,15 @@ public final class WritePipeline {
   }
 
   /** Coordinates a write that no client has asked for. It has one attempt. */
-  void submitOwn(EntryId key, Write.Kind kind, RequestId id, Requester<?> requester) {
+  public void submitOwn(
+      List<? extends EntryId> keys, Write.Kind kind, RequestId id, Requester<?> requester) {
     Write write = new Write(kind, VersionVector.EMPTY, 0, id, 0, Long.MAX_VALUE, false);
     long deadlineNanos = shard.time().nanos() + shard.settings().requestTimeoutNanos();
-    long epoch = shard.ring().ownersOf(key).epoch();
+    long epoch = shard.ring().ownersOf(keys.get(0)).epoch();
     submit(
         new PendingWrite(
             write,
-            List.of(key),
+            keys,
             requester,
             PendingWrite.Arrival.local(shard, epoch, false, deadlineNanos)));
   }
@@ -128,6 +130,8 @@ public final class WritePipeline {
     AttemptResult refusal = operation.refusal(group.requests());
     if (refusal != null) {
       operation.refuseAll(refusal);
+    } else if (group.requests().get(0).requester().update() instanceof RemoteRows remote) {
+      new MergeExecutor(shard, operation, remote).start();
     } else if (group.requests().get(0).usesElements()) {
       new CollectionExecutor(shard, operation).start(operation.purpose());
     } else {

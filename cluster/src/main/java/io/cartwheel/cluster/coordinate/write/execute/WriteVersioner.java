@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
@@ -39,7 +40,11 @@ import org.jspecify.annotations.Nullable;
 final class WriteVersioner {
   /** What it needs of its shard. */
   record Ports(
-      DotAllocator dots, HybridClock clock, RequestEvents events, CoordinatorSettings settings) {}
+      DotAllocator dots,
+      HybridClock clock,
+      RequestEvents events,
+      CoordinatorSettings settings,
+      LinkedSites sites) {}
 
   /**
    * What is known of one key.
@@ -58,6 +63,7 @@ final class WriteVersioner {
   private final HybridClock clock;
   private final RequestEvents events;
   private final CoordinatorSettings settings;
+  private final LinkedSites sites;
   private final List<Known> keys;
   private final StoredRow[] stored;
   private final Row[] known;
@@ -75,6 +81,7 @@ final class WriteVersioner {
     this.clock = ports.clock;
     this.events = ports.events;
     this.settings = ports.settings;
+    this.sites = ports.sites;
     this.keys = keys;
     this.stored = new StoredRow[keys.size()];
     this.known = new Row[stored.length];
@@ -281,8 +288,9 @@ final class WriteVersioner {
     boolean knowsOnlyOwn = known[k] == stored[k].row();
     stored[k] = stamp(write, past, value, k, nowMillis);
     if (value.readModifyWrite() && change instanceof Update.Change.Put put && put.isIncrement()) {
-      stored[k] =
-          DotAllocator.counted(stored[k], Reading.of(known[k], keys.get(k).newest, nowMillis));
+      Reading read = Reading.of(known[k], keys.get(k).newest, nowMillis);
+      stored[k] = DotAllocator.counted(stored[k], read);
+      stored[k] = sites.isLinked() ? DotAllocator.derived(stored[k], read) : stored[k];
     }
     known[k] = knowsOnlyOwn ? stored[k].row() : known[k].merge(stored[k].row());
     return 0;

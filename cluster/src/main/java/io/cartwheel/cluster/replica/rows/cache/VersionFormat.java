@@ -127,6 +127,7 @@ final class VersionFormat {
         && row.context().timeAt(0) == only.time()
         && only.expiryMillis() == Sibling.NO_EXPIRY
         && only.importMark() == Sibling.NOT_IMPORTED
+        && only.derivation() == null
         && !only.isCollection()
         && only.form() != Sibling.Form.STRIPPED
         && placeOf(only.request().process()) >= 0

@@ -15,6 +15,7 @@ import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
@@ -59,7 +60,9 @@ class WriteVersionerTest {
     List<WriteVersioner.Known> keys =
         Arrays.stream(own).map(row -> new WriteVersioner.Known(row, learned, true, false)).toList();
     return new WriteVersioner(
-        new WriteVersioner.Ports(by, clock, new CoordinatorNode.NoEvents(), SETTINGS), keys);
+        new WriteVersioner.Ports(
+            by, clock, new CoordinatorNode.NoEvents(), SETTINGS, LinkedSites.NONE),
+        keys);
   }
 
   private Verdict execute(WriteVersioner versioner, PendingWrite write) {

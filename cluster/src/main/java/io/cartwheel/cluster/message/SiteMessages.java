@@ -1,0 +1,64 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.ring.StorageKey;
+import java.util.List;
+
+/** The messages of linked sites. Each site has its own ring, so their requests carry no epoch. */
+public final class SiteMessages {
+  /** The first cluster version with sites. */
+  public static final int SINCE = 2;
+
+  private SiteMessages() {}
+
+  /**
+   * Asks another site to merge rows in one step. {@link Done} means that a write quorum has them.
+   *
+   * @param readTime hybrid time before any of them was read
+   */
+  public record Ship(long id, int partition, long readTime, List<KeyedRow> rows)
+      implements Message.SiteRequest {}
+
+  /** Asks for a page of all entries in a range, without values; {@link Message.Scanned} has it. */
+  public record ListVersions(long id, int partition, StorageKey from, StorageKey to)
+      implements Message.SiteRequest {}
+
+  /** Asks a node of the same site to answer once its present requests are replicated. */
+  public record Flush(long id) implements Message {}
+
+  /** Passes a published message on to the subscribers at another site. There is no answer. */
+  public record Publish(long id, byte[] channel, byte[] payload, boolean sharded)
+      implements Message {}
+
+  public record Done(long id) implements Message.SiteReply {}
+
+  /**
+   * A node's heartbeat to all nodes of all sites. There is no answer.
+   *
+   * @param led the partitions for which the sender ships and receives rows
+   * @param isCalm whether their tombstones may be purged, as far as its site is concerned
+   * @param address of its site port
+   * @param caches the prefixes of its keyspaces that evict keys
+   */
+  public record Report(
+      long id,
+      List<Integer> led,
+      boolean isCalm,
+      List<Progress> progress,
+      String address,
+      List<String> caches)
+      implements Message {}
+
+  /**
+   * How far some partitions have been shipped to one site.
+   *
+   * @param watermark that site has all writes acknowledged before this hybrid time; 0 if unknown
+   * @param unrepaired how many of the partitions have yet to be compared with it
+   */
+  public record Progress(long siteId, long watermark, int unrepaired) {
+    public Progress and(Progress other) {
+      return new Progress(
+          siteId, Math.min(watermark, other.watermark), unrepaired + other.unrepaired);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.cartwheel.cluster.shard;
+
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the protocols of one cluster must know of the sites linked to it. Safe for all threads. */
+public interface LinkedSites {
+  /** Of a cluster that stands alone. */
+  LinkedSites NONE = new LinkedSites() {};
+
+  default boolean isLinked() {
+    return false;
+  }
+
+  /** Distinct among the sites, from 0; as {@link ExecutionContext.Coordinator#site}. */
+  default int ownNumber() {
+    return ExecutionContext.Coordinator.NO_SITE;
+  }
+
+  /** The hybrid time up to which every site has the writes of every other. */
+  default long stableTime() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Whether this site settles the key's head. If two did, each would unsettle it for the other. */
+  default boolean settles(EntryId key) {
+    return true;
+  }
+
+  /**
+   * For each other site, the node that confirms and purges the partition's tombstones there. Null
+   * while some site may hold old rows out of that node's reach.
+   */
+  default @Nullable List<NodeName> purgePeers(int partition) {
+    return List.of();
+  }
+
+  /** One node of each other site that is connected. */
+  default List<NodeName> gateways() {
+    return List.of();
+  }
+
+  /** Why clients may not write the key at this site; null if they may. */
+  default @Nullable String readOnlyReason(EntryId key) {
+    return null;
+  }
+
+  /** Whether this site has yet to receive the data of the others. */
+  default boolean isFilling() {
+    return false;
+  }
+}

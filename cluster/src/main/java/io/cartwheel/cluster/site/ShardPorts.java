@@ -1,0 +1,54 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.coordinate.RemoteWrites;
+import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.replica.ReplicaService;
+import io.cartwheel.cluster.replica.RowRanges;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.InSyncState;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shard;
+import java.util.function.IntPredicate;
+
+/**
+ * What one shard needs to exchange rows with other sites.
+ *
+ * @param isAnyHandingOn whether any member holds rows of a partition for others
+ * @param budget for the rows that other sites have yet to acknowledge; shared by all shards
+ * @param maxRowAgeMillis a row that was read longer ago is not merged
+ * @param repairIntervalMillis between comparisons for which there is no particular reason
+ */
+public record ShardPorts(
+    Shard shard,
+    ReplicaService replica,
+    InSyncState inSync,
+    RemoteWrites writes,
+    IntPredicate isAnyHandingOn,
+    ByteBudget budget,
+    long maxRowAgeMillis,
+    long repairIntervalMillis) {
+  int partitions() {
+    return shard.ring().requireTable().partitions();
+  }
+
+  /** Of all keyspaces together. */
+  long[] leaves(int partition) {
+    return replica.trees(shard.index()).leaves(partition, 1);
+  }
+
+  RowRanges ranges() {
+    return replica.ranges(shard.index());
+  }
+
+  /** Whether this node is the owner that coordinates the partition's writes, and can compare it. */
+  boolean leads(int partition) {
+    Ring ring = shard.ring();
+    if (ring.table() == null || partition >= partitions() || ring.isSelfRemoved()) {
+      return false;
+    }
+    Owners owners = ring.owners(partition);
+    return owners.ownPlace() >= 0
+        && owners.head(ring::isReachable, ring::isDrained).equals(ring.self())
+        && replica.roots().isReady(partition);
+  }
+}

@@ -1,0 +1,105 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.message.SiteMessages.Progress;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One shard's feeds to one other site. On the shard's loop only. */
+final class SiteFeeds {
+  private static final int REPAIRS_AT_ONCE = 8;
+
+  private final ShardPorts ports;
+  private final SiteView view;
+  private final SiteMetrics metrics;
+  private final long siteId;
+  private final SortedMap<Integer, PartitionFeed> feeds = new TreeMap<>();
+
+  /** Repairs go round the partitions, so that some that keep failing do not starve the others. */
+  private int lastRepaired;
+
+  SiteFeeds(ShardPorts ports, SiteView view, SiteMetrics metrics, long siteId) {
+    this.ports = ports;
+    this.view = view;
+    this.metrics = metrics;
+    this.siteId = siteId;
+  }
+
+  @Nullable PartitionFeed of(int partition) {
+    return feeds.get(partition);
+  }
+
+  /**
+   * Keeps a feed for each partition that this node leads, to its leader at the other site.
+   *
+   * @param complete the partitions whose replicas hold all writes acknowledged before {@code time}
+   */
+  Progress advance(BitSet led, BitSet complete, long time) {
+    boolean mayShip = mayShip();
+    for (PartitionFeed feed : feeds.values()) {
+      if (!mayShip
+          || !led.get(feed.partition())
+          || !feed.target().equals(view.reports().leader(siteId, feed.partition()))) {
+        feed.end();
+      }
+    }
+    feeds.values().removeIf(PartitionFeed::isEnded);
+    long watermark = Long.MAX_VALUE;
+    int unrepaired = 0;
+    for (int p = led.nextSetBit(0); p >= 0; p = led.nextSetBit(p + 1)) {
+      PartitionFeed feed = mayShip ? feeds.computeIfAbsent(p, this::open) : null;
+      if (feed != null && complete.get(p)) {
+        feed.vouch(time);
+      }
+      watermark = Math.min(watermark, feed == null ? 0 : feed.watermark());
+      unrepaired += feed != null && feed.isRepaired() ? 0 : 1;
+    }
+    beginRepairs();
+    return new Progress(siteId, watermark, unrepaired);
+  }
+
+  /** The senior site fills a new one alone, so that the data crosses once. */
+  private boolean mayShip() {
+    SiteDirectory directory = view.directory();
+    Site site = directory.find(siteId);
+    return site != null
+        && view.agreesOnCaches(siteId)
+        && (site.state() != Site.State.JOINING
+            || directory.seniorId() == directory.ownId()
+            || view.reports().watermark(directory.seniorId(), siteId) > 0);
+  }
+
+  private @Nullable PartitionFeed open(int partition) {
+    NodeName leader = view.reports().leader(siteId, partition);
+    return leader == null ? null : new PartitionFeed(ports, metrics, partition, leader);
+  }
+
+  private void beginRepairs() {
+    long running = feeds.values().stream().filter(PartitionFeed::isRepairing).count();
+    List<PartitionFeed> inTurn = new ArrayList<>(feeds.tailMap(lastRepaired + 1).values());
+    inTurn.addAll(feeds.headMap(lastRepaired + 1).values());
+    for (PartitionFeed feed : inTurn) {
+      if (running < REPAIRS_AT_ONCE && feed.needsRepair()) {
+        running++;
+        lastRepaired = feed.partition();
+        Runnable onRepaired = feed.beginRepair();
+        new PartitionRepair(
+                ports,
+                feed,
+                () -> {
+                  onRepaired.run();
+                  beginRepairs();
+                })
+            .start();
+      }
+    }
+  }
+
+  void endAll() {
+    feeds.values().forEach(PartitionFeed::end);
+  }
+}

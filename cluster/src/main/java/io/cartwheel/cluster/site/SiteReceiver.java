@@ -1,0 +1,158 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.antientropy.LeafRanges;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.SiteMessages.Done;
+import io.cartwheel.cluster.message.SiteMessages.ListVersions;
+import io.cartwheel.cluster.message.SiteMessages.Ship;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.HybridClock;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Answers other sites for the partitions that this shard leads. On the shard's loop only. */
+final class SiteReceiver {
+  /** Pages that are being read; each takes up to 128 KB. */
+  private static final int MAX_WALKS = 64;
+
+  private final ShardPorts ports;
+  private final Shard shard;
+  private final SiteSender sender;
+  private int walks;
+
+  SiteReceiver(ShardPorts ports, SiteSender sender) {
+    this.ports = ports;
+    this.shard = ports.shard();
+    this.sender = sender;
+  }
+
+  void onRequest(NodeName from, Message.Request request) {
+    if (!ports.leads(request.partition())) {
+      refuse(from, request);
+    } else if (request instanceof Ship ship && isValid(ship)) {
+      ports
+          .writes()
+          .merge(
+              ship.rows(),
+              ship.readTime(),
+              sender::onReceived,
+              isStored ->
+                  shard.send(
+                      from, isStored ? new Done(ship.id()) : new Message.Overloaded(ship.id())));
+    } else if (request instanceof Message.CompareChildren asked) {
+      Message answer = LeafRanges.compare(ports.leaves(asked.partition()), asked);
+      // The trees include staged rows, which a crash could still undo.
+      RowStore rows = ports.replica().rows(shard.index());
+      rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
+    } else if (request instanceof ListVersions asked && isValid(asked)) {
+      list(from, asked);
+    } else if (request instanceof Message.ConfirmDead asked) {
+      confirmDead(from, asked);
+    } else if (request instanceof Message.ForgetDead told) {
+      long epoch = shard.ring().epochOf(told.partition());
+      byOwner(told.rows())
+          .forEach(
+              (owner, rows) ->
+                  shard
+                      .calls()
+                      .tell(
+                          owner, id -> new Message.ForgetDead(id, told.partition(), epoch, rows)));
+    } else {
+      refuse(from, request);
+    }
+  }
+
+  void refuse(NodeName from, Message.Request request) {
+    shard.send(from, new Message.NotServing(request.id(), request.partition()));
+  }
+
+  private boolean isValid(Ship ship) {
+    Set<EntryId> seen = new HashSet<>();
+    return !ship.rows().isEmpty()
+        && shard.hybrid().nowMillis() - HybridClock.millisOf(ship.readTime())
+            <= ports.maxRowAgeMillis()
+        && ship.rows().stream()
+            .allMatch(
+                row ->
+                    row.row().isWhole()
+                        && row.entry().partition(ports.partitions()) == ship.partition()
+                        && seen.add(row.entry()));
+  }
+
+  private boolean isValid(ListVersions asked) {
+    return asked.from().compareTo(StorageKey.startOf(asked.partition(), ports.partitions())) >= 0
+        && asked.from().compareTo(asked.to()) < 0
+        && asked.to().compareTo(StorageKey.endOf(asked.partition(), ports.partitions())) <= 0;
+  }
+
+  private void list(NodeName from, ListVersions asked) {
+    if (walks == MAX_WALKS) {
+      shard.send(from, new Message.Overloaded(asked.id()));
+      return;
+    }
+    walks++;
+    ports
+        .ranges()
+        .versions(
+            asked.from(),
+            asked.to(),
+            entry -> true,
+            page -> {
+              walks--;
+              shard.send(
+                  from,
+                  new Message.Scanned(
+                      asked.id(),
+                      ports.inSync().isCurrent(asked.partition()),
+                      page.rows(),
+                      page.until()));
+            });
+  }
+
+  /** Confirms the rows that all their owners at this site confirm. */
+  private void confirmDead(NodeName from, Message.ConfirmDead asked) {
+    long epoch = shard.ring().epochOf(asked.partition());
+    Set<EntryId> confirmed = new LinkedHashSet<>();
+    asked.rows().forEach(row -> confirmed.add(row.entry()));
+    SiteCalls calls = new SiteCalls(shard, () -> refuse(from, asked));
+    byOwner(asked.rows())
+        .forEach(
+            (owner, rows) ->
+                calls.ask(
+                    owner,
+                    id -> new Message.ConfirmDead(id, asked.partition(), epoch, rows),
+                    0,
+                    Message.DeadConfirmed.class,
+                    answer -> {
+                      Set<EntryId> held = new HashSet<>(answer.entries());
+                      rows.stream()
+                          .map(KeyedRow::entry)
+                          .filter(entry -> !held.contains(entry))
+                          .forEach(confirmed::remove);
+                      if (calls.isIdle()) {
+                        shard.send(
+                            from, new Message.DeadConfirmed(asked.id(), List.copyOf(confirmed)));
+                      }
+                    }));
+  }
+
+  private SortedMap<NodeName, List<KeyedRow>> byOwner(List<KeyedRow> rows) {
+    SortedMap<NodeName, List<KeyedRow>> byOwner = new TreeMap<>();
+    for (KeyedRow row : rows) {
+      for (NodeName owner : shard.ring().ownersOf(row.entry()).committed()) {
+        byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(row);
+      }
+    }
+    return byOwner;
+  }
+}

@@ -1,0 +1,202 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.SiteMessages.Progress;
+import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Ships every change of the replicas that this shard leads, whatever made it: a write, a
+ * transaction, a hint or a repair. On the shard's loop only, except for {@link #state}.
+ */
+final class SiteSender implements RowStore.Listener, ShardService {
+  static final int TICK_MILLIS = 100;
+
+  /** Rows wait this long for others, so that a hot key crosses once for many writes. */
+  private static final int LINGER_MILLIS = 10;
+
+  private static final int FLUSH_BYTES = 256 << 10;
+
+  /** Long enough for the reapers of other sites to notice a disturbance, however short it was. */
+  private static final long UNCALM_NANOS = 3 * SiteReports.FRESH_NANOS;
+
+  /** This shard's part of a {@link SiteMessages.Report}. */
+  record State(List<Integer> led, boolean isCalm, List<Progress> progress, long nanos) {
+    Progress progressTo(long siteId) {
+      return progress.stream()
+          .filter(one -> one.siteId() == siteId)
+          .findAny()
+          .orElse(new Progress(siteId, 0, led.size()));
+    }
+  }
+
+  private final ShardPorts ports;
+  private final Shard shard;
+  private final SiteView view;
+  private final SiteMetrics metrics;
+  private final Set<PartitionFeed> unflushed = new LinkedHashSet<>();
+
+  /** The rows that are being merged for another site. Never iterated over. */
+  private final Map<EntryId, Row> received = new HashMap<>();
+
+  private List<Long> siteIds = List.of();
+  private List<SiteFeeds> sites = List.of();
+  private long unflushedBytes;
+  private long disturbedNanos;
+  private long lastTickTime;
+  private volatile State state;
+
+  SiteSender(ShardPorts ports, SiteView view, SiteMetrics metrics) {
+    this.ports = ports;
+    this.shard = ports.shard();
+    this.view = view;
+    this.metrics = metrics;
+    this.disturbedNanos = shard.clock().monotonicNanos();
+    this.state = new State(List.of(), false, List.of(), disturbedNanos);
+  }
+
+  State state() {
+    return state;
+  }
+
+  @Override
+  public void start() {
+    ports.replica().rows(shard.index()).listen(this);
+    tick();
+  }
+
+  /** This merged row is about to be staged. Its origin sends it to all sites itself. */
+  void onReceived(EntryId entry, Row merged) {
+    if (received.isEmpty()) {
+      shard.loop().execute(received::clear);
+    }
+    received.put(entry, merged);
+  }
+
+  @Override
+  public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+    if (sites.isEmpty() || knowsAllOf(before.row(), after.row())) {
+      return;
+    }
+    int partition = id.partition(ports.partitions());
+    Row merged = received.remove(id);
+    // A replica that is behind may learn a write of its own site this way, which a third site
+    // lacks.
+    if (merged != null && knowsAllOf(merged, after.row()) && ports.inSync().isCurrent(partition)) {
+      return;
+    }
+    KeyedRow row = new KeyedRow(id, after.row());
+    for (SiteFeeds site : sites) {
+      PartitionFeed feed = site.of(partition);
+      if (feed != null) {
+        queue(feed, row);
+      }
+    }
+  }
+
+  /**
+   * True also if the second row has only expired or been purged, which each site sees to itself.
+   */
+  private static boolean knowsAllOf(Row first, Row second) {
+    return first.context().covers(second.context()) && first.elements().covers(second.elements());
+  }
+
+  private void queue(PartitionFeed feed, KeyedRow row) {
+    if (unflushed.isEmpty()) {
+      shard.loop().schedule(LINGER_MILLIS, this::flush);
+    }
+    if (unflushedBytes < FLUSH_BYTES && unflushedBytes + row.sizeBytes() >= FLUSH_BYTES) {
+      shard.loop().execute(this::flush);
+    }
+    unflushedBytes += row.sizeBytes();
+    unflushed.add(feed);
+    feed.add(row);
+  }
+
+  private void flush() {
+    unflushed.forEach(PartitionFeed::flush);
+    unflushed.clear();
+    unflushedBytes = 0;
+  }
+
+  private void tick() {
+    shard.loop().schedule(TICK_MILLIS, this::tick);
+    followDirectory();
+    long nanos = shard.clock().monotonicNanos();
+    long now = shard.hybrid().now();
+    BitSet led = new BitSet();
+    BitSet complete = new BitSet();
+    boolean isCalm = shard.ring().isWhole() && nanos - state.nanos < SiteReports.FRESH_NANOS;
+    int partitions = sites.isEmpty() || shard.ring().table() == null ? 0 : ports.partitions();
+    for (int p = shard.index(); p < partitions; p += shard.share().shards()) {
+      if (ports.leads(p)) {
+        led.set(p);
+        complete.set(p, ports.inSync().isCurrent(p) && keepsAllKeyspaces(p));
+        isCalm &= shard.ring().owners(p).isSettled() && !ports.isAnyHandingOn().test(p);
+      }
+    }
+    // A transaction is acknowledged before its rows are here, but its locks last until they are.
+    long time = shard.locks().isEmpty() ? now : lastTickTime;
+    if (!complete.isEmpty()) {
+      complete.andNot(shard.locks().partitionsLockedFor(nanos - state.nanos, partitions));
+    }
+    disturbedNanos = isCalm ? disturbedNanos : nanos;
+    lastTickTime = now;
+    state =
+        new State(
+            led.stream().boxed().toList(),
+            nanos - disturbedNanos >= UNCALM_NANOS,
+            sites.stream().map(site -> site.advance(led, complete, time)).toList(),
+            nanos);
+  }
+
+  private boolean keepsAllKeyspaces(int partition) {
+    int place = shard.ring().owners(partition).ownPlace();
+    return place == 0
+        || shard.ring().keyspaces().all().stream().allMatch(keyspace -> place < keyspace.n());
+  }
+
+  /**
+   * All feeds begin anew: a removed site may have sent its last rows to only some of the others.
+   */
+  private void followDirectory() {
+    List<Long> ids = view.directory().others().stream().map(Site::id).toList();
+    if (!ids.equals(siteIds)) {
+      sites.forEach(SiteFeeds::endAll);
+      siteIds = ids;
+      sites = ids.stream().map(id -> new SiteFeeds(ports, view, metrics, id)).toList();
+    }
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    return false;
+  }
+
+  @Override
+  public void onReachability(NodeName peer, boolean reachable) {
+    disturbedNanos = shard.nanos();
+  }
+
+  @Override
+  public void onHadUsDown(NodeName peer) {
+    disturbedNanos = shard.nanos();
+  }
+
+  @Override
+  public void onRing() {
+    disturbedNanos = shard.nanos();
+  }
+}

@@ -1,0 +1,164 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.LinkedSites;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sites as this node sees them. It works without a site port too, so that a node that lacks the
+ * setting still keeps tombstones and respects homes. Safe for use by all threads.
+ */
+public final class SiteView implements LinkedSites {
+  private record Parsed(SystemDatabase.Contents contents, SiteDirectory directory) {}
+
+  private final Supplier<SystemDatabase.Contents> contents;
+  private final LongSupplier clusterId;
+  private final Supplier<Keyspaces> keyspaces;
+  private final SiteReports reports;
+  private volatile @Nullable Parsed parsed;
+  private volatile long stableTime;
+
+  public SiteView(
+      Supplier<SystemDatabase.Contents> contents,
+      LongSupplier clusterId,
+      Supplier<Keyspaces> keyspaces,
+      int partitions,
+      Clock clock) {
+    this.contents = contents;
+    this.clusterId = clusterId;
+    this.keyspaces = keyspaces;
+    this.reports = new SiteReports(partitions, clock);
+  }
+
+  // Contents are immutable, so the same object means the same entries.
+  @SuppressWarnings("ReferenceEquality")
+  SiteDirectory directory() {
+    Parsed known = parsed;
+    SystemDatabase.Contents now = contents.get();
+    long id = clusterId.getAsLong();
+    if (known == null || known.contents != now || known.directory.ownId() != id) {
+      known = new Parsed(now, SiteDirectory.of(now, id));
+      parsed = known;
+    }
+    return known.directory;
+  }
+
+  SiteReports reports() {
+    return reports;
+  }
+
+  /** The databases and prefixes of the keyspaces that evict keys. */
+  List<String> caches() {
+    return keyspaces.get().all().stream()
+        .filter(keyspace -> keyspace.options().maxSizeBytes() > 0)
+        .map(keyspace -> keyspace.database() + "/" + keyspace.prefix())
+        .sorted()
+        .toList();
+  }
+
+  /** If not, one site's evictions would delete what the other has promised to keep. */
+  boolean agreesOnCaches(long siteId) {
+    List<String> own = caches();
+    return reports.of(siteId).stream().allMatch(report -> report.caches().equals(own));
+  }
+
+  void updateStableTime() {
+    SiteDirectory directory = directory();
+    long least = directory.others().isEmpty() ? 0 : Long.MAX_VALUE;
+    for (Site from : directory.others()) {
+      least = Math.min(least, reports.watermark(directory.ownId(), from.id()));
+      for (Site to : directory.all()) {
+        if (to.id() != from.id() && to.state() != Site.State.REMOVED) {
+          least = Math.min(least, reports.watermark(from.id(), to.id()));
+        }
+      }
+    }
+    stableTime = least;
+  }
+
+  @Override
+  public boolean isLinked() {
+    return !directory().others().isEmpty();
+  }
+
+  @Override
+  public int ownNumber() {
+    return isLinked() ? directory().ownNumber() : ExecutionContext.Coordinator.NO_SITE;
+  }
+
+  @Override
+  public long stableTime() {
+    return isLinked() ? stableTime : Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean settles(EntryId key) {
+    SiteDirectory directory = directory();
+    Home home = directory.homeOf(key.database(), key.key());
+    return directory.others().isEmpty()
+        || directory.ownId() == (home == null ? directory.seniorId() : home.siteId());
+  }
+
+  @Override
+  public @Nullable List<NodeName> purgePeers(int partition) {
+    List<NodeName> peers = new ArrayList<>();
+    for (Site site : directory().others()) {
+      NodeName leader = reports.leader(site.id(), partition);
+      if (leader == null || !reports.isCalm(leader) || !agreesOnCaches(site.id())) {
+        return null;
+      }
+      peers.add(leader);
+    }
+    return peers;
+  }
+
+  @Override
+  public @Nullable String readOnlyReason(EntryId key) {
+    SiteDirectory directory = directory();
+    if (directory.own() == null || key.database() == Database.SYSTEM) {
+      return null;
+    }
+    if (directory.own().state().compareTo(Site.State.LEAVING) >= 0) {
+      return "this site has been removed; write at another site";
+    }
+    Home home = directory.homeOf(key.database(), key.key());
+    if (home == null) {
+      return isLinked() && keyspaces.get().of(key).consistency() != Consistency.EVENTUAL
+          ? "a keyspace that is not eventual needs a home; see RING SITE HOME"
+          : null;
+    }
+    if (home.isMoving()) {
+      return "the home of this keyspace is moving to site " + directory.nameOf(home.nextSiteId());
+    }
+    return home.siteId() == directory.ownId()
+        ? null
+        : "the home of this keyspace is site " + directory.nameOf(home.siteId());
+  }
+
+  @Override
+  public List<NodeName> gateways() {
+    return isLinked()
+        ? directory().others().stream()
+            .map(site -> reports.leader(site.id(), 0))
+            .filter(Objects::nonNull)
+            .toList()
+        : List.of();
+  }
+
+  @Override
+  public boolean isFilling() {
+    return directory().isIn(Site.State.JOINING);
+  }
+}

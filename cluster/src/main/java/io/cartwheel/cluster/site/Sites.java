@@ -1,0 +1,221 @@
+package io.cartwheel.cluster.site;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.message.SiteMessages.Done;
+import io.cartwheel.cluster.message.SiteMessages.Flush;
+import io.cartwheel.cluster.message.SiteMessages.Progress;
+import io.cartwheel.cluster.message.SiteMessages.Report;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.system.SystemReplica;
+import io.cartwheel.cluster.transport.Network;
+import io.cartwheel.cluster.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+
+/**
+ * The part of a node that has a site port: it routes the messages of other sites, and sends this
+ * node's reports. As a service it runs on the first shard; the other methods are for any thread.
+ */
+public final class Sites implements ShardService {
+  private final List<ShardPorts> shards;
+  private final Shard first;
+  private final SiteView view;
+  private final SystemReplica system;
+  private final SiteLinks links;
+  private final List<SiteSender> senders = new ArrayList<>();
+  private final List<SiteReceiver> receivers = new ArrayList<>();
+  private final SiteBarriers barriers;
+  private final SiteTransitions transitions;
+  private final SiteAdmin admin;
+  private volatile long purgeBlockedMillis;
+
+  /**
+   * @param gate that of this node's own cluster
+   */
+  public Sites(
+      SitePort port,
+      SiteView view,
+      List<ShardPorts> shards,
+      SystemReplica system,
+      Network.Gate gate,
+      MetricRegistry registry) {
+    this.shards = shards;
+    this.first = shards.get(0).shard();
+    this.view = view;
+    this.system = system;
+    this.links = new SiteLinks(port, view, gate);
+    this.barriers = new SiteBarriers(first, view);
+    this.transitions = new SiteTransitions(view, system, barriers, links);
+    this.admin = new SiteOperations(first, view, system, links, barriers);
+    SiteMetrics metrics = new SiteMetrics(registry);
+    for (ShardPorts ports : shards) {
+      SiteSender sender = new SiteSender(ports, view, metrics);
+      senders.add(sender);
+      receivers.add(new SiteReceiver(ports, sender));
+    }
+    registry.gauge(SiteMetrics.LAG, () -> () -> ofLinks(SiteAdmin.Link::lagMillis).max().orElse(0));
+    registry.gauge(SiteMetrics.UNREPAIRED, () -> () -> ofLinks(SiteAdmin.Link::toSend).sum());
+    registry.gauge(SiteMetrics.QUEUED, () -> shards.get(0).budget()::bytes);
+    registry.gauge(SiteMetrics.PURGE_BLOCKED, () -> () -> purgeBlockedMillis);
+  }
+
+  private LongStream ofLinks(ToLongFunction<SiteAdmin.Link> figure) {
+    return admin.status().links().stream().mapToLong(figure);
+  }
+
+  public SiteAdmin admin() {
+    return admin;
+  }
+
+  /** What a shard runs for the sake of sites. */
+  public List<ShardService> services(int shard) {
+    return shard == 0 ? List.of(senders.get(0), this) : List.of(senders.get(shard));
+  }
+
+  /** Listens on the site port; before the shards start. */
+  public void open(Member self) {
+    links.open(self, first.hybrid(), new LinkEvents());
+  }
+
+  public void close() {
+    links.close();
+  }
+
+  /** Whether a node belongs to another site, and is reached through {@link #send}. */
+  public boolean isRemote(NodeName node) {
+    return links.siteOf(node) != 0;
+  }
+
+  public boolean send(int shard, NodeName to, Message message) {
+    return links.send(shard, to, message);
+  }
+
+  @Override
+  public void start() {
+    tick();
+  }
+
+  private void tick() {
+    first.loop().schedule(SiteSender.TICK_MILLIS, this::tick);
+    view.reports()
+        .retain(node -> links.connected().contains(node) || first.ring().isReachable(node));
+    links.maintain();
+    if (view.isLinked() && first.ring().clusterVersion() >= SiteMessages.SINCE) {
+      Report report = report();
+      view.reports().onReport(view.directory().ownId(), first.self(), report);
+      first.ring().reachable().forEach(member -> first.send(member, report));
+      links.connected().forEach(node -> first.send(node, report));
+    }
+    view.updateStableTime();
+    purgeBlockedMillis =
+        view.purgePeers(0) == null ? purgeBlockedMillis + SiteSender.TICK_MILLIS : 0;
+    barriers.advance();
+    if (shards.get(0).leads(0)) {
+      transitions.advance();
+    }
+  }
+
+  private Report report() {
+    List<SiteSender.State> states = senders.stream().map(SiteSender::state).toList();
+    List<Integer> led = new ArrayList<>();
+    boolean isCalm = true;
+    for (SiteSender.State state : states) {
+      led.addAll(state.led());
+      isCalm &= state.isCalm() && first.nanos() - state.nanos() < SiteReports.FRESH_NANOS;
+    }
+    List<Progress> progress =
+        view.directory().others().stream()
+            .map(
+                site ->
+                    states.stream()
+                        .map(state -> state.progressTo(site.id()))
+                        .reduce(Progress::and)
+                        .orElseThrow())
+            .toList();
+    return new Report(0, led, isCalm, progress, links.port().address(), view.caches());
+  }
+
+  /** From the members of this site. */
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (message instanceof Report report) {
+      view.reports().onReport(view.directory().ownId(), from, report);
+    } else if (message instanceof Flush flush
+        && first.ring().clusterVersion() >= SiteMessages.SINCE) {
+      AtomicInteger left = new AtomicInteger(shards.size());
+      for (ShardPorts ports : shards) {
+        ports
+            .writes()
+            .afterLocalRequests(
+                () -> {
+                  if (left.decrementAndGet() == 0) {
+                    ports.shard().send(from, new Done(flush.id()));
+                  }
+                });
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private final class LinkEvents implements Transport.Listener {
+    @Override
+    public void onMessage(int shard, NodeName from, Message message) {
+      long siteId = links.siteOf(from);
+      if (message instanceof Message.Reply reply) {
+        shards.get(shard).shard().calls().onReply(from, reply);
+      } else if (message instanceof Report report) {
+        view.reports().onReport(siteId, from, report);
+      } else if (message instanceof Message.Request request) {
+        if (view.directory().isLinkedTo(siteId)) {
+          receivers.get(shard).onRequest(from, request);
+        } else {
+          receivers.get(shard).refuse(from, request);
+        }
+      } else if (message instanceof SiteMessages.Publish) {
+        // The bus takes it from here.
+        first.send(first.self(), message);
+      } else if (shard == 0) {
+        system.onMessage(from, message);
+      }
+    }
+
+    @Override
+    public void onConnected(Member peer) {
+      onConnection(peer.name(), true);
+    }
+
+    @Override
+    public void onDisconnected(NodeName peer) {
+      onConnection(peer, false);
+      for (ShardPorts ports : shards) {
+        ports.shard().loop().execute(() -> ports.shard().calls().onDisconnected(peer));
+      }
+    }
+
+    private void onConnection(NodeName peer, boolean isUp) {
+      first
+          .loop()
+          .execute(
+              () -> {
+                links.onConnection(peer, isUp);
+                system.onReachability(peer, isUp);
+              });
+    }
+
+    @Override
+    public void onResolved(String name, List<String> addresses) {}
+
+    @Override
+    public void onAnswered(String address, Member who) {}
+  }
+}

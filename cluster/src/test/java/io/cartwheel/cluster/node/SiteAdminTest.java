@@ -1,0 +1,223 @@
+package io.cartwheel.cluster.node;
+
+import static io.cartwheel.cluster.node.SimulatedSites.FLOOR_MILLIS;
+import static io.cartwheel.cluster.node.SimulatedSites.admin;
+import static io.cartwheel.cluster.node.SimulatedSites.await;
+import static io.cartwheel.cluster.node.SimulatedSites.awaitState;
+import static io.cartwheel.cluster.node.SimulatedSites.cut;
+import static io.cartwheel.cluster.node.SimulatedSites.increment;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.request.Failure;
+import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.site.Site;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SiteAdminTest extends TwoSites {
+  private static String home(SimulatedCluster at, SimulatedCluster home, boolean isForced) {
+    return at.call(
+        done -> admin(at).moveHome(Database.ALL, "queue:", home.siteName, isForced, done), "HOME");
+  }
+
+  private String removeWest(boolean isForced) {
+    return east.call(done -> admin(east).remove(west.siteName, isForced, done), "REMOVE");
+  }
+
+  private static boolean isReadOnly(SimulatedCluster site) {
+    return site.set(0, "queue:probe", "v").failure() instanceof Failure.ReadOnly;
+  }
+
+  private static void awaitRefusal(SimulatedCluster site, String reason) {
+    site.awaitLasting(() -> admin(site).status().refusals().toString().contains(reason), reason);
+  }
+
+  private void linkWithHomeInEast(int size) {
+    link(size);
+    assertNull(home(east, east, false));
+    west.awaitLasting(() -> isReadOnly(west), "home");
+  }
+
+  @Test
+  void home_movesOnlyWithAllItsWrites() {
+    linkWithHomeInEast(3);
+    sites.isLost = message -> message instanceof SiteMessages.Ship;
+    east.set(1, "queue:a", "last");
+
+    assertTrue(home(west, west, false).contains("at its present site"));
+    assertNull(home(east, west, false));
+    pass(2_000);
+    assertTrue(isReadOnly(east) && isReadOnly(west));
+    east.machine(0).kill();
+    east.machine(0).start();
+    sites.heal();
+
+    west.awaitLasting(() -> !isReadOnly(west), "move");
+    assertEquals(List.of("last"), west.values(0, "queue:a"));
+    assertTrue(isReadOnly(east));
+  }
+
+  @Test
+  void forcedHome_servesAtOnce_andTheOldOneYieldsAtFirstContact() {
+    linkWithHomeInEast(1);
+    cut(east, west);
+
+    assertNull(home(west, west, true));
+
+    assertFalse(isReadOnly(west));
+    reunite();
+    assertTrue(isReadOnly(east));
+    assertTrue(removeWest(true).contains("is the home of"));
+  }
+
+  @Test
+  void writeOfSeveralKeys_mayReadAForeignKeyspace_butNotChangeIt() {
+    linkWithHomeInEast(1);
+    List<String> keys = List.of("{a}", "queue:{a}");
+    Consumer<Draft> onlyFirst =
+        key -> {
+          if (key.key().equals(TestUpdates.key("{a}"))) {
+            increment(1).accept(key);
+          }
+        };
+
+    Result<byte[]> both =
+        west.call(done -> sites.begin(west.machine(0), keys, increment(5), done), "write");
+    Result<byte[]> one =
+        west.call(done -> sites.begin(west.machine(0), keys, onlyFirst, done), "write");
+
+    assertInstanceOf(Failure.ReadOnly.class, both.failure());
+    assertNull(one.failure());
+    assertEquals(List.of("1"), west.values(0, "{a}"));
+  }
+
+  @Test
+  void removedSite_handsOverItsWrites_andIsRefusedForGood() {
+    link(1);
+    sites.isLost = message -> message instanceof SiteMessages.Ship;
+    west.set(0, "k", "last");
+
+    assertNull(removeWest(false));
+    awaitState(west, Site.State.LEAVING);
+    pass(1_000);
+    assertTrue(isReadOnly(west));
+    sites.heal();
+
+    awaitRefusal(west, "has been removed");
+    assertEquals(List.of("last"), east.values(0, "k"));
+    assertTrue(sites.invite(west).contains("has been removed"));
+  }
+
+  @Test
+  void rowsOfALostSite_reachAllThatStay() {
+    link(1);
+    SimulatedCluster north = sites.add(1, 1);
+    pass(2 * FLOOR_MILLIS);
+    cut(west, north);
+    west.set(0, "k", "v");
+    assertEquals(1, await(west, 2, 1_000));
+    west.machine(0).kill();
+
+    assertNull(removeWest(true));
+
+    north.awaitLasting(() -> north.values(0, "k").equals(List.of("v")), "repair");
+  }
+
+  @Test
+  void stranger_getsNothing_untilItIsAdded_andServesOnlyWhenFilled() {
+    link(1);
+    east.set(0, "k", "v");
+    sites.sync();
+    SimulatedCluster north = sites.start(1, 1);
+    assertNull(sites.join(north));
+    awaitRefusal(north, "has not been added");
+    assertEquals(List.of(), north.machine(0).storedKeys());
+
+    sites.isLost = message -> message instanceof SiteMessages.Ship;
+    assertNull(sites.invite(north));
+    awaitState(north, Site.State.JOINING);
+    pass(2_000);
+    assertInstanceOf(Failure.Filling.class, north.get(0, "k", 0).failure());
+    assertEquals(1, admin(north).status().links().get(0).toReceive());
+
+    sites.heal();
+    awaitState(north, Site.State.ACTIVE);
+    assertEverywhere("k", "v");
+    assertEquals(0, west.machine(0).count("site.sent-rows"), "one site fills it");
+  }
+
+  @Test
+  void restoredCopy_isNoSite() {
+    linkWithHomeInEast(1);
+    west.machine(0).kill();
+    west.machine(0).restore = new Restore.Settings(OptionalLong.of(west.time.wallMillis()), false);
+    west.startAll();
+
+    awaitRefusal(east, "has not been given RING SITE JOIN");
+
+    assertFalse(isReadOnly(west));
+    assertTrue(sites.join(west).contains("restored copy"));
+  }
+
+  @Test
+  void sitesThatDisagreeOnCaches_exchangeNoRows() {
+    link(1);
+    setOption(east, KeyspaceOptions.MAX_SIZE, "1gb");
+    east.set(0, "k", "v");
+
+    assertEquals(0, await(east, 1, 2_000));
+    assertFalse(admin(west).status().links().get(0).agreesOnCaches());
+
+    setOption(west, KeyspaceOptions.MAX_SIZE, "1gb");
+    sites.sync();
+    assertEverywhere("k", "v");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "transactional")
+  void keyspaceThatIsNotEventual_needsAHome_whoseRowsTheOthersAccept(String level) {
+    link(3);
+    setOption(east, KeyspaceOptions.CONSISTENCY, level);
+    setOption(west, KeyspaceOptions.CONSISTENCY, level);
+    assertTrue(isReadOnly(east));
+
+    assertNull(home(east, east, false));
+    sites.write(east, "queue:n", increment(1));
+    sites.sync();
+    assertEverywhere("queue:n", "1");
+
+    assertNull(home(east, west, false));
+    west.awaitLasting(() -> !isReadOnly(west), "move");
+    sites.write(west, "queue:n", increment(1));
+    sites.sync();
+    assertEverywhere("queue:n", "2");
+  }
+
+  private void setOption(SimulatedCluster site, String name, String value) {
+    KeyspaceAdmin admin = site.machine(0).node.ring().admin().keyspaces();
+    UnaryOperator<Keyspaces> edit =
+        all ->
+            all.with(
+                all.at(Database.ALL, "queue:")
+                    .with(KeyspaceOptions.DEFAULTS.with(Map.of(name, value))));
+    assertNull(site.<String>call(done -> admin.change(edit, done), "KEYSPACE"));
+    pass(5_000);
+  }
+}

@@ -1,0 +1,211 @@
+package io.cartwheel.resp.command.ring;
+
+import io.cartwheel.cluster.request.Coordinator;
+import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.site.Site;
+import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.resp.command.Args;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.Failures;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** RING SITE: links clusters, and shows how far apart they are. */
+final class SiteCommand {
+  private static final String SYNTAX =
+      "STATUS | ADD name cluster-id seeds [SIBLINGS] | JOIN seeds [SIBLINGS] | REMOVE name [FORCE]"
+          + " | HOME prefix site [DB index] [FORCE] | WAIT count timeout";
+
+  private static final Reply FORCED_HOME =
+      new Reply.Simple(
+          "OK, but the keyspace's guarantee is void: the old home's last writes may be missing here,"
+              + " and it takes more until it hears of this");
+
+  /** A wait outlives its client, so it must end by itself. */
+  private static final long MAX_WAIT_MILLIS = 3_600_000;
+
+  private static final int MAX_SEEDS = 64;
+
+  private SiteCommand() {}
+
+  static CommandSpec spec() {
+    return CommandSpec.subcommand("ring", "site", -2)
+        .flags("admin", "noscript", "stale", "no_multi")
+        .group("ring")
+        .arguments(SYNTAX)
+        .complexity("O(N), N the number of nodes of all sites")
+        .build("Links clusters as sites that all take writes.", SiteCommand::plan);
+  }
+
+  private static Plan plan(Call call) throws ReplyException {
+    require(call.argc() > 2);
+    SiteAdmin admin = call.services().ring().admin().sites();
+    if (admin == null) {
+      throw new ReplyException(
+          Reply.err("this node has no site port; set site.name and site.port"));
+    }
+    return switch (Args.text(call.arg(2)).toUpperCase(Locale.ROOT)) {
+      case "STATUS" -> {
+        require(call.argc() == 3);
+        yield new Plan.Local(() -> status(admin.status()));
+      }
+      case "ADD" -> add(call, admin);
+      case "JOIN" -> join(call, admin);
+      case "REMOVE" -> {
+        boolean isForced = endsWith(call, 4, "FORCE");
+        String name = Args.text(call.arg(3));
+        yield new Plan.Task(done -> admin.remove(name, isForced, answer(done, Reply.OK)));
+      }
+      case "HOME" -> home(call, admin);
+      case "WAIT" -> await(call, admin);
+      default -> throw syntaxError();
+    };
+  }
+
+  private static Plan add(Call call, SiteAdmin admin) throws ReplyException {
+    boolean allowsSiblings = endsWith(call, 6, "SIBLINGS");
+    String name = Args.text(call.arg(3));
+    String id = Args.text(call.arg(4));
+    if (!id.matches("\\p{XDigit}{16}")) {
+      throw new ReplyException(
+          Reply.err("a cluster id has 16 hexadecimal digits; see RING SITE STATUS"));
+    }
+    List<String> seeds = seeds(call.arg(5));
+    return new Plan.Task(
+        done ->
+            admin.add(
+                name,
+                Long.parseUnsignedLong(id, 16),
+                seeds,
+                allowsSiblings,
+                answer(done, Reply.OK)));
+  }
+
+  private static Plan join(Call call, SiteAdmin admin) throws ReplyException {
+    boolean allowsSiblings = endsWith(call, 4, "SIBLINGS");
+    List<String> seeds = seeds(call.arg(3));
+    if (call.services().acl().store().hasStoredUsers()) {
+      // They would be merged with the other sites' users, and could lock those out.
+      throw new ReplyException(
+          Reply.err(
+              "a cluster whose users were changed by ACL commands cannot join; use requirepass or aclfile until it has"));
+    }
+    Coordinator coordinator = call.services().coordinator();
+    return new Plan.Task(
+        done ->
+            coordinator.countKeys(
+                PartitionSet.ALL,
+                counted -> {
+                  if (counted.failure() != null) {
+                    done.accept(Failures.reply(counted.failure()));
+                  } else if (counted.value().stream().anyMatch(count -> count.live() > 0)) {
+                    done.accept(Reply.err("only a cluster without keys can join"));
+                  } else {
+                    admin.join(seeds, allowsSiblings, answer(done, Reply.OK));
+                  }
+                }));
+  }
+
+  private static Plan home(Call call, SiteAdmin admin) throws ReplyException {
+    boolean hasDatabase = call.argc() > 6 && Args.is(call.arg(5), "DB");
+    boolean isForced = endsWith(call, hasDatabase ? 7 : 5, "FORCE");
+    int database = hasDatabase ? call.services().databases().parse(call.arg(6)) : Database.ALL;
+    String prefix = KeyspaceEdit.prefix(call.arg(3));
+    String site = Args.is(call.arg(4), "NONE") ? null : Args.text(call.arg(4));
+    return new Plan.Task(
+        done ->
+            admin.moveHome(
+                database, prefix, site, isForced, answer(done, isForced ? FORCED_HOME : Reply.OK)));
+  }
+
+  private static Plan await(Call call, SiteAdmin admin) throws ReplyException {
+    require(call.argc() == 5);
+    int count =
+        (int)
+            Math.min(
+                Integer.MAX_VALUE, Arguments.atLeast(1, call.arg(3), "count must be at least 1"));
+    long asked = Arguments.timeoutMillis(call, call.arg(4));
+    long millis = asked == 0 ? MAX_WAIT_MILLIS : Math.min(asked, MAX_WAIT_MILLIS);
+    return new Plan.Waiting(
+        new Plan.Task(
+            done -> admin.await(count, millis, sites -> done.accept(Reply.integer(sites)))),
+        Plan.answering(Reply.ZERO));
+  }
+
+  private static List<String> seeds(byte[] word) throws ReplyException {
+    List<String> seeds = List.of(Args.text(word).split(",", MAX_SEEDS));
+    for (String seed : seeds) {
+      if (!seed.matches("([\\w.-]{1,240}|\\[[\\p{XDigit}:.]{2,45}]):[1-9]\\d{0,4}")
+          || Integer.parseInt(seed.substring(seed.lastIndexOf(':') + 1)) > 65_535) {
+        throw new ReplyException(
+            Reply.err("seeds are up to " + MAX_SEEDS + " site ports, as host:port,host:port"));
+      }
+    }
+    return seeds;
+  }
+
+  /** Whether an option follows so many words; nothing else may. */
+  private static boolean endsWith(Call call, int words, String option) throws ReplyException {
+    require(call.argc() == words || (call.argc() == words + 1 && Args.is(call.arg(words), option)));
+    return call.argc() > words;
+  }
+
+  private static void require(boolean isWellFormed) throws ReplyException {
+    if (!isWellFormed) {
+      throw syntaxError();
+    }
+  }
+
+  private static ReplyException syntaxError() {
+    return new ReplyException(Reply.err("syntax error; RING SITE " + SYNTAX));
+  }
+
+  private static Consumer<@Nullable String> answer(Consumer<Reply> done, Reply success) {
+    return refusal -> done.accept(refusal == null ? success : Reply.err(refusal));
+  }
+
+  private static Reply status(SiteAdmin.Status status) {
+    StringBuilder text = new StringBuilder();
+    site(text, status.name(), status.id(), status.state()).pair("local", "yes").end();
+    for (SiteAdmin.Link link : status.links()) {
+      site(text, link.site().name(), link.site().id(), link.site().state())
+          .pair("nodes", link.nodes())
+          .pair("lag-seconds", String.format(Locale.ROOT, "%.3f", link.lagMillis() / 1000.0))
+          .pair("to-send", link.toSend())
+          .pair("to-receive", link.toReceive())
+          .pair("caches", link.agreesOnCaches() ? "agree" : "differ")
+          .end();
+    }
+    for (SiteAdmin.HomeStatus home : status.homes()) {
+      new Line(text)
+          .pair(
+              "keyspace",
+              home.prefix().isEmpty() ? "default" : KeyspaceCommand.shown(home.prefix()))
+          .pair("db", home.database() == Database.ALL ? "all" : home.database())
+          .pair("home", home.site())
+          .pair("moving-to", Objects.requireNonNullElse(home.nextSite(), "none"))
+          .end();
+    }
+    status
+        .refusals()
+        .forEach(reason -> new Line(text).pair("refused", reason.replaceAll("[^ -~]", "?")).end());
+    return new Reply.Verbatim(text.toString());
+  }
+
+  private static Line site(StringBuilder text, String name, long id, Site.@Nullable State state) {
+    return new Line(text)
+        .pair("site", name)
+        .pair("id", ClusterIdentity.text(id))
+        .pair("state", state == null ? "unlinked" : state.name().toLowerCase(Locale.ROOT));
+  }
+}
