@@ -66,6 +66,9 @@ public final class VersionAgreement {
   /** False if this process has founded the ring, or has met a peer before it had one. */
   private boolean isUpgrade = true;
 
+  /** The version at which this process has founded the ring; 0 if it has not. */
+  private volatile int foundedAt;
+
   VersionAgreement(
       NodeName self,
       VersionStore store,
@@ -98,6 +101,14 @@ public final class VersionAgreement {
     return lowestAmongMembers(versions -> versions.supported().newest());
   }
 
+  /**
+   * Whether this node has founded the ring, and can still expect to activate its version. From any
+   * thread.
+   */
+  public boolean isFounding() {
+    return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
+  }
+
   /** Begins to raise the cluster to the newest version that all members support. */
   public void raise() {
     require(newestOfAll());
@@ -107,6 +118,7 @@ public final class VersionAgreement {
   void onFounded() {
     if (bootstrap.identity().restoredFrom() == 0) {
       isUpgrade = false;
+      foundedAt = newestOfAll();
       raise();
     }
   }

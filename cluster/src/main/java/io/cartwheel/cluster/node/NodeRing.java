@@ -77,6 +77,12 @@ final class NodeRing implements RingView {
     if (ring.isDrained(ring.self())) {
       return DrainAdmin.DRAINED;
     }
+    // Clients that wait for a new cluster must find all its commands. An absent member is not
+    // waited for.
+    if (membership.versions().isFounding()
+        && membership.view().members().stream().map(Member::name).allMatch(ring::isReachable)) {
+      return "the new cluster is activating its version";
+    }
     Ownership ownership = ownership();
     String reason =
         ownership == null

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Keyspaces;
 import java.nio.file.Path;
@@ -64,10 +65,12 @@ class HealthTest {
   }
 
   @Test
-  void clusterSmallerThanItsQuorums_isAvailable() {
+  void clusterSmallerThanItsQuorums_isAvailable_onceItsVersionIsActive() {
     try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 1, 1)) {
       cluster.startAll();
-      assertNull(reason(cluster));
+      cluster.await(() -> reason(cluster) == null, "availability");
+      assertEquals(
+          DataFormat.SUPPORTED.newest(), cluster.machine(0).node.ring().admin().upgrade().active());
     }
   }
 }
