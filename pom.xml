@@ -62,6 +62,8 @@
     <xchart.version>3.8.8</xchart.version>
     <jedis.version>8.0.2</jedis.version>
     <gson.version>2.14.0</gson.version>
+    <jackson.version>2.22.3</jackson.version>
+    <re2j.version>1.8</re2j.version>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.6</snakeyaml.version>
     <redisson.version>4.8.0</redisson.version>
@@ -132,6 +134,8 @@
       <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version></dependency>
       <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId><version>${redisson.version}</version></dependency>

@@ -24,10 +24,11 @@ import org.w3c.dom.NodeList;
 
 /**
  * Writes the licence texts of a distribution's libraries to its directory {@code licenses}, and
- * adds the libraries to its NOTICE. The texts are those in the jars, and the standard ones that the
- * CycloneDX plugin has embedded in the bill of materials. Fails for a jar that has neither.
+ * adds the libraries to its NOTICE. The texts are those in the jars, the standard ones that the
+ * CycloneDX plugin has embedded in the bill of materials, and those in {@code
+ * deploy/packaging/licenses}. Fails for a jar that has none.
  *
- * <p>Usage: {@code java Licences.java BOM.xml DISTRIBUTION}
+ * <p>Usage, in the checkout: {@code java Licences.java BOM.xml DISTRIBUTION}
  */
 public final class Licences {
   private static final String OWN_GROUP = "io.cartwheel";
@@ -60,6 +61,10 @@ public final class Licences {
   private static String describe(Path jar, Element component, Path licenses) throws IOException {
     String name = jar.getFileName().toString().replaceFirst("\\.jar$", "");
     Map<String, byte[]> texts = legalFiles(jar);
+    Path supplied = Path.of("deploy/packaging/licenses", text(component, "name") + ".txt");
+    if (Files.exists(supplied)) {
+      texts.put("LICENSE", Files.readAllBytes(supplied));
+    }
     List<String> licences = new ArrayList<>();
     for (Element licence : elements(component, "license")) {
       String id = text(licence, "id");

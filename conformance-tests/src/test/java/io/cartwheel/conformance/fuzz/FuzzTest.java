@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("security")
 class FuzzTest {
   @ParameterizedTest
-  @ValueSource(strings = {"resp", "peer", "handshake", "http"})
+  @ValueSource(strings = {"resp", "peer", "handshake", "http", "json"})
   void seededRun_findsNothing(String target, @TempDir Path directory) throws Exception {
     ProcessBuilder fuzz =
         new ProcessBuilder(
