@@ -39,6 +39,7 @@ install_tools_for() { # the quick tier or a group
         apt_install "redis_exporter is" prometheus-redis-exporter
       fi
       fetch_redis_source
+      install_kvrocks
       ;;
     console)
       { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
@@ -189,7 +190,7 @@ install_kvrocks() {
   if [ ! -x "$kvrocks_prefix/bin/kvrocks" ] && has micromamba; then
     echo "cartwheel: installing kvrocks from conda-forge" >&2
     micromamba create -y -q -p "$kvrocks_prefix" -c conda-forge kvrocks=2.14.0 >&2 ||
-      echo "cartwheel: Kvrocks could not be installed; the benchmark leaves it out" >&2
+      echo "cartwheel: Kvrocks could not be installed; the comparisons with it are left out" >&2
   fi
 }
 

@@ -22,6 +22,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("migration")
 class ExportTest extends MigrationFixture {
   @Test
+  void jsonDocuments_returnFromAnExportedFile() throws Exception {
+    String large = "[\"" + "x".repeat(2 << 20) + "\"]";
+    here(
+        "JSON.MSET small $ {\"z\":1.0,\"a\":[]} number $ 7 large $ " + large,
+        "PEXPIREAT small " + MigrationKit.EXPIRY);
+    String documents = here("JSON.MGET small number large .");
+
+    cartwheel("export dump.rdb").expect(0);
+    here("FLUSHALL");
+    cartwheel("import dump.rdb").expect(0);
+
+    assertTrue(
+        documents.contains(large) && documents.equals(here("JSON.MGET small number large .")));
+    assertEquals(":" + MigrationKit.EXPIRY, here("PEXPIRETIME small"));
+    try (RealRedis withoutJson = redis(DEBIAN, directory.resolve("target"))) {
+      String report = cartwheel("export " + url(withoutJson)).expect(1).out();
+      assertTrue(report.contains("problems: 3 refused"), report);
+    }
+    Process check =
+        new ProcessBuilder("redis-check-rdb", directory.resolve("dump.rdb").toString()).start();
+    String verdict = new String(check.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, check.waitFor(), verdict);
+  }
+
+  @Test
   void siblings_areListed_orTheNewestIsExported() throws Exception {
     here("SET plain 1");
     makeSiblings("twins");

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A {@code redis-server} on loopback, without persistence, to compare with. */
 final class RealRedis implements AutoCloseable {
@@ -24,8 +25,6 @@ final class RealRedis implements AutoCloseable {
                 Integer.toString(port),
                 "--bind",
                 "127.0.0.1",
-                "--save",
-                "",
                 "--dir",
                 directory.toString()));
     words.addAll(List.of(options));
@@ -59,6 +58,20 @@ final class RealRedis implements AutoCloseable {
 
   /** The same with another program than the system's. */
   static RealRedis start(String program, Path directory, String... options) {
+    return launch(
+        program,
+        directory,
+        Stream.concat(Stream.of("--save", ""), Stream.of(options)).toArray(String[]::new));
+  }
+
+  /** Starts Kvrocks, which has the JSON commands, or skips the test if that is not installed. */
+  static RealRedis kvrocks(Path directory) {
+    Path program = LocalCluster.CHECKOUT.resolve(".cartwheel/servers/kvrocks-2.14.0/bin/kvrocks");
+    assumeTrue(Files.isExecutable(program), "Kvrocks is missing; deploy/bin/test installs it");
+    return launch(program.toString(), directory, "--workers", "1", "--log-dir", "stdout");
+  }
+
+  private static RealRedis launch(String program, Path directory, String... options) {
     try {
       RealRedis redis = new RealRedis(program, directory, options);
       Await.until(

@@ -49,7 +49,9 @@ class ReleaseUpgradeTest {
     restart(cluster.node(1).withJars(release.jars()));
     restart(cluster.node(1).withOwnClasses());
     PreviousRelease.awaitStatus(cluster, "version=" + PreviousRelease.CLUSTER_VERSION + " state=");
+    assertJsonWritesAnswer("-ERR JSON needs cluster version 2");
     underLoad(cluster.nodes(), load -> PreviousRelease.finalizeUpgrade(cluster));
+    assertJsonWritesAnswer("+OK");
 
     for (StrictLoad load : loads) {
       load.verify(cluster.nodes());
@@ -62,6 +64,19 @@ class ReleaseUpgradeTest {
       node.stop();
       assertEquals(1, node.withJars(release.jars()).start().awaitEnd());
       assertTrue(node.log().contains("start a release that supports version"), node::log);
+    }
+  }
+
+  private void assertJsonWritesAnswer(String expected) {
+    String script = "return redis.pcall('JSON.SET', 'document', '$', '1')";
+    for (TestNode node : cluster.nodes()) {
+      for (String reply :
+          List.of(
+              node.ask("JSON.SET", "document", "$", "1"),
+              node.ask("EVAL", script, "1", "document"),
+              node.ask("EVAL", script, "0"))) {
+        assertTrue(reply.startsWith(expected), reply);
+      }
     }
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.server.backup.Counts;
 import io.cartwheel.server.backup.Manifest;
 import io.cartwheel.server.backup.Pruner;
@@ -90,6 +92,30 @@ class BackupTest extends BackupFixture {
             "GET plain")) {
       assertEquals(ask(source, query), ask(target, query), query);
     }
+  }
+
+  @Test
+  void restore_bringsBackConcurrentJsonDocuments() throws IOException {
+    RedisConnection source = node();
+    run(source, "JSON.SET doc $ [1]");
+    // A further part of a key is written as a concurrent value.
+    source.call(
+        "RESTORER",
+        "LOAD",
+        "doc",
+        "REPLACE",
+        new KeyPart(Sibling.JSON, false, true, Sibling.NO_EXPIRY, bytes("[2]"), List.of())
+            .encode());
+    RedisConnection target = node();
+
+    create(source);
+    restore(target, Mode.EMPTY);
+
+    assertEquals("[2]", ask(target, "JSON.GET doc"));
+    String all = ask(target, "JSON.GET doc CONTEXT");
+    assertTrue(all.endsWith(", [2], [1]]"), all);
+    run(target, "MULTI", "JSON.GET doc CONTEXT", "SADD other a");
+    assertEquals("[" + all + ", 1]", ask(target, "EXEC"));
   }
 
   @Test

@@ -23,6 +23,7 @@ final class CommandReference {
       Map.of(
           "generic", "Keys",
           "hyperloglog", "HyperLogLog",
+          "json", "JSON",
           "pubsub", "Pub/sub",
           "sorted-set", "Sorted set");
 

@@ -101,6 +101,14 @@ class ConsoleApiTest {
   }
 
   @Test
+  void jsonDocument_isListedAndRead() throws IOException {
+    assertEquals("+OK", client.ask("JSON.SET", "document", "$", "{\"a\": 1}"));
+
+    assertEquals(List.of("0 document \"ReJSON-RL\""), listed("/api/keys?type=ReJSON-RL"));
+    assertEquals("{\"a\":1}", text(siblings("key=document").get(0)));
+  }
+
+  @Test
   void search_findsByTextPatternTypeAndDatabase() throws IOException {
     client.line("SET find:a 1");
     client.line("SADD find:b 1");

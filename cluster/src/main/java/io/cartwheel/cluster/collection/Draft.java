@@ -205,7 +205,10 @@ public final class Draft {
 
   /** What it would show now. */
   public Reading reading() {
-    return new Reading(original.context(), edits.type() == NONE ? strings : List.of(nextHead()));
+    return new Reading(
+        original.context(),
+        edits.type() == NONE ? strings : List.of(nextHead()),
+        isOverwritten ? List.of() : original.hidden());
   }
 
   /** Its elements of one kind. The caller has checked the type. */

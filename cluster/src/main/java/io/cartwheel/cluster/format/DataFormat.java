@@ -18,6 +18,8 @@ public enum DataFormat {
   /** A stored row, and a row inside a message or a commit record. */
   ROW(1),
   PACKED_COLLECTION(2),
+  /** The types that a key can have; 2 adds JSON documents, with their operation and events. */
+  KEY_TYPES(1, 2),
   HINT(1),
   /** The value of a stream's consumer; 2 adds its active time. */
   STREAM_CONSUMER(1, 2),

@@ -11,13 +11,26 @@ import org.jspecify.annotations.Nullable;
  * read-modify-write. A tombstone or an expired value beside a live one is not shown. Siblings whose
  * values were left out are shown separately, because nobody knows whether they are equal. A
  * collection is never a conflict, and hides the strings beside it. Concurrent counters are shown as
- * their sum, see {@link StringCounters}.
+ * their sum, see {@link StringCounters}. Of concurrent JSON documents the latest is shown, and
+ * hides the others and any strings.
  *
  * @param context what a reader has seen; the token is made from it
  * @param live the live siblings, in order of their dots; more than one if writes were concurrent
+ * @param hidden the live values that a JSON document hides
  */
-public record Reading(VersionVector context, List<Sibling> live) {
+public record Reading(VersionVector context, List<Sibling> live, List<Sibling> hidden) {
   public static final Reading NOTHING = new Reading(VersionVector.EMPTY, List.of());
+
+  public Reading(VersionVector context, List<Sibling> live) {
+    this(context, live, List.of());
+  }
+
+  /** A new list of the values that are shown, followed by the hidden ones. */
+  public List<Sibling> liveAndHidden() {
+    List<Sibling> all = new ArrayList<>(live);
+    all.addAll(hidden);
+    return all;
+  }
 
   public boolean exists() {
     return !live.isEmpty();
@@ -29,7 +42,7 @@ public record Reading(VersionVector context, List<Sibling> live) {
 
   /** As {@link Sibling#importMark}; none if the key is missing, or a client wrote any value. */
   public int importMark() {
-    for (Sibling value : live) {
+    for (Sibling value : hidden.isEmpty() ? live : liveAndHidden()) {
       if (value.importMark() == Sibling.NOT_IMPORTED) {
         return Sibling.NOT_IMPORTED;
       }
@@ -75,7 +88,24 @@ public record Reading(VersionVector context, List<Sibling> live) {
       }
       return new Reading(row.context(), latest.isLive(nowMillis) ? List.of(latest) : List.of());
     }
-    return new Reading(row.context(), List.copyOf(liveOf(row, nowMillis)));
+    return ofConcurrent(row.context(), List.copyOf(liveOf(row, nowMillis)));
+  }
+
+  private static Reading ofConcurrent(VersionVector context, List<Sibling> values) {
+    // Every write of a new key comes here, with an empty row.
+    if (values.size() < 2) {
+      return new Reading(context, values);
+    }
+    List<Sibling> documents =
+        values.stream().filter(value -> value.type() == Sibling.JSON).toList();
+    if (documents.isEmpty()) {
+      return new Reading(context, values);
+    }
+    Sibling latest = latestOf(documents);
+    return new Reading(
+        context,
+        List.of(latest),
+        values.stream().filter(value -> value.compareDots(latest) != 0).toList());
   }
 
   private static Sibling latestOf(List<Sibling> siblings) {

@@ -21,6 +21,7 @@ public final class Sibling {
   /** The types of keys. Of several that were written concurrently, the greatest is shown. */
   public static final byte STRING = 1;
 
+  public static final byte JSON = 2;
   public static final byte SET = 16;
   public static final byte HASH = 17;
   public static final byte SORTED_SET = 18;

@@ -160,7 +160,7 @@ final class KeyAssembler {
         return false;
       }
       // All of them, also where only the newest is shown. That is restored last, and stays newest.
-      List<Sibling> values = new ArrayList<>(Reading.of(strings, false, nowMillis).live());
+      List<Sibling> values = Reading.of(strings, false, nowMillis).liveAndHidden();
       values.sort(Comparator.comparingLong(Sibling::time).thenComparing(Sibling::compareDots));
       for (int i = 0; i < values.size(); i++) {
         Sibling one = values.get(i);
@@ -168,12 +168,7 @@ final class KeyAssembler {
         out.add(
             key,
             new KeyPart(
-                Sibling.STRING,
-                i == 0,
-                i == values.size() - 1,
-                expiryMillis,
-                one.value(),
-                List.of()),
+                one.type(), i == 0, i == values.size() - 1, expiryMillis, one.value(), List.of()),
             Segmenter.cutAfter(key, OVERHEAD_BYTES + key.bytes().length + one.valueBytes()));
       }
       return true;

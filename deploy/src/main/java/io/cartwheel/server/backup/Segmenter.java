@@ -61,7 +61,7 @@ final class Segmenter {
     }
     new StoredPart(key.database(), key.bytes(), part.encode()).write(content);
     // A restore resumes at the start of a segment, and would add a further sibling twice.
-    boolean mayEnd = part.isLast() || !part.isString();
+    boolean mayEnd = part.isLast() || !part.isValue();
     if (mayEnd && (cut != null || content.size() >= MAX_BYTES)) {
       flush();
       // A forced cut moves with each change before it, so it is named by counting.

@@ -3,6 +3,7 @@ package io.cartwheel.server.console;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.http.Request;
 import java.io.IOException;
@@ -12,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a key of any type: the siblings of a string, or one page of a collection. */
+/**
+ * Reads a key of any type: the siblings of a string or a JSON document, or one page of a
+ * collection.
+ */
 final class KeyContents {
   private static final int MAX_VALUE_BYTES = 64 << 10;
   private static final int MAX_ELEMENT_BYTES = 2 << 10;
@@ -57,8 +61,8 @@ final class KeyContents {
         client -> {
           String type = Preview.whole(client, "TYPE", key.bytes()).text();
           long ttl = Preview.whole(client, "PTTL", key.bytes()).number();
-          if (type.equals("string")) {
-            return string(client, key.bytes(), ttl);
+          if (type.equals("string") || type.equals(ValueKind.JSON.text())) {
+            return siblings(client, type, key.bytes(), ttl);
           }
           Page page = page(client, type, key.bytes(), request);
           return new Contents(
@@ -66,9 +70,12 @@ final class KeyContents {
         });
   }
 
-  private static Contents string(RedisConnection client, byte[] key, long ttl) throws IOException {
+  private static Contents siblings(RedisConnection client, String type, byte[] key, long ttl)
+      throws IOException {
     List<RespValue> reply =
-        new Preview(MAX_VALUE_BYTES).call(client, "GET", key, "CONTEXT").items();
+        new Preview(MAX_VALUE_BYTES)
+            .call(client, type.equals("string") ? "GET" : "JSON.GET", key, "CONTEXT")
+            .items();
     List<RespValue> values = reply.subList(1, reply.size());
     List<Long> times = values.size() > 1 ? writeTimes(client, key, values) : List.of();
     List<Sibling> siblings = new ArrayList<>();
@@ -76,8 +83,7 @@ final class KeyContents {
       siblings.add(new Sibling(values.get(i).bytes(), times.isEmpty() ? null : times.get(i)));
     }
     long size = values.stream().mapToLong(RespValue::length).sum();
-    return new Contents(
-        "string", ttl, size, reply.get(0).text(), siblings, List.of(), List.of(), null);
+    return new Contents(type, ttl, size, reply.get(0).text(), siblings, List.of(), List.of(), null);
   }
 
   /** RING EXPLAIN lists the versions in the order of GET. Empty if they do not match the values. */

@@ -104,6 +104,9 @@ function facts(id, { type, ttlMillis, siblings, size: amount }) {
 /** @type {(id: KeyId, contents: KeyContents, afterMerge: () => void) => HTMLElement} */
 function body(id, contents, afterMerge) {
   const [first, second] = contents.siblings;
+  if (first && contents.type === "ReJSON-RL") {
+    return documents(contents);
+  }
   if (second) {
     return mergeForm(id, contents, afterMerge);
   }
@@ -113,6 +116,23 @@ function body(id, contents, afterMerge) {
   return contents.columns.length > 0
     ? elements(id, contents)
     : emptyState("This key does not exist", "It may have expired or been deleted.");
+}
+
+/** @param {KeyContents} contents */
+function documents({ siblings }) {
+  return h(
+    "div",
+    { class: "stack" },
+    siblings.length > 1 &&
+      notice("warning", "These documents were written concurrently. Clients see the first; a write drops the others."),
+    siblings.map(({ value }, index) =>
+      h(
+        "div",
+        { class: "value", tabindex: 0, role: "region", "aria-label": `Document ${index + 1}` },
+        showBytes(value, true),
+      ),
+    ),
+  );
 }
 
 /** @param {Bytes} value */

@@ -6,7 +6,7 @@ import { keyDetail } from "./key-detail.js";
 import { keyList } from "./key-list.js";
 import { emptyState, pageHeading } from "./widgets.js";
 
-const TYPES = ["string", "hash", "list", "set", "zset", "stream"];
+const TYPES = ["string", "hash", "list", "set", "zset", "stream", "ReJSON-RL"];
 
 /** @returns {import("./route.js").Page} */
 export function keysPage() {

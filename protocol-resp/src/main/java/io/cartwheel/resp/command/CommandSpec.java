@@ -256,7 +256,8 @@ public record CommandSpec(
             "set",
             "list",
             "stream",
-            "geo");
+            "geo",
+            "json");
 
     private final String name;
     private final int arity;

@@ -70,7 +70,21 @@ public enum KeyEvent {
   XGROUP_CREATECONSUMER(60, 't'),
   XGROUP_DELCONSUMER(61, 't'),
   MOVE_FROM(62, 'g'),
-  MOVE_TO(63, 'g');
+  MOVE_TO(63, 'g'),
+  JSON_SET(100, 'd'),
+  JSON_MSET(101, 'd'),
+  JSON_MERGE(102, 'd'),
+  JSON_DEL(103, 'd'),
+  JSON_CLEAR(104, 'd'),
+  JSON_TOGGLE(105, 'd'),
+  JSON_STRAPPEND(106, 'd'),
+  JSON_NUMINCRBY(107, 'd'),
+  JSON_NUMMULTBY(108, 'd'),
+  JSON_NUMPOWBY(109, 'd'),
+  JSON_ARRAPPEND(110, 'd'),
+  JSON_ARRINSERT(111, 'd'),
+  JSON_ARRPOP(112, 'd'),
+  JSON_ARRTRIM(113, 'd');
 
   private final int number;
   private final char letter;
@@ -96,6 +110,6 @@ public enum KeyEvent {
   }
 
   String text() {
-    return name().toLowerCase(Locale.ROOT).replace("xgroup_", "xgroup-");
+    return name().toLowerCase(Locale.ROOT).replace("xgroup_", "xgroup-").replace("json_", "json.");
   }
 }

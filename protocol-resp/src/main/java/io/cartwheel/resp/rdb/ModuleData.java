@@ -3,8 +3,8 @@ package io.cartwheel.resp.rdb;
 import java.io.IOException;
 
 /**
- * Passes over what a module has saved. Only the module can interpret it, but each item has a tag
- * that tells its size.
+ * Reads and writes JSON documents, and passes over what other modules have saved. Only the module
+ * can interpret it, but each item has a tag that tells its size.
  */
 final class ModuleData {
   private static final String NAME_LETTERS =
@@ -19,18 +19,54 @@ final class ModuleData {
   private static final int DOUBLE = 4;
   private static final int STRING = 5;
 
+  /** The low bits of an ID are the version of the type's encoding. */
+  private static final int ENCODING_BITS = 10;
+
+  static final String JSON_NAME = "ReJSON-RL";
+
+  /** In encoding 3, a document is one string of JSON text. */
+  static final long JSON_ID = idOf(JSON_NAME, 3);
+
   private ModuleData() {}
+
+  private static long idOf(String name, int encoding) {
+    long letters = 0;
+    for (int i = 0; i < NAME_LENGTH; i++) {
+      letters = (letters << LETTER_BITS) | NAME_LETTERS.indexOf(name.charAt(i));
+    }
+    return (letters << ENCODING_BITS) | encoding;
+  }
+
+  /** Reads what follows {@link #JSON_ID}. */
+  static byte[] readJson(RdbInput in) throws IOException {
+    if (in.u8() != STRING) {
+      throw new RdbException(in.offset() - 1, "a JSON document without its text");
+    }
+    byte[] text = in.string();
+    skipItems(in);
+    return text;
+  }
+
+  static void writeJson(byte[] text, RdbOutput out) {
+    out.length(JSON_ID).u8(STRING).string(text).u8(END);
+  }
 
   /** Skips a module's ID and its items; returns the name of the data type in that ID. */
   static String skip(RdbInput in) throws IOException {
-    long id = in.length();
+    return skip(in.length(), in);
+  }
+
+  /** The same after the ID has been read. */
+  static String skip(long id, RdbInput in) throws IOException {
     skipItems(in);
     StringBuilder name = new StringBuilder();
     for (int i = 1; i <= NAME_LENGTH; i++) {
       long letter = id >>> (Long.SIZE - i * LETTER_BITS);
       name.append(NAME_LETTERS.charAt((int) letter & (NAME_LETTERS.length() - 1)));
     }
-    return name.toString();
+    return JSON_NAME.contentEquals(name)
+        ? name + " in encoding " + (id & ((1 << ENCODING_BITS) - 1))
+        : name.toString();
   }
 
   static void skipItems(RdbInput in) throws IOException {

@@ -15,7 +15,7 @@ public sealed interface Part {
   /** About how many bytes of data it holds. */
   long sizeBytes();
 
-  /** A whole string, an item of a list, or a member of a set. */
+  /** A whole string or JSON document, an item of a list, or a member of a set. */
   record Text(byte[] bytes) implements Part {
     @Override
     public long sizeBytes() {

@@ -159,7 +159,7 @@ public final class RdbInput {
   }
 
   /** An unsigned number, written as lengths are. */
-  long length() throws IOException {
+  public long length() throws IOException {
     return lengthFrom(u8());
   }
 

@@ -11,12 +11,18 @@ public enum ValueKind {
   ZSET,
   HASH,
   STREAM,
-  /** A type that Cartwheel lacks: the array of Redis 8.8, or a module's type. */
+  JSON,
+  /** A type that Cartwheel lacks: the array of Redis 8.8, or another module's type. */
   OTHER;
+
+  /** Whether a value is one {@link Part.Text}, and cannot be read or written in pieces. */
+  public boolean isSingleText() {
+    return this == STRING || this == JSON;
+  }
 
   /** As the command TYPE names it. */
   public String text() {
-    return name().toLowerCase(Locale.ROOT);
+    return this == JSON ? ModuleData.JSON_NAME : name().toLowerCase(Locale.ROOT);
   }
 
   /** The kind that the command TYPE means by this word. */

@@ -33,6 +33,7 @@ public final class ValueReader implements Parts {
 
   private final RdbInput in;
   private final RdbType type;
+  private final long moduleId;
   private final @Nullable StreamDecoder stream;
   private final Queue<Part> ahead = new ArrayDeque<>();
   private final long leastExpiryMillis;
@@ -44,7 +45,8 @@ public final class ValueReader implements Parts {
    */
   public ValueReader(RdbInput in, RdbType type) throws IOException {
     this.in = in;
-    this.type = type;
+    this.moduleId = type == RdbType.MODULE ? in.length() : 0;
+    this.type = moduleId == ModuleData.JSON_ID ? RdbType.JSON : type;
     this.stream = type.kind() == ValueKind.STREAM ? new StreamDecoder(in, type) : null;
     this.leastExpiryMillis =
         type == RdbType.EXPIRING_HASH || type == RdbType.EXPIRING_HASH_LISTPACK
@@ -114,7 +116,9 @@ public final class ValueReader implements Parts {
         in.require(node == PLAIN_NODE || node == PACKED_NODE, "an unknown kind of list node");
         unpack(node == PLAIN_NODE ? List.of(in.string()) : in.packed(Listpack::decode));
       }
-      case MODULE -> ahead.add(new Part.Unsupported("the module type " + ModuleData.skip(in)));
+      case JSON -> ahead.add(new Part.Text(ModuleData.readJson(in)));
+      case MODULE ->
+          ahead.add(new Part.Unsupported("the module type " + ModuleData.skip(moduleId, in)));
       case ARRAY -> skipArray();
       default -> throw new AssertionError(type);
     }

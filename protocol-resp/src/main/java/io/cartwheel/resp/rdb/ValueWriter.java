@@ -33,7 +33,9 @@ final class ValueWriter implements Closeable {
 
   private void add(Part part) throws IOException {
     RdbOutput out = elements.output();
-    if (part instanceof Part.Text text) {
+    if (part instanceof Part.Text text && kind == ValueKind.JSON) {
+      ModuleData.writeJson(text.bytes(), out);
+    } else if (part instanceof Part.Text text) {
       out.string(text.bytes());
     } else if (part instanceof Part.Scored scored) {
       out.string(scored.member()).signed(Double.doubleToLongBits(scored.score()), Long.BYTES);
@@ -61,6 +63,7 @@ final class ValueWriter implements Closeable {
   RdbType type() {
     return switch (kind) {
       case STRING -> RdbType.STRING;
+      case JSON -> RdbType.JSON;
       case LIST -> RdbType.LIST;
       case SET -> RdbType.SET;
       case ZSET -> RdbType.ZSET;
@@ -76,7 +79,7 @@ final class ValueWriter implements Closeable {
     if (type() == RdbType.EXPIRING_HASH) {
       head.signed(leastExpiryMillis, Long.BYTES);
     }
-    if (kind != ValueKind.STRING) {
+    if (!kind.isSingleText()) {
       head.length(count);
     }
     head.drainTo(out);

@@ -36,6 +36,9 @@ enum Excuse {
       "concepts/guarantees.md",
       "A committed transaction reaches all its keys, perhaps late and in parts, and merges like any"
           + " concurrent write."),
+  CONCURRENT_DOCUMENTS(
+      "using/json.md",
+      "While nodes fail or lose contact, two writes of a document can be concurrent. The latest document is then shown, without the changes of the other."),
   POPPED_TWICE("concepts/guarantees.md", "An item can be popped once on each side."),
 
   STALE_WAITER(
@@ -63,7 +66,8 @@ enum Excuse {
   boolean appliesTo(Setup setup) {
     return switch (this) {
       case TWO_COORDINATORS, POPPED_TWICE -> setup.losesContact();
-      case SIBLINGS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER -> setup.losesNodes();
+      case SIBLINGS, CONCURRENT_DOCUMENTS, IN_DOUBT, PARTIAL_RESULT, STALE_WAITER ->
+          setup.losesNodes();
       case SEVERAL_FAULTS -> setup.hasSeveralFaults();
       case FALLBACKS, PUSH_ORDER -> setup.losesNodes() && setup.nodes() > Setup.N;
       case POP_IN_DOUBT -> setup.losesNodes() || setup.hasAny(Fault.DISCONNECT);

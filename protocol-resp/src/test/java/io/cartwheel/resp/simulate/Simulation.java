@@ -35,6 +35,7 @@ final class Simulation {
               Map.entry("transfer", TransferWorkload::new),
               Map.entry("increment", IncrementWorkload::new),
               Map.entry("import", ImportWorkload::new),
+              Map.entry("json", JsonWorkload::new),
               Map.entry("blpop", QueueWorkload::popping),
               Map.entry("blmove", QueueWorkload::moving),
               Map.entry("undeclared", UndeclaredWorkload::new),

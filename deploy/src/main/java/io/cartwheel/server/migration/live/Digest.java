@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.cartwheel.resp.json.JsonException;
+import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
@@ -111,6 +113,8 @@ record Digest(
       if (part instanceof Part.Text text && kind == ValueKind.STRING) {
         bytes = text.bytes().length;
         addElement(hash.putBytes(withoutCachedCount(text.bytes())));
+      } else if (part instanceof Part.Text text && kind == ValueKind.JSON) {
+        addDocument(text.bytes());
       } else if (part instanceof Part.Text text) {
         addElement(hash.putLong(kind == ValueKind.LIST ? count : 0).putBytes(text.bytes()));
       } else if (part instanceof Part.Scored scored) {
@@ -131,6 +135,18 @@ record Digest(
         throw new SkippedKeyException(Problem.Reason.UNSUPPORTED_TYPE, lost.what());
       } else {
         addGroupState(part);
+      }
+    }
+
+    /** Servers spell the same numbers and strings differently. */
+    private void addDocument(byte[] json) throws SkippedKeyException {
+      try {
+        byte[] canonical = JsonText.canonical(json, Integer.MAX_VALUE);
+        bytes = canonical.length;
+        addElement(hash.putBytes(canonical));
+      } catch (JsonException e) {
+        throw new SkippedKeyException(
+            Problem.Reason.REFUSED, "a JSON document that Cartwheel cannot store");
       }
     }
 

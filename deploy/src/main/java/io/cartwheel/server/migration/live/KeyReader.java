@@ -82,8 +82,7 @@ final class KeyReader {
   private List<Lookup> attempt(List<byte[]> names, KeyVisitor visitor) throws IOException {
     List<Lookup> batch = names.stream().map(Lookup::new).toList();
     readTypes(batch);
-    readLengths(
-        batch.stream().filter(one -> one.hasValue() && one.kind != ValueKind.STRING).toList());
+    readLengths(batch.stream().filter(one -> one.hasValue() && !one.kind.isSingleText()).toList());
     for (Lookup lookup : batch) {
       if (lookup.hasValue()) {
         requestValue(lookup);
@@ -145,7 +144,10 @@ final class KeyReader {
   }
 
   private void requestValue(Lookup lookup) throws IOException {
-    if (!lookup.isPaged) {
+    if (lookup.kind == ValueKind.JSON) {
+      // Unlike DUMP, this is the same in every server and version.
+      connection.send("JSON.GET", lookup.name);
+    } else if (!lookup.isPaged) {
       connection.send(lookup.kind == ValueKind.STRING ? "GET" : "DUMP", lookup.name);
     }
     if (traits.hasExpiryTime()) {
@@ -161,7 +163,7 @@ final class KeyReader {
     Parts value = null;
     try {
       if (!lookup.isPaged) {
-        value = lookup.kind == ValueKind.STRING ? receiveString(lookup) : receiveDump(lookup);
+        value = lookup.kind.isSingleText() ? receiveString(lookup) : receiveDump(lookup);
       }
     } catch (TooLargeException | ErrorReplyException e) {
       lookup.failure = e;

@@ -174,6 +174,7 @@ final class Translator {
     return switch (name) {
       case "DEL", "UNLINK" -> only(database, name, words, 1);
       case "MSET", "MSETNX" -> only(database, "MSET", words, 2);
+      case "JSON.MSET" -> only(database, name, words, 3);
       case "MSETEX" -> onlyWithExpiry(database, words, keys.size());
       case "SMOVE" -> write(hasFirst ? "SREM" : "SADD", words.get(hasFirst ? 1 : 2), words.get(3));
       case "RENAME", "RENAMENX", "MOVE", "COPY", "RPOPLPUSH", "LMOVE" -> {
@@ -234,7 +235,7 @@ final class Translator {
   private Effect lost(int database, LoggedCommand command, Problem.Reason reason, String why) {
     byte[] key = command.firstKey();
     boolean mayBeImported =
-        (key == null || command.name().matches("MSET.*|DEL|UNLINK"))
+        (key == null || command.name().matches("MSET.*|JSON\\.MSET|DEL|UNLINK"))
             ? selection.includesDatabase(database)
             : imports(database, key);
     return mayBeImported ? problem(database, command, reason, why) : Effect.NONE;

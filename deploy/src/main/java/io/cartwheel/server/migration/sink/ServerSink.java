@@ -3,7 +3,6 @@ package io.cartwheel.server.migration.sink;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
@@ -173,7 +172,7 @@ public final class ServerSink implements KeySink {
     }
     if (!error.concernsOneKey()
         || small.head.parts().isEmpty()
-        || small.head.key().kind() == ValueKind.STRING) {
+        || small.head.key().kind().isSingleText()) {
       throw error;
     }
     // Some services have no RESTORE, and Valkey does not read Redis's expiring fields.

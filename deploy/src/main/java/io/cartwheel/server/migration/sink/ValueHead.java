@@ -33,7 +33,7 @@ record ValueHead(RdbRecord.Key key, List<Part> parts, long bytes, int elements, 
       parts.add(part);
       bytes += part.sizeBytes() + PART_OVERHEAD_BYTES;
       elements += elementsOf(part);
-      if (key.kind() != ValueKind.STRING
+      if (!key.kind().isSingleText()
           && (elements > MAX_ELEMENTS || bytes > Math.min(MAX_BYTES, maxValueBytes / 2))) {
         return new ValueHead(key, parts, bytes, elements, false);
       }

@@ -32,6 +32,7 @@ class TranslatorTest {
           99 | INCR in                          | refused in
           0  | MSET in 1 out 2 in2 3            | MSET in 1 in2 3
           0  | MSETEX 2 out 1 in 2 PXAT 5       | MSETEX 1 in 2 PXAT 5
+          0  | JSON.MSET out $ 1 in $ 2         | JSON.MSET in $ 2
           0  | UNLINK out in                    | UNLINK in
           0  | RENAME in out                    | DEL in
           0  | RENAME out in                    | recopy in
@@ -51,8 +52,8 @@ class TranslatorTest {
           0  | EVALSHA sha 0                    | EVALSHA sha 0
           0  | XGROUP CREATE in g 0             | XGROUP CREATE in g 0
           0  | RESTORE-ASKING in 0 x            | RESTORE in 0 x
-          0  | JSON.SET in $ 1                  | command in
-          0  | JSON.SET out $ 1                 | nothing
+          0  | BF.ADD in 1                      | command in
+          0  | BF.ADD out 1                     | nothing
           1  | FUNCTION LOAD code               | FUNCTION LOAD REPLACE code
           0  | FUNCTION RESTORE payload APPEND  | FUNCTION RESTORE payload REPLACE
           0  | XADD in MAXLEN = 1 LIMIT 9 1 a b | XADD in MAXLEN = 1 1 a b

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * As much of a key as one write restores: one sibling of a string, or some elements of a
- * collection. It has values but no versions, so it means the same in every cluster.
+ * As much of a key as one write restores: one sibling of a string or a JSON document, or some
+ * elements of a collection. It has values but no versions, so it means the same in every cluster.
  *
  * @param type as {@link Sibling#type}
  * @param isFirst whether it replaces what the key holds; otherwise it adds to that
@@ -32,8 +32,9 @@ public record KeyPart(
   private static final int FIRST = 1;
   private static final int LAST = 2;
 
-  public boolean isString() {
-    return type == Sibling.STRING;
+  /** Whether it is a whole value, without elements. */
+  public boolean isValue() {
+    return type == Sibling.STRING || type == Sibling.JSON;
   }
 
   public byte[] encode() {
@@ -79,7 +80,7 @@ public record KeyPart(
             in.readBytes(),
             in.readList(element -> readElement(element, type)));
     in.expectEnd();
-    if (part.isString() != part.elements.isEmpty()) {
+    if (part.isValue() != part.elements.isEmpty()) {
       throw new MalformedException("a key of type " + type + " without elements");
     }
     return part;

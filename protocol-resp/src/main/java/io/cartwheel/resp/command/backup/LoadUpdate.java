@@ -33,18 +33,18 @@ record LoadUpdate(KeyPart part, boolean keepsExisting) implements CommandUpdate 
 
   /** A further sibling is a write that has seen nothing. */
   Plan.Write on(Key key) {
-    boolean isSibling = part.isString() && !part.isFirst();
+    boolean isSibling = part.isValue() && !part.isFirst();
     return new Plan.Write(List.of(key), this, isSibling ? VersionVector.EMPTY : null, 0);
   }
 
   @Override
   public Access access() {
-    return part.isString() && !keepsExisting ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
+    return part.isValue() && !keepsExisting ? Access.OVERWRITE : Access.READ_MODIFY_WRITE;
   }
 
   @Override
   public boolean usesElements() {
-    return !part.isString();
+    return !part.isValue();
   }
 
   @Override
@@ -57,7 +57,7 @@ record LoadUpdate(KeyPart part, boolean keepsExisting) implements CommandUpdate 
     if (keepsExisting && keys.reading(0).exists()) {
       return new UpdateResult.Done(KEPT);
     }
-    Reply reply = part.isString() ? putString(keys) : putElements(keys);
+    Reply reply = part.isValue() ? putValue(keys) : putElements(keys);
     List<Event> events = keys.events();
     if (events != null && part.isLast() && reply.equals(Reply.OK)) {
       events.add(KeyEvent.RESTORE.of(0));
@@ -65,13 +65,13 @@ record LoadUpdate(KeyPart part, boolean keepsExisting) implements CommandUpdate 
     return new UpdateResult.Done(reply);
   }
 
-  private Reply putString(WorkingSet keys) {
+  private Reply putValue(WorkingSet keys) {
     // An expired sibling is written all the same: where only the newest shows, it hides the others.
     if (part.isFirst() && part.isLast() && hasPassed(part.expiryMillis(), keys)) {
       keys.apply(0, Change.DELETE);
       return EXPIRED;
     }
-    keys.apply(0, new Change.Put(part.value(), Sibling.STRING, part.expiryMillis()));
+    keys.apply(0, new Change.Put(part.value(), part.type(), part.expiryMillis()));
     return Reply.OK;
   }
 

@@ -16,9 +16,11 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.json.JsonPlans;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Comparator;
 import java.util.List;
@@ -96,6 +98,13 @@ public final class RestorerCommands {
     }
     if (longestValue(part) > call.maxValueSizeBytes()) {
       throw new ReplyException(Reply.err("a value is longer than max-value-size"));
+    }
+    if (part.type() == Sibling.JSON) {
+      JsonPlans.requireActive(call);
+      if (!JsonText.isCanonical(part.value())) {
+        throw new ReplyException(
+            Reply.err("this is no part of a backup: a malformed JSON document"));
+      }
     }
     return new LoadUpdate(part, keeps && part.isFirst()).on(call.key());
   }

@@ -15,6 +15,7 @@ import io.cartwheel.resp.command.hash.HashCommands;
 import io.cartwheel.resp.command.hyperloglog.HyperLogLogCommands;
 import io.cartwheel.resp.command.importer.ImportBatch;
 import io.cartwheel.resp.command.importer.ImporterCommands;
+import io.cartwheel.resp.command.json.JsonCommands;
 import io.cartwheel.resp.command.keys.KeyCommands;
 import io.cartwheel.resp.command.list.ListCommands;
 import io.cartwheel.resp.command.migration.ImportCommand;
@@ -80,6 +81,7 @@ public final class Commands {
     all.addAll(GeoCommands.specs());
     all.addAll(ListCommands.specs());
     all.addAll(StreamCommands.specs());
+    all.addAll(JsonCommands.specs());
     all.addAll(KeyCommands.specs());
     all.addAll(WaitCommands.specs());
     all.addAll(DumpCommands.specs());
@@ -99,6 +101,7 @@ public final class Commands {
     all.addAll(StringCommands.opcodes());
     all.addAll(BitmapCommands.opcodes());
     all.addAll(HyperLogLogCommands.opcodes());
+    all.addAll(JsonCommands.opcodes());
     all.addAll(KeyCommands.opcodes());
     all.addAll(DumpCommands.opcodes());
     all.addAll(RestorerCommands.opcodes());

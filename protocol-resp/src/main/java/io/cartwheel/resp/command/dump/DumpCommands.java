@@ -11,6 +11,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.collection.CollectionCommand;
+import io.cartwheel.resp.command.json.JsonPlans;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringViews;
@@ -66,6 +67,7 @@ public final class DumpCommands {
     return switch (key.type()) {
       case Sibling.HASH, Sibling.SET, Sibling.SORTED_SET, Sibling.LIST, Sibling.STREAM ->
           Reply.bulk(ElementWriter.payload(key));
+      case Sibling.JSON -> Reply.bulk(Payload.encodeJson(key.reading().live().get(0).value()));
       default -> DUMPED.of(key.key(), key.reading());
     };
   }
@@ -86,6 +88,9 @@ public final class DumpCommands {
 
   private static Plan write(Call call, boolean replaces, long expiryMillis) throws ReplyException {
     int maxBytes = Math.toIntExact(call.maxValueSizeBytes());
+    if (Payload.isOfModule(call.arg(3))) {
+      JsonPlans.requireActive(call);
+    }
     if (!Payload.isOfCollection(call.arg(3))) {
       return new Plan.Write(
           call.key(), new RestoreUpdate(replaces, expiryMillis, call.arg(3), maxBytes));

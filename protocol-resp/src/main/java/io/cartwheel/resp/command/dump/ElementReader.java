@@ -75,7 +75,7 @@ final class ElementReader {
       case ZSET -> ElementKind.SCORE;
       case HASH -> ElementKind.FIELD;
       case STREAM -> ElementKind.ENTRY;
-      case STRING, OTHER -> throw Payload.badFormat();
+      case STRING, JSON, OTHER -> throw Payload.badFormat();
     };
   }
 

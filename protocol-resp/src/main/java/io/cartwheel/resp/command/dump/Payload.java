@@ -2,6 +2,8 @@ package io.cartwheel.resp.command.dump;
 
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.json.JsonException;
+import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.DumpPayload;
 import io.cartwheel.resp.rdb.Part;
@@ -26,9 +28,18 @@ final class Payload {
     return DumpPayload.encode(ValueKind.STRING, List.of(new Part.Text(value)));
   }
 
-  /** Whether it claims to be of another type than a string. */
+  static byte[] encodeJson(byte[] document) {
+    return DumpPayload.encode(ValueKind.JSON, List.of(new Part.Text(document)));
+  }
+
+  /** Whether it claims to be a module's value. Of those, only a JSON document can be decoded. */
+  static boolean isOfModule(byte[] payload) {
+    return payload.length > 0 && payload[0] == RdbType.MODULE.code();
+  }
+
+  /** Whether it claims to be of a type with elements. */
   static boolean isOfCollection(byte[] payload) {
-    return payload.length > 0 && payload[0] != RdbType.STRING.code();
+    return payload.length > 0 && payload[0] != RdbType.STRING.code() && !isOfModule(payload);
   }
 
   static void requireSealed(byte[] payload) throws ReplyException {
@@ -44,7 +55,7 @@ final class Payload {
   }
 
   /**
-   * The string in a payload.
+   * The string in a payload, or the canonical text of its JSON document.
    *
    * @throws ReplyException if it is damaged, or holds no string of up to {@code maxBytes}
    */
@@ -55,22 +66,29 @@ final class Payload {
       if (!isOfCollection(payload)
           && DumpPayload.value(payload, in).next() instanceof Part.Text value
           && in.remaining() == 0) {
-        return value.bytes();
+        return isOfModule(payload) ? JsonText.canonical(value.bytes(), maxBytes) : value.bytes();
       }
       throw badFormat();
     } catch (IOException e) {
       throw refusal(e);
+    } catch (JsonException e) {
+      throw badFormat();
     }
   }
 
   /**
-   * How much memory that of a string takes when it is opened, at most, if no more than {@code
-   * maxBytes} are let out.
+   * How much memory that of a string or a document takes when it is opened, at most, if no more
+   * than {@code maxBytes} are let out.
    */
   static int openedBytes(byte[] payload, int maxBytes) {
     RdbInput in = new RdbInput(payload, payload.length, maxBytes);
     try {
-      return Math.max(payload.length, in.u8() == RdbType.STRING.code() ? in.claimedExpansion() : 0);
+      if (in.u8() == RdbType.MODULE.code()) {
+        // The module's ID, and the tag of its first item.
+        in.length();
+        in.u8();
+      }
+      return Math.max(payload.length, isOfCollection(payload) ? 0 : in.claimedExpansion());
     } catch (IOException e) {
       return payload.length; // It will be refused unopened.
     }

@@ -13,8 +13,9 @@ import io.cartwheel.resp.push.KeyEvent;
 import java.util.List;
 
 /**
- * RESTORE of a string. The payload is opened only here, at the key's coordinator: expanded it may
- * be many times as long as the command, and room was made for no more than that while it waits.
+ * RESTORE of a string or a JSON document. The payload is opened only here, at the key's
+ * coordinator: expanded it may be many times as long as the command, and room was made for no more
+ * than that while it waits.
  *
  * @param replaces whether it overwrites whatever is there; else it is refused if anything is
  * @param expiryMillis absolute, or {@link Sibling#NO_EXPIRY}; if it has passed, no key is left
@@ -46,7 +47,8 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
       if (expiryMillis != Sibling.NO_EXPIRY && expiryMillis <= nowMillis) {
         return new KeyUpdate.Outcome(exists ? Change.DELETE : Change.NONE, Reply.OK);
       }
-      return new KeyUpdate.Outcome(new Change.Put(value, Sibling.STRING, expiryMillis), Reply.OK);
+      byte type = Payload.isOfModule(payload) ? Sibling.JSON : Sibling.STRING;
+      return new KeyUpdate.Outcome(new Change.Put(value, type, expiryMillis), Reply.OK);
     } catch (ReplyException e) {
       return KeyUpdate.Outcome.reply(e.reply());
     }

@@ -106,6 +106,7 @@ final class ObjectCommands {
       case Sibling.SORTED_SET -> Reply.bulk(SortedSets.encoding(key));
       case Sibling.LIST -> Reply.bulk(Lists.encoding(key, limits));
       case Sibling.STREAM -> Reply.bulk(Streams.encoding(key));
+      case Sibling.JSON -> Reply.bulk("raw");
       default -> ofLatest(key.reading(), ObjectCommands::stringEncoding);
     };
   }

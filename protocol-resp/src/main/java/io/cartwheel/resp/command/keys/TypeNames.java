@@ -12,6 +12,7 @@ final class TypeNames {
   static String of(int type) {
     return switch (type) {
       case Sibling.STRING -> "string";
+      case Sibling.JSON -> "ReJSON-RL";
       case Sibling.SET -> "set";
       case Sibling.HASH -> "hash";
       case Sibling.SORTED_SET -> "zset";

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
  * coordinator.
  */
 public abstract class AtomicExecutor {
+  private final ReplyGrowth growth = new ReplyGrowth();
+
   /**
    * Adds the steps of a plan.
    *
@@ -32,7 +34,7 @@ public abstract class AtomicExecutor {
           addStep(new AtomicStep.Read(indexOf(read.key()), reading -> show(read, reading)));
       return () ->
           result.get() instanceof UpdateResult.Read whole
-              ? show(read, whole.reading())
+              ? growth.show(whole.reading(), () -> show(read, whole.reading()))
               : result.get().reply();
     } else if (plan instanceof Plan.Write write && write.past() == null && accepts(write)) {
       Supplier<UpdateResult> result = write(write);

@@ -181,11 +181,15 @@ public final class PlanExecutor {
 
   private Reply[] repliesTo(List<? extends Plan.Single> parts, List<UpdateResult> results) {
     Reply[] replies = new Reply[parts.size()];
+    ReplyGrowth growth = new ReplyGrowth();
     Arrays.setAll(
         replies,
         i ->
             results.get(i) instanceof UpdateResult.Read found
-                ? replyToRead((Plan.Read) parts.get(i), new Result<>(found.reading(), null))
+                ? growth.show(
+                    found.reading(),
+                    () ->
+                        replyToRead((Plan.Read) parts.get(i), new Result<>(found.reading(), null)))
                 : results.get(i).reply());
     return replies;
   }

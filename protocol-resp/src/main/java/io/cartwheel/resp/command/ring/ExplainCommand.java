@@ -28,6 +28,8 @@ final class ExplainCommand {
           "none",
           Sibling.STRING,
           "string",
+          Sibling.JSON,
+          "ReJSON-RL",
           Sibling.SET,
           "set",
           Sibling.HASH,
@@ -63,7 +65,8 @@ final class ExplainCommand {
     }
     return step -> {
       Draft key = step.key(0);
-      return explain(key, argv.length == 3 ? key.original().live() : versions(key, argv[3]));
+      return explain(
+          key, argv.length == 3 ? key.original().liveAndHidden() : versions(key, argv[3]));
     };
   }
 

@@ -1,6 +1,5 @@
 package io.cartwheel.resp.command.script;
 
-import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.resp.command.Call;
@@ -70,9 +69,8 @@ record InnerCall(
     return true;
   }
 
-  /** A script sends none of its commands, so the version that is always safe will do. */
   @Override
   public int clusterVersion() {
-    return DataFormat.FIRST_VERSION;
+    return data.clusterVersion();
   }
 }

@@ -16,6 +16,9 @@ interface ScriptKeys {
 
   Keyspace keyspaceOf(Key key);
 
+  /** The active one at the node that runs the script. */
+  int clusterVersion();
+
   /** A command on these keys follows, perhaps in several updates. */
   void beginCommand(List<Key> keys);
 

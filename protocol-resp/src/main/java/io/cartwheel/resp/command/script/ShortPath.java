@@ -75,6 +75,14 @@ final class ShortPath implements ScriptKeys, Meter.Supervisor {
   }
 
   @Override
+  public int clusterVersion() {
+    if (keys.size() == 0) {
+      throw new Exceeded();
+    }
+    return keys.drafts().get(0).execution().coordinator().clusterVersion();
+  }
+
+  @Override
   public void beginCommand(List<Key> ofCommand) {
     commands++;
   }

@@ -68,6 +68,11 @@ final class TransactionKeys implements ScriptKeys {
   }
 
   @Override
+  public int clusterVersion() {
+    return call.clusterVersion();
+  }
+
+  @Override
   public void beginCommand(List<Key> keys) {
     onCommand.accept(keys);
     // DEL, for one, has an update per key, and would wait for each lock in turn.

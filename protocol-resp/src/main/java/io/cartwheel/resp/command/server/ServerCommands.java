@@ -40,6 +40,7 @@ public final class ServerCommands {
     all.addAll(SlowLogCommands.specs());
     all.addAll(LatencyCommands.specs());
     all.addAll(MemoryCommands.specs());
+    all.add(ModuleCommand.spec());
     all.addAll(LolwutCommand.specs());
     return all;
   }

@@ -35,7 +35,7 @@ public final class StringViews {
     List<Reply> items = new ArrayList<>(1 + reading.live().size());
     items.add(Reply.bulk(Token.encode(Tokens.subject(key), reading.context())));
     for (Sibling sibling : reading.live()) {
-      if (sibling.isCollection()) {
+      if (sibling.type() != Sibling.STRING) {
         return KeyUpdate.WRONG_TYPE;
       }
       items.add(new Reply.Bulk(sibling.value()));

@@ -61,7 +61,7 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
       return FIELD_BYTES + ReplyCodec.sizeOf(it.reply());
     } else if (result instanceof Read read) {
       long bytes = FIELD_BYTES * (1L + read.reading().context().size());
-      for (Sibling sibling : read.reading().live()) {
+      for (Sibling sibling : read.reading().liveAndHidden()) {
         bytes += FIELD_BYTES + (sibling.form() == Sibling.Form.VALUE ? sibling.value().length : 0L);
       }
       return bytes;
@@ -103,6 +103,11 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
                   to.writeBytes(m.channel()).writeBytes(m.payload()).writeBoolean(m.isSharded()))
           .writeList(
               it.lines(), (to, line) -> to.writeString(line.line()).writeBoolean(line.isWarning()));
+    } else if (result instanceof Read it && !it.reading().hidden().isEmpty()) {
+      // Only JSON documents hide values, so no node of cluster version 1 gets this tag.
+      RowCodec.writeVector(out.writeByte('h'), it.reading().context());
+      return out.writeList(it.reading().live(), ResultCodec::writeSibling)
+          .writeList(it.reading().hidden(), ResultCodec::writeSibling);
     } else if (result instanceof Read it) {
       RowCodec.writeVector(out.writeByte('r'), it.reading().context());
       return out.writeList(it.reading().live(), ResultCodec::writeSibling);
@@ -134,6 +139,12 @@ final class ResultCodec implements Update.Codec<UpdateResult> {
               in.readList(line -> new Evaluated.Logged(line.readString(), line.readBoolean())));
       case 'r' ->
           new Read(new Reading(RowCodec.readVector(in), in.readList(ResultCodec::readSibling)));
+      case 'h' ->
+          new Read(
+              new Reading(
+                  RowCodec.readVector(in),
+                  in.readList(ResultCodec::readSibling),
+                  in.readList(ResultCodec::readSibling)));
       case 's' -> new Sequence(in.readList(ResultCodec::read));
       case 'k' -> new WithKeys(read(in), BitSet.valueOf(in.readBytes()));
       default -> throw new MalformedException("a result of the type " + tag);

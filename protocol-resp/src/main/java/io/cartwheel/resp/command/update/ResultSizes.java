@@ -1,6 +1,7 @@
 package io.cartwheel.resp.command.update;
 
 import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.resp.protocol.Reply;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -25,6 +26,11 @@ public final class ResultSizes {
   /** Whether a sibling has a value that is worth not keeping, or counting, twice. */
   public static boolean isLong(Sibling sibling) {
     return sibling.form() == Sibling.Form.VALUE && sibling.value().length > SHORT_VALUE_BYTES;
+  }
+
+  /** About the memory that a reply holds. */
+  public static long of(Reply reply) {
+    return ReplyCodec.sizeOf(reply);
   }
 
   public long bytes() {

@@ -61,7 +61,9 @@ class CommandsTest {
         String raw = redis.run("COMMAND", "INFO", spec.name());
         Reply info = items(ReplyReader.read(raw.getBytes(ISO_8859_1))).get(0);
         if (info instanceof Reply.Null || info instanceof Reply.NullArray) {
-          assertTrue(NEWER.contains(spec.name()), "not of Redis: " + spec.name());
+          assertTrue(
+              NEWER.contains(spec.name()) || spec.name().startsWith("json."),
+              "not of Redis: " + spec.name());
         } else {
           theirs.add(theirs(items(info), spec));
           ours.add(ours(spec));

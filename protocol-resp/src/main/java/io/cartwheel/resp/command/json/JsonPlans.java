@@ -1,0 +1,150 @@
+package io.cartwheel.resp.command.json;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
+import io.cartwheel.cluster.version.Token;
+import io.cartwheel.resp.command.Call;
+import io.cartwheel.resp.command.Handler;
+import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.argument.Expiry;
+import io.cartwheel.resp.command.argument.Tokens;
+import io.cartwheel.resp.command.plan.Plan;
+import io.cartwheel.resp.command.plan.ReplyException;
+import io.cartwheel.resp.command.update.KeyUpdate;
+import io.cartwheel.resp.json.JsonException;
+import io.cartwheel.resp.json.WorkBudget;
+import io.cartwheel.resp.json.path.PathParser;
+import io.cartwheel.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Turns calls of the commands into reads and updates. */
+public final class JsonPlans {
+  private static final Reply NOT_ACTIVE =
+      Reply.err("JSON needs cluster version 2; upgrade all nodes, then run RING UPGRADE FINALIZE");
+
+  /** Only in capitals, because {@code context} is a likely legacy path. */
+  private static final byte[] CONTEXT = "CONTEXT".getBytes(US_ASCII);
+
+  /** A key, a path and a value. */
+  static final int MSET_STEP = 3;
+
+  private JsonPlans() {}
+
+  /**
+   * @throws ReplyException if the cluster may still have nodes that do not know documents
+   */
+  public static void requireActive(Call call) throws ReplyException {
+    if (DataFormat.KEY_TYPES.at(call.clusterVersion()) < 2) {
+      // A node that is still starting does not know its cluster's version yet.
+      String starting = call.isInScript() ? null : call.services().ring().unavailableReason();
+      throw new ReplyException(
+          starting == null ? NOT_ACTIVE : new Reply.Error("CLUSTERDOWN " + starting));
+    }
+  }
+
+  static Handler reading(Invocation.Action action) {
+    return call -> new Plan.Read(call.key(), view(call, action));
+  }
+
+  static Plan get(Call call) {
+    boolean wantsAll = call.argc() == 3 && Arrays.equals(call.arg(2), CONTEXT);
+    return new Plan.Read(
+        call.key(), wantsAll ? JsonPlans::tokenAndDocuments : view(call, JsonGet::get));
+  }
+
+  /** The document that other reads show comes first. */
+  private static Reply tokenAndDocuments(Key key, Reading reading) {
+    if (reading.exists() && !isDocument(reading)) {
+      return KeyUpdate.WRONG_TYPE;
+    }
+    List<Reply> items = new ArrayList<>();
+    items.add(Reply.bulk(Token.encode(Tokens.subject(key), reading.context())));
+    for (Sibling value : reading.liveAndHidden()) {
+      if (value.type() == Sibling.JSON) {
+        items.add(new Reply.Bulk(value.value()));
+      }
+    }
+    return new Reply.Array(items);
+  }
+
+  static Plan mget(Call call) throws ReplyException {
+    try {
+      PathParser.parse(call.arg(call.argc() - 1), new WorkBudget());
+    } catch (JsonException e) {
+      throw new ReplyException(JsonReplies.of(e));
+    }
+    Plan.View ofDocument = view(call, JsonGet::getOrNull);
+    Plan.View ofAnyKey =
+        (key, reading) -> isDocument(reading) ? ofDocument.of(key, reading) : Reply.NULL;
+    return new Plan.Each(
+        call.keys().stream().map(key -> new Plan.Read(key, ofAnyKey)).toList(),
+        Plan.Join.ARRAY,
+        "read");
+  }
+
+  private static boolean isDocument(Reading reading) {
+    return reading.exists() && reading.live().get(0).type() == Sibling.JSON;
+  }
+
+  private static Plan.View view(Call call, Invocation.Action action) {
+    byte[][] argv = call.argv();
+    int protocolVersion = call.protocolVersion();
+    long maxBytes = call.maxValueSizeBytes();
+    return (key, reading) -> {
+      WorkBudget budget = new WorkBudget();
+      try {
+        return action.run(
+            new Invocation(
+                argv, protocolVersion, maxBytes, budget, Invocation.documentOf(reading, budget)));
+      } catch (ReplyException e) {
+        return e.reply();
+      } catch (JsonException e) {
+        return JsonReplies.of(e);
+      }
+    };
+  }
+
+  static Handler writing(JsonWrite write) {
+    return call -> {
+      JsonUpdate.Target target =
+          new JsonUpdate.Target(
+              Expiry.ofKeyspace(call, call.key()), List.<byte[][]>of(call.argv()));
+      return plan(call, write, call.keys(), List.of(target));
+    };
+  }
+
+  static Plan mset(Call call) throws ReplyException {
+    if (call.argc() % MSET_STEP != 1) {
+      throw new ReplyException(Arguments.wrongArity(call.name()));
+    }
+    Map<Key, JsonUpdate.Target> targets = new LinkedHashMap<>();
+    for (int at = 1; at < call.argc(); at += MSET_STEP) {
+      targets
+          .computeIfAbsent(
+              call.keys().get(at / MSET_STEP),
+              key -> new JsonUpdate.Target(Expiry.ofKeyspace(call, key), new ArrayList<>()))
+          .calls()
+          .add(new byte[][] {call.arg(0), call.arg(at), call.arg(at + 1), call.arg(at + 2)});
+    }
+    return plan(call, JsonWrite.MSET, List.copyOf(targets.keySet()), List.copyOf(targets.values()));
+  }
+
+  private static Plan plan(
+      Call call, JsonWrite write, List<Key> keys, List<JsonUpdate.Target> targets)
+      throws ReplyException {
+    requireActive(call);
+    return new Plan.Write(
+        keys,
+        new JsonUpdate(write, call.protocolVersion(), call.maxValueSizeBytes(), targets),
+        null,
+        0);
+  }
+}
