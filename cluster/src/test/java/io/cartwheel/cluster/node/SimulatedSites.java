@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
@@ -39,6 +40,7 @@ final class SimulatedSites implements AutoCloseable {
   final List<SimulatedCluster> all = new ArrayList<>();
   int partitions = 4;
   long waitingBytes = 64 << 20;
+  Pack.Limits packing = Pack.Limits.DEFAULTS;
   long graceMillis = 1_000;
   int antiEntropyMillis = 60_000;
   long oneWayMillis = 40;
@@ -81,7 +83,8 @@ final class SimulatedSites implements AutoCloseable {
     site.siteName = "s" + all.size();
     site.partitions = partitions;
     site.limits =
-        new NodeSettings.Limits(1 << 20, 10, 100, graceMillis, 1_000, 1 << 20, 0, waitingBytes);
+        new NodeSettings.Limits(1 << 20, 10, 100, graceMillis, 1_000, 1 << 20, 0, waitingBytes)
+            .withPacking(packing);
     site.repair = new NodeSettings.Repair(1 << 20, 3_600_000, antiEntropyMillis, FLOOR_MILLIS);
     site.decoder =
         bytes ->

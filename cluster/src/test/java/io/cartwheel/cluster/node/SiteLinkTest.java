@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.collection.Draft;
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.SiteMessages;
@@ -180,10 +181,16 @@ class SiteLinkTest extends TwoSites {
 
   @Test
   void queueFloor_risesIfAnotherSiteConsumes() {
+    // A packed key is closed between writes, and forgets when it last had a removal.
+    sites.packing = new Pack.Limits(0, 0);
     sites.graceMillis = 86_400_000;
     link(1);
+    sites.write(east, "jobs", put(0));
+    long producer = east.machine(0).row("jobs").sibling(0).actor();
+
     churn(0, west);
-    assertFalse(west.machine(0).row("jobs").elements().floor().isEmpty());
+
+    assertTrue(west.machine(0).row("jobs").elements().floor().timeOf(producer) > 0);
   }
 
   private void churn(int from, SimulatedCluster consumer) {
@@ -219,6 +226,8 @@ class SiteLinkTest extends TwoSites {
     west = sites.add(1, 1);
     for (int changed : new int[] {100, 1_000, 10_000}) {
       cut(east, west);
+      pass(500);
+      long repaired = sites.count("site.repaired-rows");
       IntStream.range(0, changed).forEach(i -> east.set(0, "k" + i, "v" + changed));
       long[] bytes = {0};
       sites.onCrossing =
@@ -228,6 +237,7 @@ class SiteLinkTest extends TwoSites {
 
       System.out.println(changed + " of " + keys + " keys: " + bytes[0] + " bytes");
       assertEverywhere("k" + (changed - 1), "v" + changed);
+      assertEquals(changed, sites.count("site.repaired-rows") - repaired);
       assertTrue(bytes[0] < 400_000 + 2_000L * changed, bytes[0] + " bytes");
     }
   }
