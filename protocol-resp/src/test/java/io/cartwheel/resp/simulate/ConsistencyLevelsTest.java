@@ -117,6 +117,7 @@ class ConsistencyLevelsTest {
 
   @Test
   @Tag("long")
+  @Tag("simulation")
   void commandsOfSeveralSteps_runInOne() {
     List<Integer> items = IntStream.range(0, 40_000).boxed().toList();
     assertEquals("40000", replyTo(simulation.query("RPUSH", "{a}1", items)));
