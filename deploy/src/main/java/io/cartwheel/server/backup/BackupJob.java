@@ -1,12 +1,13 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.SnapshotAdmin;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.command.backup.LatestBackup;
 import io.cartwheel.server.backup.store.Store;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class BackupJob {
         }
         // Clients get at least as much time as the attempt may have taken from them.
         long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-        Backoff.sleep(RETRY_MILLIS + Math.min(tookMillis, holdMillis));
+        Retries.sleep(RETRY_MILLIS + Math.min(tookMillis, holdMillis));
       } catch (MalformedException e) {
         throw new IOException(
             "a node has sent " + e.getMessage() + "; is it of a later release?", e);
@@ -95,7 +96,7 @@ public final class BackupJob {
     } catch (RetryException e) {
       if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) >= holdMillis) {
         listener.note("writes of several rows were paused for " + holdMillis + " ms, in vain");
-        holdMillis = Math.min(2 * holdMillis, SnapshotAdmin.MAX_HOLD_MILLIS);
+        holdMillis = (int) Backoff.doubled(holdMillis, 1, SnapshotAdmin.MAX_HOLD_MILLIS);
       }
       throw e;
     }

@@ -7,9 +7,9 @@ import io.cartwheel.resp.acl.User;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +39,10 @@ final class DefinitionChanges {
     return switch (kind) {
       case KEYSPACES ->
           ofKeyspaces(
-              Replies.text(Backoff.call(target, "RING", "KEYSPACE", "LIST")).lines().toList());
+              Replies.text(Retries.call(target, "RING", "KEYSPACE", "LIST")).lines().toList());
       case FUNCTIONS ->
-          ofLibraries(Replies.items(Backoff.call(target, "FUNCTION", "LIST", "WITHCODE")));
-      case USERS -> ofUsers(Replies.strings(Backoff.call(target, "ACL", "LIST")));
+          ofLibraries(Replies.items(Retries.call(target, "FUNCTION", "LIST", "WITHCODE")));
+      case USERS -> ofUsers(Replies.strings(Retries.call(target, "ACL", "LIST")));
       case SCRIPTS -> List.of();
     };
   }

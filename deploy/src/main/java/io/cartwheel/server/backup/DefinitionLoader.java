@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.resp.acl.User;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class DefinitionLoader {
 
   void loadKeyspaces() throws IOException {
     Map<String, KeyspaceLine> existing = new HashMap<>();
-    String lines = Replies.text(Backoff.call(target, "RING", "KEYSPACE", "LIST"));
+    String lines = Replies.text(Retries.call(target, "RING", "KEYSPACE", "LIST"));
     KeyspaceLine.parse(lines.lines().toList()).forEach(line -> existing.put(line.name(), line));
     // Caches come last, so that none holds the keys of a keyspace within it for a moment.
     Comparator<KeyspaceLine> cachesLast =
@@ -64,7 +64,7 @@ final class DefinitionLoader {
     String awaited = "";
     for (int polls = 1; true; polls++) {
       List<Map<String, String>> lines =
-          Replies.pairs(Replies.text(Backoff.call(target, "RING", "KEYSPACE", "STATUS")));
+          Replies.pairs(Replies.text(Retries.call(target, "RING", "KEYSPACE", "STATUS")));
       Map<String, String> change = lines.get(lines.size() - 1);
       if ("done".equals(change.get("step"))) {
         return;
@@ -74,14 +74,14 @@ final class DefinitionLoader {
         listener.note("the change of keyspaces waits for " + nodes + "; see RING KEYSPACE STATUS");
         awaited = nodes;
       }
-      Backoff.sleep(POLL_MILLIS);
+      Retries.sleep(POLL_MILLIS);
     }
   }
 
   void loadFunctions() throws IOException {
     for (byte[] code : definitions.libraries()) {
       try {
-        Backoff.call(
+        Retries.call(
             target,
             keepsExisting
                 ? new Object[] {"FUNCTION", "LOAD", code}
@@ -125,7 +125,7 @@ final class DefinitionLoader {
     if (!keepsExisting && !opensCluster) {
       return false;
     }
-    Reply user = Backoff.call(target, "ACL", "GETUSER", name.getBytes(ISO_8859_1));
+    Reply user = Retries.call(target, "ACL", "GETUSER", name.getBytes(ISO_8859_1));
     if (Replies.isNull(user) || keepsExisting) {
       return !Replies.isNull(user);
     }
@@ -142,7 +142,7 @@ final class DefinitionLoader {
 
   private void call(String what, String kind, List<?> command) throws IOException {
     try {
-      Backoff.call(target, command.toArray());
+      Retries.call(target, command.toArray());
     } catch (ErrorReplyException e) {
       throw refused(what, kind, e);
     }

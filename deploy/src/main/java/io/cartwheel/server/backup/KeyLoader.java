@@ -4,10 +4,10 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.backup.KeyPart;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -97,7 +97,7 @@ final class KeyLoader {
       }
       select(stored);
       drain();
-      if (Replies.number(Backoff.call(target, "EXISTS", stored.key())) == 0) {
+      if (Replies.number(Retries.call(target, "EXISTS", stored.key())) == 0) {
         ownsKey = true;
         store(chunk, record);
       }

@@ -5,10 +5,10 @@ import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.backup.RestoreOptions.Kind;
 import io.cartwheel.server.backup.RestoreOptions.Mode;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -163,12 +163,12 @@ public final class RestoreJob {
 
   /** Goes on from the stored position after each failure that may pass, while that advances. */
   private Counts persist(Manifest manifest) throws IOException {
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     RestorePosition last = null;
     while (true) {
       try (RedisConnection target = RedisConnection.open(url)) {
         RestorePosition position = RestorePosition.loadOwn(target, run);
-        backoff = position.equals(last) ? backoff : new Backoff();
+        retries = position.equals(last) ? retries : new Retries();
         last = position;
         return load(manifest, position, target);
       } catch (LinkException | ErrorReplyException e) {
@@ -176,7 +176,7 @@ public final class RestoreJob {
           throw e;
         }
         listener.note("trying again: " + e.getMessage());
-        backoff.awaitRetry(e);
+        retries.awaitRetry(e);
       }
     }
   }
@@ -223,7 +223,7 @@ public final class RestoreJob {
     }
     if (restores(Kind.FUNCTIONS, position)) {
       if (position.mode() == Mode.REPLACE) {
-        Backoff.call(target, "FUNCTION", "FLUSH");
+        Retries.call(target, "FUNCTION", "FLUSH");
       }
       definitions.loadFunctions();
     }

@@ -4,9 +4,9 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
 import io.cartwheel.server.backup.RestoreOptions.Kind;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -61,7 +61,7 @@ record RestorePosition(
 
   /** That of the target's unfinished restore; null if there is none. */
   static @Nullable RestorePosition load(RedisConnection target) throws IOException {
-    Matcher text = TEXT.matcher(Replies.text(Backoff.call(target, "RESTORER", "PROGRESS")));
+    Matcher text = TEXT.matcher(Replies.text(Retries.call(target, "RESTORER", "PROGRESS")));
     return !text.matches()
         ? null
         : new RestorePosition(
@@ -100,7 +100,7 @@ record RestorePosition(
 
   /** Stores this position in place of any other. */
   void takeOver(RedisConnection target) throws IOException {
-    Backoff.call(
+    Retries.call(
         target,
         "RESTORER",
         "PROGRESS",
@@ -119,6 +119,6 @@ record RestorePosition(
   }
 
   static void clear(RedisConnection target) throws IOException {
-    Backoff.call(target, "RESTORER", "PROGRESS", "");
+    Retries.call(target, "RESTORER", "PROGRESS", "");
   }
 }

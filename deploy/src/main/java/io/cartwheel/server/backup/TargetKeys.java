@@ -2,9 +2,9 @@ package io.cartwheel.server.backup;
 
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class TargetKeys {
           if (!keys.isEmpty()) {
             List<Object> command = new ArrayList<>(List.of("UNLINK"));
             command.addAll(keys);
-            Backoff.call(target, command.toArray());
+            Retries.call(target, command.toArray());
             deleted[0] += keys.size();
             listener.onProgress("deleting", Double.NaN, deleted[0]);
           }
@@ -56,7 +56,7 @@ final class TargetKeys {
       do {
         List<Reply> page =
             Replies.items(
-                Backoff.call(target, "SCAN", cursor, "MATCH", pattern(), "COUNT", PAGE_KEYS), 2);
+                Retries.call(target, "SCAN", cursor, "MATCH", pattern(), "COUNT", PAGE_KEYS), 2);
         if (!visitor.visit(Replies.strings(page.get(1)))) {
           return false;
         }
@@ -68,7 +68,7 @@ final class TargetKeys {
 
   /** Not from INFO keyspace, which shows none when the keys cannot be counted. */
   private List<Integer> databases() throws IOException {
-    Reply setting = Replies.items(Backoff.call(target, "CONFIG", "GET", "databases"), 2).get(1);
+    Reply setting = Replies.items(Retries.call(target, "CONFIG", "GET", "databases"), 2).get(1);
     return IntStream.range(0, (int) Replies.number(setting))
         .filter(options::selects)
         .boxed()

@@ -1,9 +1,9 @@
 package io.cartwheel.server.cli;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Status;
 import io.cartwheel.server.support.Address;
@@ -118,7 +118,7 @@ final class ImportWatch {
         output.note(CUT_OVER);
       }
       output.onProgress(status.summary());
-      Backoff.sleep(POLL_MILLIS);
+      Retries.sleep(POLL_MILLIS);
     }
   }
 

@@ -2,7 +2,7 @@ package io.cartwheel.server.migration;
 
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -19,9 +19,9 @@ import java.util.function.Function;
 record JobStore(SystemDatabase system, String jobId, String runner) {
   /** Returns once a majority has stored the changes. */
   void write(Function<JobRecord, List<Change>> edit) throws IOException {
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     while (!tryWrite(edit)) {
-      backoff.pause();
+      retries.pause();
     }
   }
 

@@ -1,9 +1,9 @@
 package io.cartwheel.server.migration;
 
 import io.cartwheel.resp.command.Migrations.ImportFlag;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
@@ -79,7 +79,7 @@ final class SourceCopy {
   void run() throws IOException {
     ServerUrl named = job.source();
     target.open();
-    for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+    for (Retries retries = new Retries(); ; retries.pause()) {
       try (Source source = new Source(named, target)) {
         TargetLimits limits = TargetLimits.of(host.self().get());
         List<SlotOwner> masters = source.masters();

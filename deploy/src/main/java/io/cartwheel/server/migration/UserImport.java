@@ -3,10 +3,10 @@ package io.cartwheel.server.migration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
@@ -86,7 +86,7 @@ public final class UserImport {
     List<Object> words = new ArrayList<>(List.of("ACL", "SETUSER", name, "reset", "resetchannels"));
     words.addAll(rules);
     try {
-      Backoff.call(node, words.toArray());
+      Retries.call(node, words.toArray());
       return true;
     } catch (ErrorReplyException e) {
       if (!e.code().equals("ERR")) {

@@ -4,7 +4,7 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 
 import io.cartwheel.server.backup.store.Store.UnavailableException;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -238,7 +238,7 @@ final class Bucket implements Closeable {
   }
 
   private <T> T send(String name, Request<T> request) throws IOException {
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     long failedNanos = 0;
     for (int attempt = 1; true; attempt++) {
       try {
@@ -258,7 +258,7 @@ final class Bucket implements Closeable {
           failedNanos = System.nanoTime();
         }
         hasGivenUp = System.nanoTime() - failedNanos > PATIENCE.toNanos();
-        backoff.pause();
+        retries.pause();
       }
     }
   }

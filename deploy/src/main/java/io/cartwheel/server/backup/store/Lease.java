@@ -4,7 +4,7 @@ import io.cartwheel.server.backup.store.Bucket.Entry;
 import io.cartwheel.server.backup.store.Bucket.Guard;
 import io.cartwheel.server.backup.store.Store.UnavailableException;
 import io.cartwheel.server.backup.store.Store.Use;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +74,7 @@ final class Lease {
           bucket.delete(other.name(), Guard.NONE);
         }
       }
-      Backoff.sleep(POLL_MILLIS);
+      Retries.sleep(POLL_MILLIS);
       all = renew();
     }
   }

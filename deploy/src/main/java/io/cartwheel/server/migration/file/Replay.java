@@ -4,11 +4,11 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.TooLargeException;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.migration.dialect.Dialect;
 import io.cartwheel.server.migration.report.FailureText;
@@ -46,7 +46,7 @@ final class Replay {
   void run(SavedFile file, int maxValueBytes, Report report) throws IOException {
     try (CommandLog log = new CommandLog(file.path(), file.snapshotBytes(), maxValueBytes)) {
       while (log.offset() < file.soundBytes()) {
-        Backoff.checkCancelled();
+        Retries.checkCancelled();
         long before = log.offset();
         LoggedCommand command = log.next();
         if (command == null) {
@@ -95,10 +95,10 @@ final class Replay {
       String cursor = "0";
       do {
         List<Reply> page =
-            Replies.items(Backoff.call(node, "SCAN", cursor, "COUNT", WINDOW_COMMANDS), 2);
+            Replies.items(Retries.call(node, "SCAN", cursor, "COUNT", WINDOW_COMMANDS), 2);
         for (byte[] name : Replies.strings(page.get(1))) {
           if (slots.get(Position.slotOf(name))) {
-            Backoff.call(node, "DEL", name);
+            Retries.call(node, "DEL", name);
           }
         }
         cursor = Replies.text(page.get(0));

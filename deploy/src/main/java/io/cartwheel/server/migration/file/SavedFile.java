@@ -6,8 +6,8 @@ import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.TooLargeException;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.LoggedCommand;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Report;
 import java.io.EOFException;
 import java.io.FilterInputStream;
@@ -58,7 +58,7 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
       try {
         boolean isInTransaction = false;
         for (LoggedCommand command = log.next(); command != null; command = log.next()) {
-          Backoff.checkCancelled();
+          Retries.checkCancelled();
           String name = command.name();
           isInTransaction = name.equals("MULTI") || (isInTransaction && !name.equals("EXEC"));
           report.advance(0, log.offset() - offset);
@@ -101,7 +101,7 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
   private static void decode(RdbRecord record) throws IOException {
     try {
       while (record instanceof RdbRecord.Key key && key.value().next() != null) {
-        Backoff.checkCancelled();
+        Retries.checkCancelled();
       }
     } catch (TooLargeException reportedWhenImported) {
       // The file is sound nevertheless.
@@ -149,7 +149,7 @@ record SavedFile(Path path, long snapshotBytes, long soundBytes, long sizeBytes)
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      Backoff.checkCancelled();
+      Retries.checkCancelled();
       int count = super.read(bytes, offset, length);
       report.advance(0, Math.max(0, count));
       return count;

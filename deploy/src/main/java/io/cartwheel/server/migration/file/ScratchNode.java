@@ -1,7 +1,7 @@
 package io.cartwheel.server.migration.file;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
 import java.io.Closeable;
@@ -72,7 +72,7 @@ public final class ScratchNode implements Closeable {
     try {
       node.stop = starter.start(settings);
       try (RedisConnection connection = RedisConnection.open(node.url)) {
-        Backoff.call(connection, "DEL", "ready");
+        Retries.call(connection, "DEL", "ready");
       }
       return node;
     } catch (IOException | RuntimeException e) {

@@ -1,10 +1,10 @@
 package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.command.Migrations.ImportHealth;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
@@ -64,7 +64,7 @@ public final class CopyLoops {
 
   /** Unlike PUBSUB NUMSUB, PUBLISH counts at all nodes. */
   private static long subscribers(RedisConnection node, String id) throws IOException {
-    return Replies.number(Backoff.call(node, "PUBLISH", EXPORT_CHANNEL + id, ""));
+    return Replies.number(Retries.call(node, "PUBLISH", EXPORT_CHANNEL + id, ""));
   }
 
   /** Lasts until the connection is closed. */
@@ -76,7 +76,7 @@ public final class CopyLoops {
 
   /** Empty if no import runs; can be {@link ImportHealth#UNKNOWN_SOURCE}. */
   static List<String> importSources(RedisConnection node, Report report) throws IOException {
-    Matcher ids = SOURCE_IDS.matcher(Replies.text(Backoff.call(node, "INFO", "ring")));
+    Matcher ids = SOURCE_IDS.matcher(Replies.text(Retries.call(node, "INFO", "ring")));
     if (!ids.find()) {
       return isImportingAtOldNode(node, report) ? List.of(ImportHealth.UNKNOWN_SOURCE) : List.of();
     }
@@ -88,7 +88,7 @@ public final class CopyLoops {
       throws IOException {
     try {
       Status.Line job =
-          Status.parse(Replies.text(Backoff.call(node, "RING", "IMPORT", "STATUS"))).summary();
+          Status.parse(Replies.text(Retries.call(node, "RING", "IMPORT", "STATUS"))).summary();
       return job.text("state").matches("copying|following|stopping")
           && !job.text("dry-run").equals("yes")
           && !job.text("cut-over").equals("yes");

@@ -9,7 +9,7 @@ import io.cartwheel.resp.json.JsonText;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
 import io.cartwheel.server.migration.sink.Transfer;
@@ -47,7 +47,7 @@ record Digest(
     Sums sums = new Sums(key.kind());
     try {
       for (Part part = key.value().next(); part != null; part = key.value().next()) {
-        Backoff.checkCancelled();
+        Retries.checkCancelled();
         sums.add(part);
       }
     } catch (IOException e) {

@@ -2,9 +2,9 @@ package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.command.Migrations.ImportHealth;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
@@ -89,7 +89,7 @@ public final class ExportSink implements KeySink {
                 + " is its source; stop it, or try again at the node that cartwheel import status names,"
                 + " if that is newer than 1.0.0");
       }
-      Backoff.sleep(TimeUnit.NANOSECONDS.toMillis(INTERVAL_NANOS));
+      Retries.sleep(TimeUnit.NANOSECONDS.toMillis(INTERVAL_NANOS));
       sources = CopyLoops.importSources(node, report);
     }
     if (!Collections.disjoint(ids, sources)) {

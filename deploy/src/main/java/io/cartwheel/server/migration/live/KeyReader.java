@@ -9,10 +9,10 @@ import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.resp.rdb.ValueKind;
 import io.cartwheel.resp.rdb.ValueReader;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
 import java.io.IOException;
@@ -71,9 +71,9 @@ final class KeyReader {
    */
   void read(int database, List<byte[]> names, KeyVisitor visitor) throws IOException {
     connection.select(database);
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     for (List<Lookup> failed = attempt(names, visitor); !failed.isEmpty(); ) {
-      backoff.awaitRetry(Objects.requireNonNull(failed.get(0).failure));
+      retries.awaitRetry(Objects.requireNonNull(failed.get(0).failure));
       failed = attempt(failed.stream().map(lookup -> lookup.name).toList(), visitor);
     }
   }

@@ -4,8 +4,8 @@ import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Problem;
@@ -52,7 +52,7 @@ public final class LiveCopy {
   private volatile List<Follower> followers = List.of();
   private volatile boolean isFollowing;
   private boolean hasScanned;
-  private Backoff backoff = new Backoff();
+  private Retries retries = new Retries();
 
   /**
    * @param isFinishing once it holds, a copy that follows ends as soon as all that the source has
@@ -107,7 +107,7 @@ public final class LiveCopy {
     }
     isFollowing = false;
     report.beginStage("restarting", 0);
-    backoff.awaitRetry(cause);
+    retries.awaitRetry(cause);
     report.warn("changes were missed (" + cause.getMessage() + "), so all keys are copied again");
   }
 
@@ -227,10 +227,10 @@ public final class LiveCopy {
       }
       transfer.flush();
       report.onCaughtUpTo(startNanos);
-      backoff = new Backoff();
-      Backoff.sleep(hadChanges ? 0 : IDLE_MILLIS);
+      retries = new Retries();
+      Retries.sleep(hadChanges ? 0 : IDLE_MILLIS);
     }
-    Backoff.sleep(isCartwheel ? INVALIDATION_MILLIS : 0);
+    Retries.sleep(isCartwheel ? INVALIDATION_MILLIS : 0);
     for (Follower follower : followers) {
       follower.drain();
     }

@@ -6,10 +6,10 @@ import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class PagedValue implements Parts {
 
   private void beginListPage() throws IOException {
     long last = traits.isCartwheel() ? -1 : listIndex + Pager.MAX_ELEMENTS - 1;
-    for (Backoff backoff = new Backoff(); ; ) {
+    for (Retries retries = new Retries(); ; ) {
       try {
         connection.send("LRANGE", key, listIndex, last);
         unreadItems = connection.receiveArrayLength();
@@ -99,7 +99,7 @@ final class PagedValue implements Parts {
         if (!e.isTransient()) {
           throw e;
         }
-        backoff.awaitRetry(e);
+        retries.awaitRetry(e);
       }
     }
     listIndex += unreadItems;
@@ -133,7 +133,7 @@ final class PagedValue implements Parts {
     if (count > 0 && traits.hasFieldExpiry()) {
       List<Object> words = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", count));
       IntStream.range(0, count).forEach(i -> words.add(namesAndValues.get(2 * i)));
-      expiries = Replies.items(Backoff.call(connection, words.toArray()), count);
+      expiries = Replies.items(Retries.call(connection, words.toArray()), count);
     }
     for (int i = 0; i < count; i++) {
       long millis = Replies.number(expiries.get(i));

@@ -2,8 +2,8 @@ package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.TooLargeException;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.SkippedKeyException;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class Pager {
       List<Object> command = new ArrayList<>(Arrays.asList(words));
       command.add(elements);
       try {
-        return Backoff.call(connection, command, elements == 1 ? maxSmallestPageBytes : MAX_BYTES);
+        return Retries.call(connection, command, elements == 1 ? maxSmallestPageBytes : MAX_BYTES);
       } catch (TooLargeException e) {
         if (elements == 1) {
           throw new SkippedKeyException(

@@ -3,10 +3,10 @@ package io.cartwheel.server.migration.live;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
@@ -106,7 +106,7 @@ public final class Shard implements Closeable {
       List<Object> words =
           new ArrayList<>(List.of("SCAN", cursor, "COUNT", throttle.batchKeys(BATCH_KEYS)));
       words.addAll(only == null ? List.of() : List.of("TYPE", only.text()));
-      List<Reply> page = Replies.items(Backoff.call(connection, words.toArray()), 2);
+      List<Reply> page = Replies.items(Retries.call(connection, words.toArray()), 2);
       List<byte[]> listed = Replies.strings(page.get(1));
       List<byte[]> names = listed.stream().filter(selection::includesName).toList();
       throttle.admit(listed.size());
@@ -155,7 +155,7 @@ public final class Shard implements Closeable {
       }
     }
     for (byte[] name : unanswered) {
-      if (Backoff.call(connection, "EXISTS", name).equals(Reply.ZERO)) {
+      if (Retries.call(connection, "EXISTS", name).equals(Reply.ZERO)) {
         absent.add(name);
       }
     }
@@ -166,7 +166,7 @@ public final class Shard implements Closeable {
   public List<RdbRecord.Library> libraries(Report report) throws IOException {
     Reply reply;
     try {
-      reply = Backoff.call(connection, "FUNCTION", "LIST", "WITHCODE");
+      reply = Retries.call(connection, "FUNCTION", "LIST", "WITHCODE");
     } catch (ErrorReplyException e) {
       if (!e.concernsOneKey()) {
         throw e;

@@ -1,9 +1,9 @@
 package io.cartwheel.server.migration.live;
 
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ final class Siblings {
    */
   static byte @Nullable [] newest(RedisConnection connection, byte[] key, List<byte[]> read)
       throws IOException {
-    String explained = Replies.text(Backoff.call(connection, "RING", "EXPLAIN", key));
+    String explained = Replies.text(Retries.call(connection, "RING", "EXPLAIN", key));
     List<Instant> times =
         TIME.matcher(explained).results().map(t -> Instant.parse(t.group(1))).toList();
     boolean isUnchanged =

@@ -3,9 +3,9 @@ package io.cartwheel.server.migration.live;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.EntryId;
 import io.cartwheel.resp.rdb.Part;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,7 +146,7 @@ final class StreamPages {
   }
 
   private Reply call(Object... words) throws IOException {
-    return Backoff.call(connection, words);
+    return Retries.call(connection, words);
   }
 
   private static EntryId id(Reply reply) throws IOException {

@@ -1,6 +1,6 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 
@@ -25,12 +25,12 @@ public final class Throttle {
 
   /** Waits until the previous keys are paid for. */
   public void admit(int keys) throws InterruptedIOException {
-    Backoff.checkCancelled();
+    Retries.checkCancelled();
     if (keysPerSecond > 0) {
       long nowNanos = System.nanoTime();
       long waitNanos = Math.max(0, nextNanos - nowNanos);
       nextNanos = nowNanos + waitNanos + TimeUnit.SECONDS.toNanos(keys) / keysPerSecond;
-      Backoff.sleep(TimeUnit.NANOSECONDS.toMillis(waitNanos));
+      Retries.sleep(TimeUnit.NANOSECONDS.toMillis(waitNanos));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.cartwheel.server.migration.live;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.JsonLine;
 import io.cartwheel.server.migration.report.Report;
@@ -139,7 +139,7 @@ public final class Verification {
 
   private void recheck(Shard target) throws IOException {
     for (int round = 0; round < RECHECKS && !suspects.isEmpty(); round++) {
-      Backoff.sleep(RECHECK_MILLIS);
+      Retries.sleep(RECHECK_MILLIS);
       for (Map.Entry<Place, List<Suspect>> entry : suspects.entrySet()) {
         Map<ByteBuffer, Digest> before = new LinkedHashMap<>();
         entry.getValue().forEach(one -> before.put(ByteBuffer.wrap(one.name), one.source));

@@ -4,7 +4,7 @@ import io.cartwheel.resp.protocol.RedisNumbers;
 import io.cartwheel.resp.rdb.RdbException;
 import io.cartwheel.resp.rdb.RdbReader;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.server.client.Backoff;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.live.Throttle;
 import io.cartwheel.server.migration.report.Problem;
@@ -79,7 +79,7 @@ final class MasterImport {
 
   /** Runs until it fails or is interrupted. */
   void run() throws IOException {
-    for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+    for (Retries retries = new Retries(); ; retries.pause()) {
       BatchWriter writer = target.stream(stream);
       try (writer;
           Receiver link =

@@ -1,9 +1,9 @@
 package io.cartwheel.server.migration.replica;
 
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Report;
@@ -125,10 +125,10 @@ final class Receiver implements Closeable {
 
   private void run() {
     try {
-      for (Backoff backoff = new Backoff(); ; backoff.pause()) {
+      for (Retries retries = new Retries(); ; retries.pause()) {
         StreamOffset before = received;
         linkOnce();
-        backoff = Objects.equals(before, received) ? backoff : new Backoff();
+        retries = Objects.equals(before, received) ? retries : new Retries();
       }
     } catch (IOException e) {
       fail(e);

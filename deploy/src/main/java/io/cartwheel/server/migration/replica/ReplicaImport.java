@@ -1,10 +1,10 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.resp.command.CommandTable;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.SlotOwner;
 import io.cartwheel.server.client.SlotsUncoveredException;
@@ -97,7 +97,7 @@ public final class ReplicaImport {
     report.waits(this, MOVING_SLOTS);
     try {
       for (List<SlotOwner> before = source.masters(); ; ) {
-        Backoff.sleep(SETTLE_MILLIS);
+        Retries.sleep(SETTLE_MILLIS);
         List<SlotOwner> after = source.masters();
         if (Source.layoutOf(before).equals(Source.layoutOf(after))
             && !SourceLocator.isMovingSlots(after)) {
@@ -177,7 +177,7 @@ public final class ReplicaImport {
         wasFinishing = finishes;
         dueNanos = System.nanoTime() + SURVEY_NANOS;
       }
-      Backoff.sleep(TICK_MILLIS);
+      Retries.sleep(TICK_MILLIS);
     }
   }
 

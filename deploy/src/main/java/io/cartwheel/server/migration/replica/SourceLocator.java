@@ -1,11 +1,11 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.SlotOwner;
@@ -84,7 +84,7 @@ final class SourceLocator {
     ServerInfo atLast = null;
     IOException failure = null;
     for (ServerUrl url : candidates) {
-      Backoff.checkCancelled();
+      Retries.checkCancelled();
       try (RedisConnection connection = RedisConnection.open(url, REPLY_MILLIS)) {
         ServerInfo info = new ServerInfo(connection);
         if (info.isRedisCluster()) {

@@ -1,11 +1,11 @@
 package io.cartwheel.server.migration.replica;
 
 import io.cartwheel.resp.rdb.TooLargeException;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.LoggedCommand;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Problem;
@@ -99,7 +99,7 @@ final class StaleKeys {
       long dumpedBytes = 0;
       for (Iterator<KeyName> keys = List.copyOf(causes.keySet()).iterator();
           keys.hasNext() && dumpedBytes < MAX_BYTES; ) {
-        Backoff.checkCancelled();
+        Retries.checkCancelled();
         dumpedBytes += dump(source, keys.next());
       }
     } catch (LinkException | ErrorReplyException e) {

@@ -6,8 +6,8 @@ import io.cartwheel.resp.rdb.EntryId;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import java.io.Closeable;
@@ -73,7 +73,7 @@ final class ElementCommands implements Closeable {
 
   /** Empty at the end. */
   List<List<?>> nextBatch() throws IOException {
-    Backoff.checkCancelled();
+    Retries.checkCancelled();
     commands = new ArrayList<>();
     elements.clear();
     batchBytes = 0;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.SkippedKeyException;
@@ -46,9 +46,9 @@ final class LargeKeyWriter {
     if (onConflict == OnConflict.KEEP && exists(key.name()) && !exists(marker)) {
       return Report.Outcome.KEPT;
     }
-    Backoff.call(connection, "SET", marker, "1");
+    Retries.call(connection, "SET", marker, "1");
     try {
-      Backoff.call(connection, "UNLINK", key.name());
+      Retries.call(connection, "UNLINK", key.name());
       for (List<List<?>> batch = value.nextBatch(); !batch.isEmpty(); batch = value.nextBatch()) {
         send(batch);
       }
@@ -56,7 +56,7 @@ final class LargeKeyWriter {
       removeIncomplete(e);
       throw e;
     }
-    Backoff.call(connection, "DEL", marker);
+    Retries.call(connection, "DEL", marker);
     if (value.hasPendingEntries()) {
       value.checkPendingEntries(connection.ask("XINFO", "GROUPS", key.name()));
     }
@@ -64,13 +64,13 @@ final class LargeKeyWriter {
   }
 
   private boolean exists(byte[] name) throws IOException {
-    return Replies.number(Backoff.call(connection, "EXISTS", name)) > 0;
+    return Replies.number(Retries.call(connection, "EXISTS", name)) > 0;
   }
 
   private void removeIncomplete(IOException cause) throws IOException {
     try {
-      Backoff.call(connection, "UNLINK", key.name());
-      Backoff.call(connection, "DEL", marker);
+      Retries.call(connection, "UNLINK", key.name());
+      Retries.call(connection, "DEL", marker);
     } catch (IOException e) {
       // The marker stays. Both failures concern more than this key, so either ends the migration.
       e.addSuppressed(cause);
@@ -79,14 +79,14 @@ final class LargeKeyWriter {
   }
 
   private void send(List<List<?>> batch) throws IOException {
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     for (ErrorReplyException error = attempt(batch); error != null; error = attempt(batch)) {
       if (!error.isTransient()) {
         throw error;
       } else if (!isRepeatable(error, batch)) {
         throw new SkippedKeyException(Problem.Reason.REFUSED, error.text());
       }
-      backoff.awaitRetry(error);
+      retries.awaitRetry(error);
     }
   }
 

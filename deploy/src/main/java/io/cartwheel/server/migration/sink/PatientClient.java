@@ -1,10 +1,10 @@
 package io.cartwheel.server.migration.sink;
 
 import io.cartwheel.resp.protocol.Reply;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
 import java.io.Closeable;
@@ -48,8 +48,8 @@ final class PatientClient implements Closeable {
   /** The first error among the request's replies, else the last reply. */
   Reply receive() throws IOException {
     boolean transmitsAgain = false;
-    for (Backoff backoff = new Backoff(); ; backoff.pause()) {
-      Backoff.checkCancelled();
+    for (Retries retries = new Retries(); ; retries.pause()) {
+      Retries.checkCancelled();
       try {
         if (connection == null) {
           connection = RedisConnection.open(node.get());

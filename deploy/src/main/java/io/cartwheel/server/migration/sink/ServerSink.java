@@ -3,10 +3,10 @@ package io.cartwheel.server.migration.sink;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.rdb.Part;
 import io.cartwheel.resp.rdb.RdbRecord;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerInfo;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Report;
@@ -160,14 +160,14 @@ public final class ServerSink implements KeySink {
 
   private void recover(SmallKey small, ErrorReplyException first) throws IOException {
     ErrorReplyException error = first;
-    for (Backoff backoff = new Backoff(); error.isTransient(); ) {
+    for (Retries retries = new Retries(); error.isTransient(); ) {
       try {
         connection.send(small.command());
         count(small, connection.receive());
         return;
       } catch (ErrorReplyException again) {
         error = again;
-        backoff.awaitRetry(again);
+        retries.awaitRetry(again);
       }
     }
     if (!error.concernsOneKey()

@@ -7,8 +7,8 @@ import io.cartwheel.resp.rdb.Parts;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.resp.rdb.TooLargeException;
 import io.cartwheel.resp.rdb.ValueKind;
-import io.cartwheel.server.client.Backoff;
 import io.cartwheel.server.client.ErrorReplyException;
+import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.migration.report.Problem;
 import io.cartwheel.server.migration.report.Report;
 import io.cartwheel.server.migration.report.SkippedKeyException;
@@ -102,7 +102,7 @@ public final class Transfer {
 
     @Override
     public @Nullable Part next() throws IOException {
-      Backoff.checkCancelled();
+      Retries.checkCancelled();
       Part part = key.value().next();
       for (; part instanceof Part.Unsupported lost; part = key.value().next()) {
         if (key.kind() == ValueKind.OTHER) {

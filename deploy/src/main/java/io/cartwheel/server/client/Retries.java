@@ -1,5 +1,6 @@
 package io.cartwheel.server.client;
 
+import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.resp.protocol.Reply;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -7,11 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Waits between attempts, longer each time, for a minute in all. */
-public final class Backoff {
+public final class Retries {
   private static final long FIRST_MILLIS = 20;
   private static final long LONGEST_MILLIS = 2_000;
   private static final long PATIENCE_MILLIS = 60_000;
 
+  private final Backoff backoff = new Backoff(FIRST_MILLIS, LONGEST_MILLIS);
   private long waitedMillis;
 
   /** Waits, or throws the failure of the last attempt if patience has run out. */
@@ -24,7 +26,7 @@ public final class Backoff {
 
   /** Waits, for a caller that never gives up. */
   public void pause() throws InterruptedIOException {
-    long millis = Math.min(LONGEST_MILLIS, FIRST_MILLIS + waitedMillis);
+    long millis = backoff.nextMillis();
     waitedMillis += millis;
     sleep(millis);
   }
@@ -37,7 +39,7 @@ public final class Backoff {
   /** The same, with a limit as in {@link RespInput#read}. */
   public static Reply call(RedisConnection connection, List<?> words, int maxBytes)
       throws IOException {
-    Backoff backoff = new Backoff();
+    Retries retries = new Retries();
     while (true) {
       try {
         connection.send(words);
@@ -46,7 +48,7 @@ public final class Backoff {
         if (!e.isTransient()) {
           throw e;
         }
-        backoff.awaitRetry(e);
+        retries.awaitRetry(e);
       }
     }
   }
