@@ -348,10 +348,20 @@ class IntrospectionTest {
             .lines()
             .takeWhile(line -> !line.startsWith("| For Prometheus"))
             .filter(line -> line.startsWith("| `"))
-            .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line.split("\\|", 3)[1]).results())
+            .flatMap(
+                line -> Pattern.compile("`([\\w<>]+)`").matcher(line.split("\\|", 3)[1]).results())
             .map(found -> found.group(1))
             .collect(Collectors.toCollection(TreeSet::new));
-    assertEquals(explained, new TreeSet<>(info("INFO", "ring").keySet()));
+    Set<String> reported = new TreeSet<>(info("INFO", "ring").keySet());
+    for (String family : explained.stream().filter(name -> name.contains("<")).toList()) {
+      boolean hasMembers =
+          reported.removeIf(
+              Pattern.compile(family.replaceAll("<\\w+>", "[a-z]+")).asMatchPredicate());
+      // This cluster has no cache keyspace.
+      assertEquals(!family.contains("<keyspace>"), hasMembers, family);
+      explained.remove(family);
+    }
+    assertEquals(explained, reported);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The binary forms of a turn's writes and of their acknowledgement. */
 final class MergeFormats {
@@ -18,6 +19,11 @@ final class MergeFormats {
           Message.StaleEpoch.class,
           Message.NotServing.class,
           Message.Overloaded.class);
+
+  private static final List<Format<?>> REPLY_FORMATS =
+      Stream.concat(RowFormats.ALL.stream(), NodeFormats.ALL.stream())
+          .filter(format -> REPLIES.contains(format.type()))
+          .toList();
 
   static final List<Format<?>> ALL =
       List.of(
@@ -34,9 +40,7 @@ final class MergeFormats {
                       out.writeLong(m.id())
                           .writeLong(m.stored())
                           .writeLong(m.current())
-                          .writeList(
-                              m.others(),
-                              (to, other) -> MessageCodec.write(to, other, MergeAll.SINCE)),
+                          .writeList(m.others(), MergeFormats::writeOther),
                   in ->
                       new MergedAll(
                           in.readLong(),
@@ -78,8 +82,22 @@ final class MergeFormats {
         in.readList(RowFormats::readForwarded));
   }
 
+  private static void writeOther(ByteWriter out, Message.Reply reply) {
+    REPLY_FORMATS.stream()
+        .filter(format -> format.type().isInstance(reply))
+        .findFirst()
+        .orElseThrow()
+        .write(out, reply);
+  }
+
   private static Message.Reply readOther(ByteReader in) {
-    Message.Reply reply = (Message.Reply) MessageCodec.readNested(in, REPLIES::contains);
+    int tag = in.readByte();
+    Format<?> format =
+        REPLY_FORMATS.stream()
+            .filter(each -> each.tag() == tag)
+            .findFirst()
+            .orElseThrow(() -> new MalformedException("a part's reply of type " + tag));
+    Message.Reply reply = (Message.Reply) format.read().apply(in);
     if (reply.id() < 0 || reply.id() >= MergeAll.MAX_PARTS) {
       throw new MalformedException("a reply to part " + reply.id());
     }

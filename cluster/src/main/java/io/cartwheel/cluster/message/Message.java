@@ -197,6 +197,11 @@ public sealed interface Message
 
     @Override
     public long batchedBytes() {
+      return batchedBytes(rows, replies);
+    }
+
+    /** The same for a message that is yet to be made. */
+    public static long batchedBytes(List<KeyedRow> rows, List<Forwarded> replies) {
       long bytes = HEADER_BYTES;
       for (int i = 0; i < rows.size(); i++) {
         bytes += rows.get(i).sizeBytes();

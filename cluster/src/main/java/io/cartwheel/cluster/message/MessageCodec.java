@@ -9,7 +9,6 @@ import io.cartwheel.cluster.version.MalformedException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,13 +110,12 @@ public final class MessageCodec {
     return message;
   }
 
-  /** Reads a message that is a part of another. */
-  static Message readNested(ByteReader in, Predicate<Class<?>> isAllowed) {
+  private static Message readBatched(ByteReader in) {
     if (in.skipIf(BATCH_TAG)) {
       throw new MalformedException("a batch with a Batch");
     }
     Format<?> format = format(in);
-    if (!isAllowed.test(format.type())) {
+    if (Control.class.isAssignableFrom(format.type())) {
       throw new MalformedException("a batch with a " + format.type().getSimpleName());
     }
     return format.read().apply(in);
@@ -144,7 +142,7 @@ public final class MessageCodec {
     }
     List<Message> messages = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      messages.add(readNested(in, type -> !Control.class.isAssignableFrom(type)));
+      messages.add(readBatched(in));
     }
     return new Message.Batch(messages);
   }

@@ -5,14 +5,37 @@ package io.cartwheel.cluster.coordinate.operation;
  * that load causes waiting and no errors. On the shard's loop only.
  */
 public final class Deadline {
-  private final RequestTime time;
+  /** The clocks, and the rule for extensions; {@link RequestTime} describes them. */
+  interface Time {
+    /** A healthy cluster that shows no progress gets this many request timeouts. */
+    int BUSY_TIMEOUTS = 8;
+
+    /** No request waits longer for a lock. */
+    long MAX_WAIT_MILLIS = 60_000;
+
+    long machineNanos();
+
+    long nanosAt(long machineNanos);
+
+    long nanos();
+
+    long waitedMillis(long begunMachineNanos);
+
+    boolean isOutOfPatience(long begunMachineNanos, int timeouts);
+
+    boolean grantsMoreTime(long begunMachineNanos, int neededNodes, boolean mayAwaitDisk);
+
+    long extended(long deadlineNanos, long timeoutNanos);
+  }
+
+  private final Time time;
   private final long timeoutNanos;
   private final long begunMachineNanos;
   private long restartedMachineNanos;
   private long dueNanos;
   private boolean isExtended;
 
-  Deadline(RequestTime time, long timeoutNanos) {
+  Deadline(Time time, long timeoutNanos) {
     this.time = time;
     this.timeoutNanos = timeoutNanos;
     this.begunMachineNanos = time.machineNanos();
@@ -29,7 +52,7 @@ public final class Deadline {
   /** Waiting for a lock is no sign of a fault. Returns false if it has lasted too long. */
   public boolean restartAfterLock() {
     restart();
-    return waitedMillis() < RequestTime.MAX_WAIT_MILLIS;
+    return waitedMillis() < Time.MAX_WAIT_MILLIS;
   }
 
   /** Leaves the operation at least this much time from now. */
@@ -57,7 +80,7 @@ public final class Deadline {
 
   /** Whether a healthy cluster would still be given more time. */
   public boolean isExtensible() {
-    return !time.isOutOfPatience(restartedMachineNanos, RequestTime.BUSY_TIMEOUTS);
+    return !time.isOutOfPatience(restartedMachineNanos, Time.BUSY_TIMEOUTS);
   }
 
   /** Whether it has been extended: no node has failed then, and all are busy. */

@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 
 /**
  * Collects the rows that a turn of the loop has for each replica, and sends them as one {@link
@@ -31,6 +32,14 @@ public final class MergeOutbox {
     void onUnsent(NodeName to);
   }
 
+  /** The operation with which a message's call ends. */
+  public interface Caller {
+    boolean isEnded();
+
+    /** Returns the id of the call, or 0 if the request certainly was not sent. */
+    long call(NodeName to, Calls.Answer answer, LongFunction<Message> message);
+  }
+
   private final Shard shard;
   private final Runnable flush = this::flush;
   private final ArrayDeque<Envelope> unsent = new ArrayDeque<>();
@@ -45,24 +54,20 @@ public final class MergeOutbox {
     this.shard = shard;
   }
 
-  /**
-   * Queues rows for a peer; they leave in this turn.
-   *
-   * @param operation with which the call ends
-   */
-  public void add(Operation operation, NodeName to, Merge merge, Part part) {
+  /** The message that has room for a write of this size; it leaves in this turn. */
+  public Envelope envelopeFor(Caller operation, NodeName to, long bytes) {
     if (unsent.isEmpty()) {
       shard.loop().atTurnEnd(shard.loop().sooner(Phase.REPLICATE, Phase.ACKNOWLEDGE), flush);
     }
-    long bytes = merge.batchedBytes();
+
     Envelope envelope = open.get(to);
     if (envelope == null || !envelope.takes(operation, bytes)) {
       envelope = new Envelope(operation, to);
       open.put(to, envelope);
       unsent.add(envelope);
     }
-    envelope.add(merge, bytes, part);
-    slots.set(Position.slot(merge.entry().position()));
+    envelope.bytes += bytes;
+    return envelope;
   }
 
   /** A question about a key must not overtake its rows, or the replicas would seem to differ. */
@@ -80,8 +85,9 @@ public final class MergeOutbox {
     slots.clear();
   }
 
-  private final class Envelope implements Calls.TimedAnswer {
-    private final Operation operation;
+  /** The writes for one peer. */
+  public final class Envelope implements Calls.TimedAnswer {
+    private final Caller operation;
     private final NodeName to;
     private final List<Part> parts = new ArrayList<>();
 
@@ -93,23 +99,28 @@ public final class MergeOutbox {
     /** A bit for each part that has had no reply. */
     private long awaited;
 
-    Envelope(Operation operation, NodeName to) {
+    Envelope(Caller operation, NodeName to) {
       this.operation = operation;
       this.to = to;
     }
 
-    boolean takes(Operation of, long moreBytes) {
+    boolean takes(Caller of, long moreBytes) {
       return of == operation
           && parts.size() < MergeAll.MAX_PARTS
           && bytes + moreBytes <= MAX_BYTES
           && shard.ring().clusterVersion() >= MergeAll.SINCE;
     }
 
-    void add(Merge merge, long itsBytes, Part part) {
+    /** The id that the next write must have. */
+    public int nextId() {
+      return parts.size();
+    }
+
+    public void add(Merge merge, Part part) {
       awaited |= 1L << parts.size();
-      merges.add(merge.as(parts.size()));
+      merges.add(merge);
       parts.add(part);
-      bytes += itsBytes;
+      slots.set(Position.slot(merge.entry().position()));
     }
 
     void send() {

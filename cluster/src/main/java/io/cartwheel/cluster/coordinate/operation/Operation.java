@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * Something that a shard has under way. Its calls to peers and its one timer end with it. On the
  * shard's loop only.
  */
-public abstract class Operation extends InFlightRequests.Running {
+public abstract class Operation extends InFlightRequests.Running implements MergeOutbox.Caller {
   protected static final long NANOS_PER_MILLI = CoordinatorSettings.NANOS_PER_MILLI;
 
   protected final RequestShard shard;
@@ -29,7 +29,8 @@ public abstract class Operation extends InFlightRequests.Running {
     shard.underWay().onBegun(this);
   }
 
-  protected final boolean isEnded() {
+  @Override
+  public final boolean isEnded() {
     return ended;
   }
 
@@ -42,7 +43,8 @@ public abstract class Operation extends InFlightRequests.Running {
    *
    * @return the id, or 0 if the request certainly was not sent
    */
-  protected final long call(NodeName to, Calls.Answer answer, LongFunction<Message> message) {
+  @Override
+  public final long call(NodeName to, Calls.Answer answer, LongFunction<Message> message) {
     long id = shard.calls().ask(to, message, answer);
     if (firstCall == 0) {
       firstCall = id;

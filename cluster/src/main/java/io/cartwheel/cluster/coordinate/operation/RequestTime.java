@@ -9,12 +9,7 @@ import io.cartwheel.cluster.shard.Shard;
  * The time by which a coordinator waits for peers, and for its own disk. See {@link
  * PauseAwareClock} for when it runs more slowly than the machine's. On the shard's loop only.
  */
-public final class RequestTime {
-  /** A healthy cluster that shows no progress gets this many request timeouts. */
-  static final int BUSY_TIMEOUTS = 8;
-
-  /** No request waits longer for a lock. */
-  static final long MAX_WAIT_MILLIS = 60_000;
+public final class RequestTime implements Deadline.Time {
 
   /** Peers usually answer within the replica timeout divided by this. */
   private static final int USUAL_SHARE = 3;
@@ -33,16 +28,19 @@ public final class RequestTime {
   }
 
   /** The time for all timeouts of requests. */
+  @Override
   public long nanos() {
     return nanosAt(machineNanos());
   }
 
   /** The same for a reading of {@link #machineNanos} that has been taken in this turn. */
+  @Override
   public long nanosAt(long machineNanos) {
     return pauseAwareClock.at(machineNanos, shard.ring().isWhole());
   }
 
   /** When the loop began what it is doing, by the machine's clock: to measure how long it takes. */
+  @Override
   public long machineNanos() {
     return shard.nanos();
   }
@@ -80,6 +78,7 @@ public final class RequestTime {
   }
 
   /** Whether a wait that began then has lasted so many request timeouts. */
+  @Override
   public boolean isOutOfPatience(long begunMachineNanos, int timeouts) {
     return machineNanos() - begunMachineNanos >= timeouts * settings.requestTimeoutNanos();
   }
@@ -106,7 +105,8 @@ public final class RequestTime {
    * @param neededNodes size of the quorum; waiting does not help if fewer nodes are reachable
    * @param mayAwaitDisk whether it also gets more time while this node's own disk is slow
    */
-  boolean grantsMoreTime(long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
+  @Override
+  public boolean grantsMoreTime(long begunMachineNanos, int neededNodes, boolean mayAwaitDisk) {
     Ring ring = shard.ring();
     boolean willPeersAnswer =
         ring.isWhole() || (neededNodes <= 1 + ring.reachable().size() && ring.isHealthy());
@@ -116,7 +116,8 @@ public final class RequestTime {
   }
 
   /** Moves a deadline that has passed into the future, by steps of at most a request timeout. */
-  long extended(long deadlineNanos, long timeoutNanos) {
+  @Override
+  public long extended(long deadlineNanos, long timeoutNanos) {
     long stepNanos =
         Math.min(
             Math.max(timeoutNanos, settings.replicaTimeoutNanos()), settings.requestTimeoutNanos());
@@ -124,6 +125,7 @@ public final class RequestTime {
   }
 
   /** How long a request that began then has waited. */
+  @Override
   public long waitedMillis(long begunMachineNanos) {
     return (machineNanos() - begunMachineNanos) / CoordinatorSettings.NANOS_PER_MILLI;
   }

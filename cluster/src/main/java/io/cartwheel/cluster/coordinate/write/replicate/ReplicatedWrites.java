@@ -151,8 +151,8 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
   }
 
   @Override
-  public void send(NodeName to, Message.Merge merge, MergeOutbox.Part part) {
-    shard.merges().add(round, to, merge, part);
+  public MergeOutbox.Envelope envelopeFor(NodeName to, long bytes) {
+    return shard.merges().envelopeFor(round, to, bytes);
   }
 
   @Override

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Replication extends QuorumWrite implements MergeOutbox.Part {
   /** The writes that wait for the rows to be stored. */
   interface Listener {
-    /** Queues a message for a peer. */
-    void send(NodeName to, Message.Merge merge, MergeOutbox.Part part);
+    /** As {@link MergeOutbox#envelopeFor}. */
+    MergeOutbox.Envelope envelopeFor(NodeName to, long bytes);
 
     /** As {@link QuorumWrite#wakeAt}. */
     void wakeAt(long nanos);
@@ -193,10 +193,11 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
   private void send(NodeName to, @Nullable NodeName hintFor, List<Message.Forwarded> replies) {
     List<KeyedRow> rows = mutation.rowsFor(set, to, hintFor);
     boolean passesOver = owners.ownPlace() != 0;
-    writes.send(
-        to,
+    MergeOutbox.Envelope envelope =
+        writes.envelopeFor(to, Message.Merge.batchedBytes(rows, replies));
+    envelope.add(
         new Message.Merge(
-            0,
+            envelope.nextId(),
             owners.partition(),
             owners.epoch(),
             rows,
