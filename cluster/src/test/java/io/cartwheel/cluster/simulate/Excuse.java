@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * Why a promise may be broken all the same. There are no others, and docs/concepts/guarantees.md
- * admits each in the sentence given here.
+ * admits each in the sentence given here, or links to it in docs/internals/design.md.
  */
 enum Excuse {
   /** A disk is gone, or an older copy of it has been put back, and with it what it held. */
