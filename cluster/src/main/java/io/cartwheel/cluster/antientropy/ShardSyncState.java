@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -72,6 +73,16 @@ public final class ShardSyncState {
     long copyGeneration;
 
     boolean copiesTombstones;
+
+    /** During a refill, the owners from which all rows have yet to be copied; else null. */
+    @Nullable Set<NodeName> refillFrom;
+
+    /** The first generation of exchanges that counts for the refill. */
+    long refillGeneration;
+
+    boolean isToRefillFrom(NodeName peer) {
+      return refillFrom != null && refillFrom.contains(peer);
+    }
 
     boolean isToCopyWith(NodeName peer) {
       return copiedWith != null && !copiedWith.contains(peer);
@@ -249,6 +260,9 @@ public final class ShardSyncState {
     if (replica.copiedWith != null && generation >= replica.copyGeneration) {
       replica.copiedWith.add(peer);
     }
+    if (replica.refillFrom != null && generation >= replica.refillGeneration) {
+      replica.refillFrom.remove(peer);
+    }
     if (replica.exchanged.onCompleted(peer, generation)) {
       look(share.placeOf(partition));
     }
@@ -256,7 +270,9 @@ public final class ShardSyncState {
 
   /** Whether an exchange with this owner is missing, and would count if it began now. */
   boolean lacks(int partition, NodeName peer) {
-    return (!of(partition).exchanged.isWith(peer) || of(partition).isToCopyWith(peer))
+    return (!of(partition).exchanged.isWith(peer)
+            || of(partition).isToRefillFrom(peer)
+            || of(partition).isToCopyWith(peer))
         && !reports.areHintsForUs(partition);
   }
 
@@ -303,6 +319,24 @@ public final class ShardSyncState {
     }
   }
 
+  /** Has a replica copy all rows from these owners, each after its present locks have ended. */
+  void beginRefill(int partition, List<NodeName> owners) {
+    Replica replica = of(partition);
+    replica.exchanged.nextGeneration();
+    replica.refillGeneration = replica.exchanged.generation();
+    replica.refillFrom = new TreeSet<>(owners);
+    tableNanos = clock.monotonicNanos();
+  }
+
+  boolean isRefilled(int partition) {
+    Set<NodeName> left = of(partition).refillFrom;
+    return left != null && left.isEmpty();
+  }
+
+  void endRefill(int partition) {
+    of(partition).refillFrom = null;
+  }
+
   /** Whether a peer holds hints of this partition for this node. */
   boolean awaitsHints(int partition) {
     return reports.areHintsForUs(partition);
@@ -325,6 +359,7 @@ public final class ShardSyncState {
   /** Whether an exchange with this peer must compare all rows, dead ones too. */
   boolean needsAllRows(int partition, NodeName peer) {
     return isEmpty(partition)
+        || of(partition).isToRefillFrom(peer)
         || (of(partition).copiesTombstones && of(partition).isToCopyWith(peer));
   }
 

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.Votes;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayDeque;
@@ -49,6 +50,7 @@ public final class OwnershipShard implements ShardService {
 
   private final HandoffPorts ports;
   private final RowRanges ranges;
+  private final Votes.Succession votes;
   private @Nullable Giving giving;
 
   /**
@@ -63,7 +65,8 @@ public final class OwnershipShard implements ShardService {
   private @Nullable PartitionTable table;
   private volatile boolean quiet;
 
-  public OwnershipShard(HandoffPorts ports, RowRanges ranges) {
+  public OwnershipShard(HandoffPorts ports, RowRanges ranges, Votes.Succession votes) {
+    this.votes = votes;
     this.ports = ports;
     this.ranges = ranges;
   }
@@ -213,6 +216,7 @@ public final class OwnershipShard implements ShardService {
     private final PartitionTable.Entry entry;
     private final OwnershipTransfer step;
     private final NodeName taker;
+    private final long takerDirectory;
     private final KeyspaceChange change;
     private final OutgoingMove departure;
     private final Transfer transfer;
@@ -236,6 +240,7 @@ public final class OwnershipShard implements ShardService {
       this.partition = partition;
       this.entry = table.entry(partition);
       this.taker = taker;
+      this.takerDirectory = ring().directoryOf(taker);
       this.next = StorageKey.startOf(partition, table.partitions());
       this.end = StorageKey.endOf(partition, table.partitions());
       this.departure = ports.hints().depart(partition, taker);
@@ -288,7 +293,9 @@ public final class OwnershipShard implements ShardService {
       }
       if (departure.isThrough() && departure.isSealed()) {
         written = true;
-        ring().change(partition, step.made(entry));
+        PartitionTable.Entry made = step.made(entry);
+        votes.handOver(
+            partition, step, made.epoch(), takerDirectory, () -> ring().change(partition, made));
       } else if (ports.shard().clock().monotonicNanos() - closedNanos > CLOSING_NANOS) {
         departure.reopen();
       }

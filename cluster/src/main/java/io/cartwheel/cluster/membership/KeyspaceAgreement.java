@@ -2,6 +2,7 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.KeyspaceChange.Step;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -272,7 +273,10 @@ public final class KeyspaceAgreement {
         return;
       }
     }
-    String refusal = change.to().refusalOf(configured, clusterVersion);
+    String refusal =
+        host.view().isTooSmallFor(configured)
+            ? Consistency.TOO_FEW_MEMBERS
+            : change.to().refusalOf(configured, clusterVersion);
     if (refusal == null) {
       decide(change.replacedBy(configured, true, configured));
     } else if (++refusedTicks == SPREAD_TICKS) {

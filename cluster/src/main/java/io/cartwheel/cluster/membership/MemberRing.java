@@ -229,4 +229,9 @@ public final class MemberRing implements Ring {
   public void ask(NodeName peer, int partition) {
     membership.gossip().ask(peer, partition);
   }
+
+  @Override
+  public long directoryOf(NodeName node) {
+    return membership.directoryOf(node);
+  }
 }

@@ -84,6 +84,12 @@ final class Members {
     alive.add(name);
   }
 
+  /** The id of the data directory that was last known under this name; 0 for none. */
+  synchronized long directoryOf(NodeName name) {
+    Member member = known.get(name);
+    return member == null ? 0 : member.dataId();
+  }
+
   private static String places(Member one, Member other) {
     return "one node at " + one.peerAddress() + ", another at " + other.peerAddress();
   }

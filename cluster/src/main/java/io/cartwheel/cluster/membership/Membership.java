@@ -546,4 +546,9 @@ public final class Membership {
       }
     }
   }
+
+  /** As {@link Members#directoryOf}; from any thread. */
+  long directoryOf(NodeName node) {
+    return members.directoryOf(node);
+  }
 }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -48,5 +49,10 @@ public record MembershipView(
       }
     }
     return false;
+  }
+
+  /** Whether too few members are staying for the linearizable ones among these keyspaces. */
+  public boolean isTooSmallFor(Keyspaces wanted) {
+    return wanted.hasLinearizable() && lasting().size() < Consistency.STRICT_COPIES;
   }
 }

@@ -11,8 +11,26 @@ import java.util.List;
  * @param executor the node that runs it
  * @param age hybrid time at which the batch was formed; the same for all its attempts
  * @param witnesses the nodes at which it commits
+ * @param directories the ids of the witnesses' data directories, if it is {@linkplain #isStrict
+ *     strict}; else empty
  */
-public record Attempt(RequestId id, NodeName executor, long age, List<NodeName> witnesses) {
+public record Attempt(
+    RequestId id, NodeName executor, long age, List<NodeName> witnesses, List<Long> directories) {
+  /** An attempt that is not strict. */
+  public Attempt(RequestId id, NodeName executor, long age, List<NodeName> witnesses) {
+    this(id, executor, age, witnesses, List.of());
+  }
+
+  /** Whether it may lock linearizable keys. No timeout decides the outcome for such a lock. */
+  public boolean isStrict() {
+    return !directories.isEmpty();
+  }
+
+  /** The same attempt, for questions whose answers need not be final. */
+  public Attempt lenient() {
+    return isStrict() ? new Attempt(id, executor, age, witnesses) : this;
+  }
+
   /** Whether this one has priority in a conflict. */
   public boolean isOlderThan(Attempt other) {
     return age != other.age ? age < other.age : id.process() < other.id.process();
@@ -20,6 +38,8 @@ public record Attempt(RequestId id, NodeName executor, long age, List<NodeName> 
 
   /** About how many bytes it takes in a message. */
   long sizeBytes() {
-    return 32L + (long) (1 + witnesses.size()) * executor.value().length();
+    return 32L
+        + (long) Long.BYTES * directories.size()
+        + (long) (1 + witnesses.size()) * executor.value().length();
   }
 }

@@ -795,4 +795,22 @@ public sealed interface Message
    * and nothing that they hide, for long enough. There is no answer.
    */
   record ForgetDead(long id, int partition, long epoch, List<KeyedRow> rows) implements Request {}
+
+  /**
+   * Asks for a {@link TransactionMessages.Verdict} on whether the receiver counts towards the
+   * partition's majorities.
+   */
+  record AskVote(long id, int partition, long epoch) implements Request {}
+
+  /**
+   * The giver of a partition passes its vote to the taker, and gets a {@link
+   * TransactionMessages.Verdict}.
+   *
+   * @param epoch of the entry that has made the taker an owner
+   * @param directory to which the giver has sent its rows
+   */
+  record PassVote(long id, int partition, long epoch, long directory) implements Request {}
+
+  /** An executor or a witness cannot know the outcome of a strict attempt, and never will. */
+  record Abstention(long id) implements Reply {}
 }

@@ -38,6 +38,7 @@ public final class MessageCodec {
               ClusterEventFormats.ALL,
               SystemFormats.ALL,
               SiteFormats.ALL,
+              VoteFormats.ALL,
               ElementFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
@@ -122,12 +123,30 @@ public final class TransactionFormats {
   /** Witnesses store this form, so a change to it is a change to the stored format. */
   public static ByteWriter writeAttempt(ByteWriter out, Attempt attempt) {
     RingCodec.writeName(id(out, attempt.id()), attempt.executor());
-    Fields.names(out.writeLong(attempt.age()), attempt.witnesses());
+    out.writeLong(attempt.age());
+    if (attempt.isStrict()) {
+      // Every attempt has a witness, so an empty list can announce the directories of version 2.
+      Fields.names(out, List.of());
+      Fields.longs(out, attempt.directories());
+    }
+    Fields.names(out, attempt.witnesses());
     return out;
   }
 
   public static Attempt readAttempt(ByteReader in) {
-    return new Attempt(readId(in), RingCodec.readName(in), in.readLong(), Fields.names(in));
+    RequestId id = readId(in);
+    NodeName executor = RingCodec.readName(in);
+    long age = in.readLong();
+    List<NodeName> witnesses = Fields.names(in);
+    if (!witnesses.isEmpty()) {
+      return new Attempt(id, executor, age, witnesses);
+    }
+    List<Long> directories = Fields.longs(in);
+    witnesses = Fields.names(in);
+    if (witnesses.isEmpty() || witnesses.size() != directories.size()) {
+      throw new MalformedException("an attempt without a directory for each witness");
+    }
+    return new Attempt(id, executor, age, witnesses, directories);
   }
 
   /** Witnesses store this form, so a change to it is a change to the stored format. */

@@ -130,6 +130,10 @@ final class KeyspaceWork implements ShardService {
     };
   }
 
+  private int withoutVote() {
+    return (int) ownPartitions().stream().filter(shard.votes()::lacks).count();
+  }
+
   private int outdatedTrees() {
     return parts.replica.trees(shard.index()).outdated();
   }
@@ -170,7 +174,11 @@ final class KeyspaceWork implements ShardService {
       isCopying = true;
       parts.sync.beginCopy(step::copiesTombstonesTo);
     }
-    return isCopying ? parts.sync.partitionsToCopy(owner -> takesPart(owner, step)) : all();
+    if (!isCopying) {
+      return all();
+    }
+    int left = parts.sync.partitionsToCopy(owner -> takesPart(owner, step));
+    return step.makesLinearizable() ? Math.max(left, withoutVote()) : left;
   }
 
   private boolean takesPart(NodeName node, KeyspaceChange step) {

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.antientropy.AntiEntropy;
 import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
 import io.cartwheel.cluster.antientropy.ShardSyncState;
+import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ServingCoordinator;
@@ -48,6 +49,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Batcher;
+import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
@@ -104,6 +106,7 @@ public final class Node {
   private final Shards shards;
   private final List<CoordinatorShard> coordinators;
   private final Handoff handoff;
+  private final List<VoteKeeper> votes;
   private final AntiEntropy antiEntropy;
   private final Checkpoints checkpoints;
   private final SystemReplica system;
@@ -212,7 +215,8 @@ public final class Node {
         assembly.transactions(coordinators, elementAnswers, ports.io(), ports.memory());
 
     List<HandoffShard> handoffs = assembly.handoffs(budget);
-    List<OwnershipShard> successions = assembly.successions(budget);
+    this.votes = assembly.voteKeepers();
+    List<OwnershipShard> successions = assembly.successions(budget, votes);
     this.handoff =
         new Handoff(handoffs, successions, settings.partitions(), transactions::hasOverdueRecords);
     List<ReapShard> reapers = assembly.reapers(isAnyHandingOn(handoff));
@@ -263,7 +267,8 @@ public final class Node {
                 new NodeKeyspaces(membership, ports.control(), settings.keyspaces()),
                 drain,
                 new NodeUpgrade(self.name(), membership, ports.control(), metrics),
-                sites == null ? null : sites.admin()),
+                sites == null ? null : sites.admin(),
+                transactions),
             handoff,
             antiEntropy,
             inspector,
@@ -285,6 +290,7 @@ public final class Node {
               reapers.get(i),
               expiries.get(i),
               exchanges.get(i),
+              votes.get(i),
               keyspaceWork.get(i),
               replica.liveKeys(i),
               notices.part(i),
@@ -415,7 +421,8 @@ public final class Node {
    * a loop's. If the network cannot listen, its exception is passed on.
    */
   public void start() {
-    transactions.restore(store.recordChunks(), settings.partitions());
+    List<Promise> promises = transactions.restore(store.recordChunks(), settings.partitions());
+    votes.forEach(keeper -> keeper.restore(promises, votes.size()));
     space.start();
     replica.start();
     load.start();

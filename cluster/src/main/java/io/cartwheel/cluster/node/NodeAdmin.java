@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.coordinate.transaction.Transactions;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.membership.Membership;
@@ -13,6 +14,7 @@ import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@link RingAdmin} by way of membership. */
@@ -25,7 +27,8 @@ record NodeAdmin(
     KeyspaceAdmin keyspaces,
     DrainAdmin drain,
     UpgradeAdmin upgrade,
-    @Nullable SiteAdmin sites)
+    @Nullable SiteAdmin sites,
+    Transactions transactions)
     implements RingAdmin {
   @Override
   public int copies() {
@@ -66,5 +69,10 @@ record NodeAdmin(
     return table == null || lasting.isEmpty()
         ? null
         : new Ownership(self, Planner.plan(lasting, copies(), table), lasting);
+  }
+
+  @Override
+  public void unblock(IntConsumer done) {
+    transactions.unblock(done);
   }
 }

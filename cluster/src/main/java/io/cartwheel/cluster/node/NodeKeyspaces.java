@@ -5,6 +5,7 @@ import io.cartwheel.cluster.membership.KeyspaceAgreement;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -68,6 +69,8 @@ record NodeKeyspaces(Membership membership, EventLoop control, Keyspaces configu
     String refusal = present.refusalOf(wanted, membership.versions().own().stored().active());
     if (refusal != null) {
       done.accept(refusal);
+    } else if (membership.view().isTooSmallFor(wanted)) {
+      done.accept(Consistency.TOO_FEW_MEMBERS);
     } else if (wanted.equals(present) && !agreement.latest().followsFiles()) {
       done.accept(null);
     } else if (!agreement.latest().isReplaceable()) {
@@ -92,7 +95,11 @@ record NodeKeyspaces(Membership membership, EventLoop control, Keyspaces configu
   public void force(Consumer<@Nullable String> done) {
     control.execute(
         () -> {
-          if (membership.keyspaces().latest().isUnderWay()) {
+          KeyspaceChange latest = membership.keyspaces().latest();
+          if (latest.isUnderWay() && latest.makesLinearizable()) {
+            done.accept(
+                "consistency linearizable cannot be forced, because an absent member could go on under the old rules; bring it back or remove it");
+          } else if (latest.isUnderWay()) {
             membership.keyspaces().force(() -> done.accept(null));
           } else {
             done.accept("no change of the keyspaces is under way");

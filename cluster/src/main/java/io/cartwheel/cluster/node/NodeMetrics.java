@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /** All metrics of a node. */
 public final class NodeMetrics {
   static final String NOT_CURRENT = "ring.partitions.not-current";
+  static final String WITHOUT_VOTE = "ring.partitions.without-vote";
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
   static final String CLOCKS_WRONG = "clock.wrong.members";
@@ -33,6 +34,9 @@ public final class NodeMetrics {
               NOT_CURRENT,
               "partitions of this node that may have missed a write and wait to be"
                   + " compared with their other owners"),
+          gauge(
+              WITHOUT_VOTE,
+              "partitions in which this node does not count for linearizable keys until it has copied both other owners"),
           gauge(
               CONFLICTS,
               "keys with siblings of which this node is the first reachable owner; the sum over all nodes"

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,4 +63,12 @@ public interface RingAdmin {
 
   /** This node's part in backups. */
   SnapshotAdmin snapshots();
+
+  /**
+   * Gives up this node's locks of linearizable keys that only witnesses which are lost for good
+   * could decide.
+   *
+   * @param done told of how many keys, on any thread
+   */
+  void unblock(IntConsumer done);
 }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.antientropy.RepairPorts;
 import io.cartwheel.cluster.antientropy.RepairSettings;
 import io.cartwheel.cluster.antientropy.RepairShard;
 import io.cartwheel.cluster.antientropy.ReplicaSyncState;
+import io.cartwheel.cluster.antientropy.VoteKeeper;
 import io.cartwheel.cluster.bus.NodeBus;
 import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.RemoteWrites;
@@ -35,6 +36,7 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.site.ShardPorts;
@@ -167,13 +169,24 @@ record ShardAssembly(
                 settings.repair().hintsMaxAgeMillis()));
   }
 
-  List<OwnershipShard> successions(HintBudget budget) {
+  List<VoteKeeper> voteKeepers() {
+    return each(
+        shard -> {
+          int i = shard.index();
+          Promises promises = new Promises(shard.ring(), replica.transactions(i), replica.part(i));
+          return new VoteKeeper(
+              shard, freshness.ofShard(i), promises, metrics.counter(NodeMetrics.WITHOUT_VOTE));
+        });
+  }
+
+  List<OwnershipShard> successions(HintBudget budget, List<VoteKeeper> votes) {
     return each(
         shard ->
             new OwnershipShard(
                 new HandoffPorts(
                     shard, replica.rows(shard.index()), replica.hints(shard.index()), budget),
-                replica.ranges(shard.index())));
+                replica.ranges(shard.index()),
+                votes.get(shard.index())));
   }
 
   List<KeyspaceWork> keyspaceWork(

@@ -176,7 +176,7 @@ public record KeyspaceChange(
 
   /** Whether any member may take some keys for linearizable, now or in the next step. */
   public boolean involvesLinearizable() {
-    return to.hasLinearizable() || (isUnderWay() && from.hasLinearizable());
+    return isLinearizableFrom(Step.PREPARE);
   }
 
   /** Whether some keys have fewer owners afterwards. */
@@ -192,5 +192,11 @@ public record KeyspaceChange(
     }
     KeyspaceChange further = step.compareTo(other.step) >= 0 ? this : other;
     return !further.isForced && (isForced || other.isForced) ? further.forced() : further;
+  }
+
+  /** Whether any keys are linearizable, counting those that become so only from this step on. */
+  public boolean isLinearizableFrom(Step first) {
+    return (isUnderWay() && from.hasLinearizable())
+        || (to.hasLinearizable() && step.compareTo(first) >= 0);
   }
 }

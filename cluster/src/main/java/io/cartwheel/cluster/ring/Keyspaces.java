@@ -214,9 +214,6 @@ public final class Keyspaces {
         return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
             .formatted(options.iterator().next(), KeyspaceOptions.SINCE);
       }
-      if (keyspace.isLinearizable()) {
-        return "consistency linearizable is not supported";
-      }
     }
     return dropsKeysIntoCache(wanted)
         ? "the keys of the deleted keyspace would fall into a cache, and could be evicted;"

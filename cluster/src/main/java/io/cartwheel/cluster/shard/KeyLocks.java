@@ -34,6 +34,7 @@ public final class KeyLocks {
     private final long sinceNanos;
     private final Set<Waiter> waiters = new LinkedHashSet<>(2);
     private boolean isPartlyMerged;
+    private volatile boolean isRestored;
 
     private Lock(Attempt holder, long sinceNanos) {
       this.holder = holder;
@@ -42,6 +43,11 @@ public final class KeyLocks {
 
     public Attempt holder() {
       return holder;
+    }
+
+    /** An earlier process has set it, so it may be of any age. */
+    public void onRestored() {
+      isRestored = true;
     }
 
     /** Some of the holder's rows are here, and others are not. */
@@ -117,7 +123,7 @@ public final class KeyLocks {
     long now = clock.monotonicNanos();
     locks.forEach(
         (key, lock) -> {
-          if (now - lock.sinceNanos >= nanos) {
+          if (lock.isRestored || now - lock.sinceNanos >= nanos) {
             found.set(key.partition(partitions));
           }
         });

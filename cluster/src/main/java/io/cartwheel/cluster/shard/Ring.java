@@ -99,6 +99,13 @@ public interface Ring {
   boolean isDiskLow(NodeName node);
 
   /**
+   * The id of the data directory with which a node, perhaps this one, last connected; 0 if unknown.
+   */
+  default long directoryOf(NodeName node) {
+    return 0;
+  }
+
+  /**
    * Whether an administrator has said that the node is gone for good. Another one may have come
    * under its name since, and wait to be let in.
    */

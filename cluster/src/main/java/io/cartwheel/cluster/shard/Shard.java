@@ -32,6 +32,7 @@ public final class Shard {
   private final StepClock time;
   private final Calls calls;
   private final KeyLocks locks;
+  private final Votes votes;
   private final long incarnation;
   private final BackgroundThrottle admission;
 
@@ -44,6 +45,7 @@ public final class Shard {
     this.node = node;
     this.incarnation = random;
     this.locks = new KeyLocks(loop, node.clock);
+    this.votes = new Votes(node.ring);
     this.time = new StepClock(loop, node.clock);
     this.admission = new BackgroundThrottle(time::nanos);
     this.calls =
@@ -106,6 +108,10 @@ public final class Shard {
   /** The keys that transactions have locked here. */
   public KeyLocks locks() {
     return locks;
+  }
+
+  public Votes votes() {
+    return votes;
   }
 
   public Calls calls() {

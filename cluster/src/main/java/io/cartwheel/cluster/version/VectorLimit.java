@@ -61,6 +61,23 @@ public final class VectorLimit {
         : new Cut(new Row(context, row.siblings()).knowing(row.elements()), gone, young);
   }
 
+  /**
+   * The same for a row whose writes have all seen each other, at no cost: an entry goes only if a
+   * later one is older than the grace, so that no replica can still hold what it covers.
+   */
+  public Cut cutSerial(Row row, long now) {
+    VersionVector context = row.context();
+    int old = 0;
+    for (int i = 0; i < context.size(); i++) {
+      old +=
+          HybridClock.millisOf(now) - HybridClock.millisOf(context.timeAt(i)) >= graceMillis
+                  && !hasSibling(row, context.actorAt(i))
+              ? 1
+              : 0;
+    }
+    return new VectorLimit(Math.max(entries, context.size() - old + 1), graceMillis).cut(row, now);
+  }
+
   private static int oldestWithoutSibling(VersionVector context, Row row) {
     int oldest = -1;
     for (int i = 0; i < context.size(); i++) {

@@ -56,7 +56,11 @@ class OwnershipShardTest {
   private final HandoffPorts ports = new HandoffPorts(shared, shard.rows, hints, budget);
   private final List<ShardService> parts =
       List.of(
-          new HandoffShard(ports, 60_000), new OwnershipShard(ports, ReplicaPieces.ranges(shard)));
+          new HandoffShard(ports, 60_000),
+          new OwnershipShard(
+              ports,
+              ReplicaPieces.ranges(shard),
+              (partition, step, epoch, directory, write) -> write.run()));
 
   private boolean send(int index, NodeName to, Message message) {
     sent.put(to, (Merge) message);

@@ -101,7 +101,8 @@ public final class OneShard {
     this.clock = new HybridClock(time);
     this.dots = new DotAllocator(time.newRandom(), time.newRandom().nextLong());
     this.disk = newDisk(engine, io == null ? time.newExecutor(1, 5) : io);
-    this.rows = new RowStore(loop, disk, KEYSPACES, vectorLimit, limits);
+    this.rows =
+        new RowStore(loop, disk, KEYSPACES, (keyspace, row) -> vectorLimit.apply(row), limits);
   }
 
   /** The shard as its parts share it; they send nothing unless there is a sender. */

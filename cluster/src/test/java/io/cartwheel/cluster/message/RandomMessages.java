@@ -187,6 +187,14 @@ final class RandomMessages {
           random.nextLong() >>> 1,
           "n\u00e4me",
           random.nextBoolean() ? null : bytes(random.nextInt(100)));
+    } else if (type == Attempt.class) {
+      List<NodeName> witnesses = names(1 + random.nextInt(2));
+      return new Attempt(
+          new RequestId(random.nextLong(), random.nextLong() >>> 1),
+          name(),
+          random.nextLong(),
+          witnesses,
+          random.longs(random.nextBoolean() ? witnesses.size() : 0).boxed().toList());
     } else if (type == DotRange.class) {
       return new DotRange(random.nextLong(), 1 + random.nextInt(9), 9 + random.nextInt(1000));
     } else if (type == StorageKey.class) {

@@ -191,7 +191,7 @@ class SiteAdminTest extends TwoSites {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "transactional")
+  @ValueSource(strings = {"transactional", "linearizable"})
   void keyspaceThatIsNotEventual_needsAHome_whoseRowsTheOthersAccept(String level) {
     link(3);
     setOption(east, KeyspaceOptions.CONSISTENCY, level);

@@ -30,6 +30,10 @@ public final class Doctor {
     if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
       checks.put("sites", onEachNode(survey, NodeChecks::sites));
     }
+    List<Finding> linearizable = onEachNode(survey, NodeChecks::linearizable);
+    if (!linearizable.isEmpty()) {
+      checks.put("linearizable", linearizable);
+    }
     return checks;
   }
 

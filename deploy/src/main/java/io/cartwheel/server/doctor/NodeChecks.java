@@ -210,6 +210,29 @@ final class NodeChecks {
                 "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."));
   }
 
+  static List<Finding> linearizable(NodeReport node) {
+    List<Finding> findings = new ArrayList<>();
+    long blocked = node.info().number("transaction_blocked_keys");
+    if (blocked > 0) {
+      findings.add(
+          failure(
+              "%s has %d blocked keys, whose transactions only missing nodes can decide"
+                  .formatted(node.name(), blocked),
+              "Bring those nodes back. If they are lost for good, remove them, and send RING UNBLOCK to "
+                  + node.name()
+                  + "."));
+    }
+    long refilling = node.info().number("ring_partitions_without_vote");
+    if (refilling > 0) {
+      findings.add(
+          warning(
+              "%s does not count for linearizable keys in %d partitions"
+                  .formatted(node.name(), refilling),
+              "It is copying them from both other owners. Keep all nodes up until that has ended."));
+    }
+    return findings;
+  }
+
   private static String size(long bytes) {
     return bytes < 10 * 1024 * MIB ? bytes / MIB + " MiB" : bytes / MIB / 1024 + " GiB";
   }

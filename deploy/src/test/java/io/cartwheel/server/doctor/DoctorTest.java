@@ -65,6 +65,8 @@ class DoctorTest {
           hints    | target=c count=7 paused=yes   | hints WARNING b holds 7 hints for c, the oldest for 0 s, and delivery is paused
           hints    | target=c oldest-ms=90000      | hints WARNING b holds 0 hints for c, the oldest for 90 s, although
           info     | hints_dropped=5 ring_partitions_not_current=1 | hints WARNING b has dropped 5 hints
+          info     | transaction_blocked_keys=2 | linearizable FAILURE b has 2 blocked keys
+          info     | ring_partitions_without_vote=3 | linearizable WARNING b does not count
           info     | tls_certificate_expiry=86400000 | security WARNING the certificate of b, or one of its issuers, expires at 1970-01-02
           info     | tls_certificate_expiry=1000 server_time_usec=2000000 | security FAILURE the certificate of b, or one of its issuers, has expired
           info     | tls_reload_failing=1          | security WARNING the TLS files of b have changed

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /** Takes note of what an administrator says. */
@@ -92,5 +93,10 @@ public final class FixedAdmin implements RingAdmin {
   @Override
   public SnapshotAdmin snapshots() {
     throw new UnsupportedOperationException("a fixed ring has no rows");
+  }
+
+  @Override
+  public void unblock(IntConsumer done) {
+    done.accept(0);
   }
 }

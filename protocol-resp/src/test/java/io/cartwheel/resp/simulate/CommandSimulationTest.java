@@ -99,7 +99,7 @@ class CommandSimulationTest {
 
   @ParameterizedTest
   @Tag("long")
-  @EnumSource(names = "TRANSACTIONAL")
+  @EnumSource(names = {"TRANSACTIONAL", "LINEARIZABLE"})
   void consistencyLevels_needNoExcuseForIsolation(Consistency level) throws IOException {
     for (long seed = FIRST; seed < FIRST + Tier.size(8, 8, 200); seed++) {
       Setup setup = Setup.of(seed);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Commands on keys of the higher levels, on three whole nodes in virtual time. */
 @ParameterizedClass
-@EnumSource(names = "TRANSACTIONAL")
+@EnumSource(names = {"TRANSACTIONAL", "LINEARIZABLE"})
 class ConsistencyLevelsTest {
   private final Consistency level;
   private Simulation simulation;

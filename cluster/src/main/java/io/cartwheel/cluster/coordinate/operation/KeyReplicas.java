@@ -74,7 +74,7 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
       boolean mayStore =
           owners.ownPlace() >= 0
               || (owners.prefer(shard.self()) && shard.rows().hasSpaceForOthers());
-      if (!mayStore || owners.epoch() != epoch) {
+      if (!mayStore || shard.votes().abstainsOn(keys.get(k).entry) || owners.epoch() != epoch) {
         return AttemptResult.NOT_SERVING;
       }
     }
@@ -91,7 +91,8 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
 
     for (int k = 0; k < keys.size(); k++) {
       Owners owners = keys.get(k).owners();
-      List<NodeName> all = owners.preferenceList();
+      List<NodeName> all =
+          keys.get(k).keyspace.isLinearizable() ? owners.committed() : owners.preferenceList();
       if (!isAnyDiskLow(ring, all)) {
         continue;
       }
@@ -105,7 +106,10 @@ public record KeyReplicas(EntryId entry, Keyspace keyspace, Owners owners, Quoru
       if (canMiss
           || ring.isDiskLow(coordinator)
           || !quorum.isMetBy(all, i -> ring.takesValues(all.get(i)))) {
-        int withSpace = canMiss ? 0 : Math.min(quorum.size(), owners.count(ring::takesValues));
+        int withSpace =
+            canMiss
+                ? 0
+                : Math.min(quorum.size(), (int) all.stream().filter(ring::takesValues).count());
         return AttemptResult.of(Outcome.NO_SPACE, withSpace, quorum.size());
       }
     }

@@ -18,6 +18,7 @@ import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.shard.LocalRows;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.shard.Votes;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.Objects;
@@ -81,6 +82,10 @@ public final class RequestShard {
 
   public Calls calls() {
     return shard.calls();
+  }
+
+  public Votes votes() {
+    return shard.votes();
   }
 
   public KeyLocks locks() {

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import static io.cartwheel.cluster.metric.Metric.Unit.MICROSECONDS;
 import static io.cartwheel.cluster.metric.Metric.counter;
+import static io.cartwheel.cluster.metric.Metric.gauge;
 import static io.cartwheel.cluster.metric.Metric.histogram;
 
 import com.codahale.metrics.Counter;
@@ -29,6 +30,9 @@ public final class TransactionMetrics {
           counter(
               "transaction.recovered",
               "commit records that this node delivered in place of their executor"),
+          gauge(
+              "transaction.blocked-keys",
+              "linearizable keys that stay locked here because the nodes that know the outcome of a transaction are missing"),
           counter(
               "transaction.broken-locks",
               "locks that this node ended because nobody was at work on their transaction"));
@@ -41,6 +45,7 @@ public final class TransactionMetrics {
   public final Counter inDoubt;
   public final Counter recovered;
   public final Counter brokenLocks;
+  public final Counter blockedKeys;
 
   TransactionMetrics(MetricRegistry registry) {
     micros = registry.histogram("transaction.time");
@@ -51,5 +56,6 @@ public final class TransactionMetrics {
     inDoubt = registry.counter("transaction.in-doubt");
     recovered = registry.counter("transaction.recovered");
     brokenLocks = registry.counter("transaction.broken-locks");
+    blockedKeys = registry.counter("transaction.blocked-keys");
   }
 }

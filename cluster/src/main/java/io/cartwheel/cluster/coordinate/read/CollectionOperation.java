@@ -87,8 +87,15 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
       patienceNanos = shard.settings().replicaTimeoutNanos();
     }
     readCheck =
-        new CollectionReadCheck(
-            shard, keys, purpose, PendingRequest.lastDeadlineNanos(left), null, this::onChecked);
+        purpose == ReadCheck.Purpose.EXACT_READ
+            ? new ExactReadCheck(shard, keys, this::onChecked)
+            : new CollectionReadCheck(
+                shard,
+                keys,
+                purpose,
+                PendingRequest.lastDeadlineNanos(left),
+                null,
+                this::onChecked);
     readCheck.start();
   }
 

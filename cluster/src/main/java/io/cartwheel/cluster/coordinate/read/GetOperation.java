@@ -100,6 +100,7 @@ public final class GetOperation {
   /** The row at this node, if that is a current owner and has it cached; else null. */
   private @Nullable Row currentRow(Owners owners) {
     if (owners.ownPlace() < 0
+        || shard.votes().abstainsOn(entry)
         || !shard.freshness().isCurrent(owners.partition())
         || shard.locks().get(entry) != null) {
       return null;
@@ -127,6 +128,11 @@ public final class GetOperation {
         finish(new Result<>(null, new Failure.NoQuorum(answered, needed, waitedMillis, false)));
       }
       case ENOUGH -> {
+        if (keyspace.isLinearizable() && !shard.isRecent(readTime)) {
+          // After a long pause, one answer may show a value whose tombstone the other has purged.
+          gather();
+          return;
+        }
         if (!gather.answers().hasOwner()) {
           shard.events().onReadWithoutOwners(entry);
         }

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.RequestId;
@@ -32,6 +33,8 @@ public final class Queries {
     COORDINATOR(Purpose.READ),
     /** This node is another owner, and saves the query a hop if the replicas agree with it. */
     LOCAL(Purpose.LOCAL_READ),
+    /** This node is any owner of a linearizable key. */
+    EXACT(Purpose.EXACT_READ),
     /** It reads snapshots that this node keeps. */
     SNAPSHOT(null);
 
@@ -87,7 +90,16 @@ public final class Queries {
         query.keys(),
         peer,
         query.request(),
-        query.readsSnapshots() ? Route.SNAPSHOT : Route.COORDINATOR);
+        query.readsSnapshots() ? Route.SNAPSHOT : routeOf(query.keys(), update, Route.COORDINATOR));
+  }
+
+  Route routeOf(List<? extends EntryId> keys, Update<?> update, Route usual) {
+    return isLinearizable(keys, update) ? Route.EXACT : usual;
+  }
+
+  boolean isLinearizable(List<? extends EntryId> keys, Update<?> update) {
+    return shard.ring().keyspaces().consistencyOf(keys) == Consistency.LINEARIZABLE
+        && !update.isProbe();
   }
 
   private @Nullable Update<?> decodeOrNull(Message.Query query) {

@@ -42,6 +42,10 @@ public final class QueryOperation<R> extends UpdateCall<R> {
 
   @Override
   public void start() {
+    if (request.keys().size() > 1 && isLinearizable()) {
+      shard.transactions().query(request, handOver());
+      return;
+    }
     route = lookUp();
     isOnOwnCopy =
         request.place() == QueryRequest.ANY_OWNER
@@ -49,7 +53,11 @@ public final class QueryOperation<R> extends UpdateCall<R> {
             && route.owners().ownPlace() > 0
             && shard.freshness().isCurrent(route.partition());
     if (isOnOwnCopy) {
-      queries.submit(request.keys(), localRequester(), id, Route.LOCAL);
+      queries.submit(
+          request.keys(),
+          localRequester(),
+          id,
+          queries.routeOf(request.keys(), update, Route.LOCAL));
     } else {
       super.start();
     }
@@ -68,6 +76,10 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   @Override
   protected Histogram latency() {
     return shard.metrics().getMicros;
+  }
+
+  private boolean isLinearizable() {
+    return !readsSnapshots() && queries.isLinearizable(request.keys(), update);
   }
 
   private boolean readsSnapshots() {
@@ -101,7 +113,9 @@ public final class QueryOperation<R> extends UpdateCall<R> {
           request.keys(),
           localRequester(),
           id,
-          readsSnapshots() ? Route.SNAPSHOT : Route.COORDINATOR);
+          readsSnapshots()
+              ? Route.SNAPSHOT
+              : queries.routeOf(request.keys(), update, Route.COORDINATOR));
     } else {
       forward(this::message, attemptNanos());
     }
@@ -124,6 +138,8 @@ public final class QueryOperation<R> extends UpdateCall<R> {
       fail(new Failure.TooLarge());
     } else if (how.outcome() == Outcome.DEFECT) {
       fail(new Failure.Defect());
+    } else if (how.outcome() == Outcome.UNREAD && isLinearizable()) {
+      shard.transactions().query(request, handOver());
     } else if (isOnOwnCopy && how.outcome() != Outcome.LOCKED) {
       // A replica differs, so writes are probably under way.
       attemptAfter(null);

@@ -23,7 +23,9 @@ public abstract class ReadCheck {
     /** The same, at an owner that has just returned and must hear from its stand-in. */
     READ_ALL_OWNERS,
     /** A query at an owner other than the first, which gives up if any replica differs. */
-    LOCAL_READ
+    LOCAL_READ,
+    /** A query on a linearizable key, see {@link ExactReadCheck}. */
+    EXACT_READ
   }
 
   /** Is told how it ended. */

@@ -78,6 +78,9 @@ final class RowQuorumRead extends QuorumRead {
 
   @Override
   protected boolean ask(NodeName node) {
+    if (node.equals(shard.self()) && shard.votes().abstainsOn(entry)) {
+      return false;
+    }
     rowFrom = rowFrom == null ? node : rowFrom;
     if (!node.equals(shard.self())) {
       return call(node, this, id -> readRow(id, !wantsValues || !node.equals(rowFrom))) != 0;

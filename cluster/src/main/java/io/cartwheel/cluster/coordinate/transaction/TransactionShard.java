@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
+import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
@@ -16,7 +17,7 @@ import io.cartwheel.cluster.shard.ShardService;
  * Hands the messages of transactions to one shard's executor, lock manager or witness. On its loop
  * only.
  */
-record TransactionShard(ExecutorShard executor, LockManager locks, Witness witness)
+record TransactionShard(ExecutorShard executor, LockManager locks, Witness witness, Fences fences)
     implements ShardService {
   @Override
   public boolean onMessage(NodeName from, Message message) {
@@ -28,6 +29,10 @@ record TransactionShard(ExecutorShard executor, LockManager locks, Witness witne
       witness.onForget(told.attemptId());
     } else if (message instanceof Inquire asked && asked.fences()) {
       witness.onInquire(from, asked);
+    } else if (message instanceof Inquire asked
+        && asked.attempt().isStrict()
+        && !executor.strict().vouchesFor(asked.attemptId())) {
+      executor.shard().send(from, new Message.Abstention(asked.id()));
     } else if (message instanceof Inquire asked) {
       executor
           .shard()

@@ -1,14 +1,17 @@
 package io.cartwheel.cluster.coordinate.transaction;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.SingleUpdate;
+import io.cartwheel.cluster.coordinate.transaction.execute.StrictAttempts;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
 import io.cartwheel.cluster.coordinate.transaction.lock.ReadGate;
+import io.cartwheel.cluster.coordinate.transaction.lock.StoredLock;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
@@ -24,6 +27,9 @@ import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRoute;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Promise;
+import io.cartwheel.cluster.shard.Promises;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
@@ -34,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /** The transactions of a node, over all its shards. Safe for use by all threads. */
@@ -74,22 +81,68 @@ public final class Transactions implements TransactionRoute {
     this.records =
         new OverdraftBudget<>(total, MemoryUse.RECORDS, limitBytes, (one, other) -> false);
     for (Ports of : ports) {
+      Promises promises = new Promises(of.shard.ring(), of.storage, of.shard.rows());
+      Fences fences = new Fences(promises, shards.size());
       shards.add(
           new TransactionShard(
-              new ExecutorShard(of.shard, of.ids, memory, workers, new LinkedHashMap<>()),
+              new ExecutorShard(
+                  of.shard, of.ids, memory, workers, new LinkedHashMap<>(), new StrictAttempts()),
               new LockManager(of.shard, of.writes, of.replica, of.storage, locks),
-              new Witness(of.shard, of.storage, records, overdueRecords)));
+              new Witness(of.shard, of.storage, records, overdueRecords, fences),
+              fences));
       gates.add(new ReadGate(of.shard, of.replica));
     }
     this.scheduler = new BatchScheduler(shards.stream().map(TransactionShard::executor).toList());
   }
 
   /**
-   * Takes over the commit records that a previous process has left; before the node listens.
+   * Takes over the commit records, locks and fences that a previous process has left; before the
+   * node listens.
    *
-   * @param chunks as they are stored, in order of their names
+   * @param values as they are stored, in order of their names
+   * @return the promises among them that bind this node
    */
-  public void restore(List<byte[]> chunks, int partitions) {
+  public List<Promise> restore(List<byte[]> values, int partitions) {
+    List<Promise> promises =
+        binding(values.stream().filter(Promise::isOne).map(Promise::decode).toList());
+    for (int i = 0; !promises.isEmpty() && i < shards.size(); i++) {
+      onShard(i, shard -> shard.fences().restore(promises, shards.size()));
+    }
+    for (Promise promise : promises) {
+      if (promise.kind() == Promise.Kind.LOCK) {
+        StoredLock lock = StoredLock.of(promise);
+        int partition = lock.key().partition(partitions);
+        onShard(
+            Share.shardOf(partition, shards.size()),
+            shard -> shard.locks().restore(lock, partition));
+      }
+    }
+    restoreRecords(values.stream().filter(value -> !Promise.isOne(value)).toList(), partitions);
+    return promises;
+  }
+
+  /** Those of a checkpoint are void: the original directory may have made others since. */
+  private List<Promise> binding(List<Promise> stored) {
+    Ring ring = shards.get(0).executor().shard().ring();
+    return stored.stream()
+        .filter(promise -> promise.directory() == ring.directoryOf(ring.self()))
+        .toList();
+  }
+
+  /** Gives up the locks that only lost witnesses could decide, and tells of how many keys. */
+  public void unblock(IntConsumer done) {
+    unblockFrom(0, 0, done);
+  }
+
+  private void unblockFrom(int index, int freed, IntConsumer done) {
+    if (index == shards.size()) {
+      done.accept(freed);
+    } else {
+      onShard(index, shard -> unblockFrom(index + 1, freed + shard.locks().unblock(), done));
+    }
+  }
+
+  private void restoreRecords(List<byte[]> chunks, int partitions) {
     record Held(Attempt attempt, int copies) {}
     Map<Key, Held> locks = new LinkedHashMap<>();
     List<StoredRecord> stored = StoredRecord.load(chunks);

@@ -1,10 +1,11 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VectorLimit;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Applies the vector limit to every row that is stored. Counts what it cuts, and warns if it had to
  * cut entries that the grace should have spared. Safe for use by all threads.
  */
-public final class ContextLimit implements UnaryOperator<Row> {
+public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
   private static final Logger log = LoggerFactory.getLogger(ContextLimit.class);
 
   private final VectorLimit limit;
@@ -26,11 +27,12 @@ public final class ContextLimit implements UnaryOperator<Row> {
   }
 
   @Override
-  public Row apply(Row row) {
+  public Row apply(Keyspace keyspace, Row row) {
     if (!limit.isExceededBy(row)) {
       return row;
     }
-    VectorLimit.Cut cut = limit.cut(row, clock.now());
+    VectorLimit.Cut cut =
+        keyspace.isLinearizable() ? limit.cutSerial(row, clock.now()) : limit.cut(row, clock.now());
     if (cut.entries() > 0) {
       metrics.cutEntries.inc(cut.entries());
     }

@@ -22,6 +22,7 @@ import io.cartwheel.storage.Durability;
 import io.cartwheel.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -103,7 +104,7 @@ public final class RowStore {
   final ByteBudget merges;
   final StorageMetrics metrics;
 
-  private final UnaryOperator<Row> vectorLimit;
+  private final BiFunction<Keyspace, Row, Row> vectorLimit;
 
   private final RowLoader loader;
 
@@ -125,7 +126,7 @@ public final class RowStore {
       EventLoop loop,
       Disk disk,
       Keyspaces keyspaces,
-      UnaryOperator<Row> vectorLimit,
+      BiFunction<Keyspace, Row, Row> vectorLimit,
       RowLimits limits) {
 
     this.keyspaces = keyspaces;
@@ -409,7 +410,8 @@ public final class RowStore {
     if (after == before) {
       return;
     }
-    Row cut = vectorLimit.apply(after.row());
+    Keyspace keyspace = keyspaces.of(id);
+    Row cut = vectorLimit.apply(keyspace, after.row());
     StoredRow limited = cut == after.row() ? after : new StoredRow(cut, after.mint());
     StoredRow staged = table.findStaged(id);
     StoredRow earlier = staged != null ? staged : before;
@@ -417,7 +419,7 @@ public final class RowStore {
       return;
     }
     table.stage(id, limited, indexes != null && indexes.onStaging(id, earlier, limited));
-    commit.onStaged(id, keyspaces.of(id).fsync() != Keyspace.Fsync.NO);
+    commit.onStaged(id, keyspace.fsync() != Keyspace.Fsync.NO);
     cold.onStaged(id, limited);
     for (int i = 0; i < listeners.size(); i++) {
       listeners.get(i).onStaged(id, earlier, limited);

@@ -96,7 +96,12 @@ class RowStoreThreadsTest {
       List<DotAllocator> minters = new ArrayList<>();
       for (int i = 0; i < SHARDS; i++) {
         rows.add(
-            new RowStore(loops.loop(i), disk, OneShard.KEYSPACES, row -> row, new RowLimits(1, 0)));
+            new RowStore(
+                loops.loop(i),
+                disk,
+                OneShard.KEYSPACES,
+                (keyspace, row) -> row,
+                new RowLimits(1, 0)));
         minters.add(new DotAllocator(new SplittableRandom(round * SHARDS + i), round));
       }
       HybridClock hybrid = new HybridClock(clock);

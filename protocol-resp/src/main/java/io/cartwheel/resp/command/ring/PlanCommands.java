@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.MemberState.Status;
@@ -154,7 +155,46 @@ public final class PlanCommands {
       throw new ReplyException(
           Reply.err(lasting + " nodes cannot share " + partitions + " partitions"));
     }
+    boolean isForced = call.argc() == 3 && text(call, 2).equalsIgnoreCase("force");
+    if (call.argc() > 2 && !isForced) {
+      throw new ReplyException(Arguments.SYNTAX_ERROR);
+    }
+    if (admin.keyspaces().status().change().involvesLinearizable()) {
+      if (lasting < Consistency.STRICT_COPIES) {
+        throw new ReplyException(
+            Reply.err(
+                Consistency.TOO_FEW_MEMBERS + "; join another node, or lower the level first"));
+      }
+      if (!isForced) {
+        requireMajorities(call);
+      }
+    }
     return new Plan.Task(done -> admin.commit(() -> done.accept(Reply.OK)));
+  }
+
+  /** Otherwise each side of a network partition could remove the other, and go on. */
+  private static void requireMajorities(Call call) throws ReplyException {
+    Ownership ownership = call.services().ownership();
+    for (MemberState state : admin(call).seats()) {
+      for (int p = 0;
+          state.isMember() && state.planned() == Status.GONE && p < ownership.partitions();
+          p++) {
+        Owners owners = ownership.of(p, Consistency.STRICT_COPIES);
+        long left =
+            owners.committed().stream()
+                .filter(owner -> !owner.equals(state.name()) && isReachable(call, owner))
+                .count();
+        if (owners.include(state.name()) && left < Consistency.STRICT_QUORUM) {
+          throw new ReplyException(
+              Reply.err(
+                  "removing "
+                      + state.name()
+                      + " could lose linearizable writes, because no majority of "
+                      + Members.names(owners.committed())
+                      + " can be reached; if those nodes are lost for good, send RING COMMIT FORCE"));
+        }
+      }
+    }
   }
 
   static Reply plan(Call call) throws ReplyException {

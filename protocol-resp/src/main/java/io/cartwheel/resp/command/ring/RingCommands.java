@@ -16,6 +16,7 @@ import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.Help;
 import io.cartwheel.resp.command.migration.ImportCommand;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.HashSet;
@@ -84,7 +85,7 @@ public final class RingCommands {
                     ring("plan", 2)
                         .complexity("O(N), N the number of partitions")
                         .build("Shows what a commit would change.", local(PlanCommands::plan)),
-                    change("commit", 2)
+                    change("commit", -2)
                         .complexity("O(N), N the number of partitions; the moves go on after")
                         .build("Makes all that is planned so.", PlanCommands::commit),
                     change("clear", 2).build("Drops all that is planned.", PlanCommands::clear),
@@ -118,6 +119,17 @@ public final class RingCommands {
                         .build(
                             "Starts giving this node's unused disk space back.",
                             local(RingCommands::compact)),
+                    change("unblock", 2)
+                        .complexity("O(N), N the number of locks")
+                        .build(
+                            "Frees this node's linearizable keys that wait for lost nodes.",
+                            call ->
+                                new Plan.Task(
+                                    done ->
+                                        call.services()
+                                            .ring()
+                                            .admin()
+                                            .unblock(keys -> done.accept(new Reply.Int(keys))))),
                     ImportCommand.spec(),
                     KeyspaceCommand.spec(),
                     UpgradeCommand.spec(),
@@ -165,8 +177,8 @@ public final class RingCommands {
                                 "PLAN",
                                 "Show for each node what it owns and is to own, and how many copies"
                                     + " of partitions that moves.",
-                                "COMMIT",
-                                "Make all that is planned so; TRANSFERS shows how far it is.",
+                                "COMMIT [FORCE]",
+                                "Make all that is planned so; TRANSFERS shows how far it is. FORCE accepts the loss of two owners of linearizable keys.",
                                 "CLEAR",
                                 "Drop all that is planned.",
                                 "TRANSFERS",
@@ -208,6 +220,8 @@ public final class RingCommands {
                                 "Copy the keys of a running Redis, and follow its changes.",
                                 "IMPORT STATUS|STOP [DRAIN]|VERIFY",
                                 "Show that import; end it, with DRAIN once it has caught up; or compare all keys with its source.",
+                                "UNBLOCK",
+                                "Free this node's linearizable keys that wait for removed or emptied nodes, whose last transactions may be lost.",
                                 "COMPACT",
                                 "Give the disk space of this node's deleted data back, in the background;"
                                     + " storage_compacting in INFO ring is 1 until that is done."))))

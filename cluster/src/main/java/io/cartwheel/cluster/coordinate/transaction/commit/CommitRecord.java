@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionFormats;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.ring.Quorum;
@@ -37,6 +38,14 @@ public final class CommitRecord {
   record Share(int partition, int w, List<Slice> slices) {
     int copies() {
       return slices.get(0).copies();
+    }
+
+    /** If so, only owners count towards its quorum. */
+    boolean isLinearizable(Keyspaces keyspaces) {
+      return keyspaces.hasLinearizable()
+          && slices.stream()
+              .flatMap(slice -> slice.rows().stream())
+              .anyMatch(row -> keyspaces.isLinearizable(row.entry()));
     }
 
     boolean hasRows() {

@@ -278,7 +278,8 @@ public final class RecordDelivery extends Operation {
           begin(new Leg(owner, target, index + 1));
         } else {
           legs.remove(owner);
-          if (target.equals(owner) || !owners.include(target)) {
+          if (target.equals(owner)
+              || (!owners.include(target) && !share.isLinearizable(shard.ring().keyspaces()))) {
             onStored(target);
           }
         }

@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <em>fenced</em>, and can no longer commit here. On the shard's loop only.
  */
 public final class Witness {
-  /** Beyond so many fences, the oldest gives way to a refusal of all attempts up to its age. */
-  private static final int MAX_FENCES = 4_096;
 
   /** An executor may leave so many questions unanswered, a request timeout apart. */
   private static final int PATIENCE = 2;
@@ -37,8 +35,7 @@ public final class Witness {
   private final OverdraftBudget<RequestId> budget;
   private final AtomicInteger overdue;
   private final Map<RequestId, Kept> records = new LinkedHashMap<>();
-  private final Map<RequestId, Long> fences = new LinkedHashMap<>();
-  private long fencedAge;
+  private final Fences fences;
 
   /**
    * @param budget for the records of all shards
@@ -48,7 +45,9 @@ public final class Witness {
       RequestShard shard,
       TransactionStorage storage,
       OverdraftBudget<RequestId> budget,
-      AtomicInteger overdue) {
+      AtomicInteger overdue,
+      Fences fences) {
+    this.fences = fences;
     this.shard = shard;
     this.storage = storage;
     this.budget = budget;
@@ -94,7 +93,11 @@ public final class Witness {
       @Nullable Kept earlier, StoreRecord asked, OverdraftBudget<RequestId>.Account memory) {
     StoredChunk chunk =
         new StoredChunk(
-            asked.attempt(), asked.index(), asked.count(), asked.sentTime(), asked.chunk());
+            asked.attempt().lenient(),
+            asked.index(),
+            asked.count(),
+            asked.sentTime(),
+            asked.chunk());
     storage.stageChunk(chunk.name(), chunk.encode());
     Kept kept = earlier;
     if (kept == null) {
@@ -125,10 +128,29 @@ public final class Witness {
     }
   }
 
+  /** For a lock of a linearizable key: a denial is final, and a record is never denied. */
+  private void decideStrictly(NodeName from, Inquire asked, @Nullable Kept kept) {
+    boolean hasRecord = kept != null && kept.record.isComplete();
+    if (kept != null) {
+      kept.takeOver();
+    }
+    if (hasRecord) {
+      shard.send(from, new Verdict(asked.id(), true));
+    } else if (isForAnotherDirectory(asked.attempt())) {
+      shard.send(from, new Message.Abstention(asked.id()));
+    } else {
+      fences.store(asked.attempt(), () -> shard.send(from, new Verdict(asked.id(), false)));
+    }
+  }
+
   private void decide(NodeName from, Inquire asked) {
     Kept kept = records.get(asked.attemptId());
+    if (asked.attempt().isStrict()) {
+      decideStrictly(from, asked, kept);
+      return;
+    }
     if (kept == null) {
-      fence(asked.attempt());
+      fences.add(asked.attempt());
     } else if (kept.record.isComplete() && !kept.isStored) {
       // Neither answer would be true yet; the owner asks again.
       return;
@@ -157,7 +179,7 @@ public final class Witness {
       call(
           asked.attempt().executor(),
           this::onExecutor,
-          id -> new Inquire(id, asked.attempt(), false));
+          id -> new Inquire(id, asked.attempt().lenient(), false));
     }
 
     private void onExecutor(NodeName from, Message.Reply reply) {
@@ -184,16 +206,15 @@ public final class Witness {
   }
 
   private boolean isFenced(Attempt attempt) {
-    return attempt.age() <= fencedAge || fences.containsKey(attempt.id());
+    return fences.contains(attempt) || isForAnotherDirectory(attempt);
   }
 
-  private void fence(Attempt attempt) {
-    fences.put(attempt.id(), attempt.age());
-    if (fences.size() > MAX_FENCES) {
-      fencedAge =
-          Math.max(
-              fencedAge, Objects.requireNonNull(fences.remove(fences.keySet().iterator().next())));
-    }
+  /**
+   * Whether the attempt names another data directory, whose record or fence this one would lack.
+   */
+  private boolean isForAnotherDirectory(Attempt attempt) {
+    return attempt.isStrict()
+        && !attempt.directories().contains(shard.ring().directoryOf(shard.self()));
   }
 
   /** A record, until it is delivered. */
@@ -249,7 +270,7 @@ public final class Witness {
     void takeOver() {
       isTakenOver = true;
       if (!record.isComplete()) {
-        fence(record.attempt());
+        fences.add(record.attempt());
         delete();
       } else if (shard.ring().table() == null || !isStored) {
         setTimer(shard.settings().retryPauseNanos());

@@ -73,11 +73,15 @@ final class BatchAttempt implements Run.Host {
     this.listener = listener;
     List<NodeName> peers = witnesses();
     this.attempt =
-        new Attempt(
-            executor.ids().get(),
-            shard.self(),
-            plan.age,
-            peers.isEmpty() ? List.of(shard.self()) : peers);
+        executor
+            .strict()
+            .begin(
+                shard.ring(),
+                new Attempt(
+                    executor.ids().get(),
+                    shard.self(),
+                    plan.age,
+                    peers.isEmpty() ? List.of(shard.self()) : peers));
     this.workspace =
         new Workspace(shard.hybrid(), shard.ring(), memory, shard.events().areWanted());
     this.scope =
@@ -290,6 +294,7 @@ final class BatchAttempt implements Run.Host {
 
   private void failInDoubt() {
     shard.metrics().transactions.inDoubt.inc();
+    executor.strict().onInDoubt(attempt);
     int needed = quorumOf(workspace.keys().iterator().next().replicas()).size();
     for (Member<?> member : members) {
       if (!member.isAnswered()) {

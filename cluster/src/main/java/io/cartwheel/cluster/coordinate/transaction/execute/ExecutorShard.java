@@ -18,4 +18,5 @@ public record ExecutorShard(
     Supplier<RequestId> ids,
     ExecutorMemory memory,
     Executor workers,
-    Map<RequestId, Runnable> active) {}
+    Map<RequestId, Runnable> active,
+    StrictAttempts strict) {}

@@ -65,6 +65,9 @@ final class Grant {
   /** The first dot that the transaction may use; null until the snapshot is taken. */
   private @Nullable Dot dot;
 
+  /** The key's {@link LocalElements.Held#arrivals} at the end of the read-check. */
+  private long checkedArrivals;
+
   private long process;
   private long snapshot;
   private @Nullable Sibling lastWrite;
@@ -137,6 +140,7 @@ final class Grant {
     } else if (unchecked != null) {
       shard.send(from, unchecked.toRefusal(asked.id()));
     } else {
+      checkedArrivals = pin().arrivals();
       // The snapshot may show staged rows, and nobody may see what a crash could still undo.
       answer(
           asked.id(),
@@ -156,6 +160,12 @@ final class Grant {
     if (whole != null) {
       return new Granted(
           asked.id(), whole.head(), whole.dot(), whole.spent(), whole.index(), whole.excerpt());
+    }
+    if (dot == null
+        && replicas.keyspace().isLinearizable()
+        && pin().arrivals() != checkedArrivals) {
+      // While the disk was read, repair may have brought an element that the replica has removed.
+      return AttemptResult.BUSY.toRefusal(asked.id());
     }
     if (dot == null) {
       takeSnapshot(asked, replicas);

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.KeyLocks;
+import io.cartwheel.cluster.shard.Promises;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,7 @@ final class Holders {
     private final int copies;
 
     private @Nullable Grant grant;
+    private boolean isStored;
 
     private Held(
         Key key,
@@ -59,18 +61,38 @@ final class Holders {
     private final LockRecovery recovery;
     private final OverdraftBudget<Attempt>.Account memory;
 
+    /** Replaces {@link #recovery} from the first stored lock on. */
+    private @Nullable StrictRecovery strict;
+
     Holder(LockRecovery recovery, OverdraftBudget<Attempt>.Account memory) {
       this.memory = memory;
       this.recovery = recovery;
     }
+
+    void stopRecovery() {
+      recovery.stop();
+      if (strict != null) {
+        strict.stop();
+      }
+    }
+
+    List<Key> storedKeys() {
+      return byPartition.values().stream()
+          .flatMap(locks -> locks.values().stream())
+          .filter(held -> held.isStored)
+          .map(held -> held.key)
+          .toList();
+    }
   }
 
   private final RequestShard shard;
+  private final Promises promises;
   private final OverdraftBudget<Attempt> budget;
   private final Map<RequestId, Holder> holders = new LinkedHashMap<>();
   private final Set<RequestId> ended = new LinkedHashSet<>();
 
-  Holders(RequestShard shard, OverdraftBudget<Attempt> budget) {
+  Holders(RequestShard shard, OverdraftBudget<Attempt> budget, Promises promises) {
+    this.promises = promises;
     this.shard = shard;
     this.budget = budget;
   }
@@ -78,20 +100,77 @@ final class Holders {
   /** Locks a free key; returns false if there is no memory for that. */
   boolean tryLock(Attempt attempt, int partition, Key key, int copies, boolean isCoordinator) {
     long bytes = lockBytes(key) + (isCoordinator ? Grant.PINNED_BYTES : 0);
-    Holder holder = holders.get(attempt.id());
-    OverdraftBudget<Attempt>.Account memory = holder == null ? budget.open(attempt) : holder.memory;
+    OverdraftBudget<Attempt>.Account memory = accountOf(attempt);
     if (!memory.take(bytes)) {
       return false;
     }
+    Held held = new Held(key, shard.locks().lock(key, attempt), memory, bytes, copies);
+    add(attempt, partition, held);
+    if (attempt.isStrict() && shard.ring().keyspaces().isLinearizable(key)) {
+      new StoredLock(key, attempt, copies).putInto(promises);
+      makeStrict(attempt, held);
+    }
+    return true;
+  }
+
+  /** Sets a lock of a previous process again, whatever memory it takes. */
+  void restore(StoredLock stored, int partition) {
+    Key key = stored.key();
+    Held held =
+        new Held(
+            key,
+            shard.locks().lock(key, stored.attempt()),
+            accountOf(stored.attempt()),
+            0,
+            stored.copies());
+    held.resize(lockBytes(key));
+    held.lock.onRestored();
+    add(stored.attempt(), partition, held);
+    makeStrict(stored.attempt(), held);
+  }
+
+  private OverdraftBudget<Attempt>.Account accountOf(Attempt attempt) {
+    Holder holder = holders.get(attempt.id());
+    return holder == null ? budget.open(attempt) : holder.memory;
+  }
+
+  private void add(Attempt attempt, int partition, Held held) {
     holders
         .computeIfAbsent(
             attempt.id(),
             id ->
-                new Holder(new LockRecovery(shard, attempt, () -> breakLocks(id)).start(), memory))
+                new Holder(
+                    new LockRecovery(shard, attempt.lenient(), () -> breakLocks(id)).start(),
+                    held.memory))
         .byPartition
         .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
-        .put(key, new Held(key, shard.locks().lock(key, attempt), memory, bytes, copies));
-    return true;
+        .put(held.key, held);
+  }
+
+  private void makeStrict(Attempt attempt, Held held) {
+    held.isStored = true;
+    Holder holder = Objects.requireNonNull(holders.get(attempt.id()));
+    if (holder.strict == null) {
+      holder.stopRecovery();
+      holder.strict =
+          new StrictRecovery(shard, attempt, holder::storedKeys, () -> breakLocks(attempt.id()))
+              .start();
+    }
+  }
+
+  /** Whether the attempt has locked a linearizable key here, and still holds locks. */
+  boolean isStrict(RequestId attempt) {
+    Holder holder = holders.get(attempt);
+    return holder != null && holder.strict != null;
+  }
+
+  /** As {@link StrictRecovery#unblock}, for all attempts. */
+  int unblock() {
+    int freed = 0;
+    for (Holder holder : List.copyOf(holders.values())) {
+      freed += holder.strict == null ? 0 : holder.strict.unblock();
+    }
+    return freed;
   }
 
   private static long lockBytes(Key key) {
@@ -171,7 +250,7 @@ final class Holders {
     }
     if (holder.byPartition.isEmpty()) {
       holders.remove(attempt);
-      holder.recovery.stop();
+      holder.stopRecovery();
     }
     free(share);
   }
@@ -182,7 +261,7 @@ final class Holders {
     if (holder == null) {
       return;
     }
-    holder.recovery.stop();
+    holder.stopRecovery();
     onEnded(attempt);
     holder.byPartition.forEach(
         (partition, locks) -> {
@@ -205,6 +284,9 @@ final class Holders {
     for (Held held : locks) {
       held.resize(0);
       keys.add(held.key);
+      if (held.isStored) {
+        StoredLock.remove(promises, held.key);
+      }
     }
     shard.locks().unlock(keys);
   }

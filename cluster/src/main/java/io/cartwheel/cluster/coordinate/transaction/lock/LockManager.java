@@ -11,9 +11,12 @@ import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.KeyLocks;
+import io.cartwheel.cluster.shard.Promises;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
@@ -31,6 +34,7 @@ public final class LockManager {
   private final ShardService replica;
   private final TransactionStorage storage;
   private final Holders holders;
+  private final Promises promises;
   private final OverdraftBudget<Attempt> budget;
   private final SliceMerger merger;
 
@@ -49,7 +53,8 @@ public final class LockManager {
     this.replica = replica;
     this.storage = storage;
     this.budget = budget;
-    this.holders = new Holders(shard, budget);
+    this.promises = new Promises(shard.ring(), storage, shard.rows());
+    this.holders = new Holders(shard, budget, promises);
     this.merger = new SliceMerger(shard, storage, holders);
   }
 
@@ -70,7 +75,19 @@ public final class LockManager {
 
   /** Locks a key for an attempt whose record this node has found on its disk. */
   public void restore(Attempt attempt, int partition, Key key, int copies) {
-    holders.tryLock(attempt, partition, key, copies, false);
+    if (shard.locks().get(key) == null) {
+      holders.tryLock(attempt, partition, key, copies, false);
+    }
+  }
+
+  /** Sets a lock that this node has found on its disk. */
+  public void restore(StoredLock lock, int partition) {
+    holders.restore(lock, partition);
+  }
+
+  /** As {@link StrictRecovery#unblock}, for all attempts. */
+  public int unblock() {
+    return holders.unblock();
   }
 
   /** A free lock is taken between two writes of the key, after those that came before. */
@@ -95,9 +112,13 @@ public final class LockManager {
             attempt, asked.partition(), asked.key(), asked.copies(), !asked.isForReplica())) {
       awaitMemory(from, asked);
     } else if (asked.isForReplica()) {
-      replica.onMessage(
-          from,
-          new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key()));
+      Message check =
+          new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key());
+      if (holders.isStrict(attempt.id())) {
+        promises.whenSynced(() -> replica.onMessage(from, check));
+      } else {
+        replica.onMessage(from, check);
+      }
     } else {
       holders.grant(attempt.id(), asked.partition(), asked.key()).onLock(from, asked);
     }
@@ -112,6 +133,7 @@ public final class LockManager {
     AttemptResult refusal = null;
     if (shard.isStopped()
         || holders.hasEnded(attempt)
+        || abstains(asked)
         || !KeyReplicas.areValid(shard.ring(), List.of(asked.key()), asked.partition())) {
       refusal = AttemptResult.NOT_SERVING;
     } else if (storage.isHandingOver(asked.partition())
@@ -125,6 +147,20 @@ public final class LockManager {
               shard, List.of(KeyReplicas.of(shard.ring(), asked.key())), asked.epoch());
     }
     return refusal == null ? null : refusal.toRefusal(asked.id());
+  }
+
+  /** A linearizable key is locked only for a strict attempt, and only by an owner with a vote. */
+  private boolean abstains(Lock asked) {
+    Ring ring = shard.ring();
+    if (!ring.keyspaces().isLinearizable(asked.key())) {
+      return false;
+    }
+    // A lock obliges this node to store the rows, so it leaves the lock to two owners with space.
+    boolean leavesItToOthers =
+        ring.isDiskLow(shard.self())
+            && ring.ownersOf(asked.key()).committed().stream().filter(ring::takesValues).count()
+                >= Consistency.STRICT_QUORUM;
+    return !asked.attempt().isStrict() || shard.votes().abstainsOn(asked.key()) || leavesItToOthers;
   }
 
   /** The overdraft is one more lock under wound-wait, so waiting for it forms no cycle either. */

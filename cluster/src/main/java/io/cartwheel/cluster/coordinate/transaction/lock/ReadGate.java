@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back other nodes' reads of locked keys. A lock is set at a write quorum, so every read
- * quorum meets it until the transaction's rows are there. On the shard's loop only.
+ * quorum meets it until the transaction's rows are there. It also refuses reads of linearizable
+ * keys for which this node does not count. On the shard's loop only.
  */
 public final class ReadGate implements ShardService {
   private final RequestShard shard;
@@ -25,7 +26,14 @@ public final class ReadGate implements ShardService {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    EntryId key = shard.locks().isEmpty() ? null : keyReadBy(message);
+    boolean isOpen = shard.locks().isEmpty() && !shard.ring().keyspaces().hasLinearizable();
+    EntryId key = isOpen ? null : keyReadBy(message);
+    if (key != null && shard.votes().abstainsOn(key)) {
+      Message.Request asked = (Message.Request) message;
+      Message stale = shard.ring().refusal(from, asked);
+      shard.send(from, stale != null ? stale : new Message.Overloaded(asked.id()));
+      return true;
+    }
     if (key == null || shard.locks().get(key) == null) {
       return false;
     }

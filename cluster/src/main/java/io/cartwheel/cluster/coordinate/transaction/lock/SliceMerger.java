@@ -79,7 +79,9 @@ final class SliceMerger {
 
     private List<StoredRow> merge(List<StoredRow> ours) {
       List<StoredRow> merged = new ArrayList<>(ours.size());
-      boolean isDiskLow = shard.ring().isDiskLow(shard.self());
+      // A stored lock must not end without its rows, so they go into the disk's reserve.
+      boolean isDiskLow =
+          shard.ring().isDiskLow(shard.self()) && !holders.isStrict(asked.attemptId());
       for (int i = 0; i < ours.size(); i++) {
         merged.add(ours.get(i).merge(slice.rows().get(i).row()));
         lacksSpace |= isDiskLow && merged.get(i).row().hasValueBeside(ours.get(i).row());

@@ -1,0 +1,116 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.RecentCalls;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Brings keys up to date before their locks end without a delivery. The record may have reached the
+ * other two owners and been forgotten, so one other owner with a vote is enough, or else both. On
+ * the shard's loop only.
+ */
+final class LockRepair {
+  private static final int AT_ONCE = 16;
+
+  private final RequestShard shard;
+  private final ArrayDeque<Key> waiting;
+  private final Set<KeyRepair> running = new LinkedHashSet<>();
+  private final Runnable done;
+
+  LockRepair(RequestShard shard, List<Key> keys, Runnable done) {
+    this.shard = shard;
+    this.waiting = new ArrayDeque<>(keys);
+    this.done = done;
+  }
+
+  /** Begins, or repeats what has failed. */
+  void advance() {
+    for (KeyRepair repair : List.copyOf(running)) {
+      if (repair.owners.epoch() == shard.ring().epochOf(repair.owners.partition())) {
+        repair.askOwners();
+      } else {
+        repair.end();
+        waiting.add(repair.held.key());
+      }
+    }
+    beginMore();
+  }
+
+  void stop() {
+    List.copyOf(running).forEach(KeyRepair::end);
+  }
+
+  private void beginMore() {
+    while (running.size() < AT_ONCE && !waiting.isEmpty()) {
+      Key key = waiting.remove();
+      Owners owners = shard.ring().ownersOf(key);
+      if (owners.ownPlace() >= 0 && shard.ring().keyspaces().isLinearizable(key)) {
+        KeyRepair repair = new KeyRepair(shard.elements().hold(key), owners);
+        running.add(repair);
+        repair.askOwners();
+      }
+    }
+    if (running.isEmpty()) {
+      done.run();
+    }
+  }
+
+  private final class KeyRepair {
+    private final LocalElements.Held held;
+    private final Owners owners;
+    private final RecentCalls calls = new RecentCalls(shard.calls());
+    private final Set<NodeName> pulling = new TreeSet<>();
+    private final Set<NodeName> pulled = new TreeSet<>();
+
+    KeyRepair(LocalElements.Held held, Owners owners) {
+      this.held = held;
+      this.owners = owners;
+    }
+
+    void askOwners() {
+      for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
+        if (shard.ring().isReachable(owner) && pulling.add(owner)) {
+          held.pull(owner, hasAll -> onPulled(owner, hasAll));
+        }
+      }
+    }
+
+    /**
+     * The vote is asked for afterwards: the owner may have lost its disk or the partition
+     * meanwhile.
+     */
+    private void onPulled(NodeName owner, boolean hasAll) {
+      pulling.remove(owner);
+      if (hasAll && running.contains(this)) {
+        calls.ask(
+            owner, id -> new Message.AskVote(id, owners.partition(), owners.epoch()), this::onVote);
+      }
+    }
+
+    private void onVote(NodeName owner, Message.Reply reply) {
+      if (reply instanceof Verdict hasVote) {
+        pulled.add(owner);
+        if (hasVote.yes() || pulled.size() == owners.copies() - 1) {
+          end();
+          beginMore();
+        }
+      }
+    }
+
+    void end() {
+      running.remove(this);
+      calls.closeAll();
+      held.release();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.Abstention;
+import io.cartwheel.cluster.message.Message.AskVote;
+import io.cartwheel.cluster.message.Message.PassVote;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
+import java.util.List;
+
+/** The binary forms of the messages that only linearizable keys need. */
+final class VoteFormats {
+  static final List<Format<?>> ALL =
+      List.of(
+          new Format<>(
+                  210,
+                  AskVote.class,
+                  Fields::request,
+                  in -> new AskVote(in.readLong(), Fields.partition(in), in.readVarint()))
+              .since(KeyspaceOptions.SINCE),
+          new Format<>(
+                  211,
+                  PassVote.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    out.writeLong(m.directory());
+                  },
+                  in ->
+                      new PassVote(
+                          in.readLong(), Fields.partition(in), in.readVarint(), in.readLong()))
+              .since(KeyspaceOptions.SINCE),
+          new Format<>(
+                  212,
+                  Abstention.class,
+                  (out, m) -> out.writeLong(m.id()),
+                  in -> new Abstention(in.readLong()))
+              .since(KeyspaceOptions.SINCE));
+
+  private VoteFormats() {}
+}
