@@ -1,5 +1,13 @@
 # The context is the unpacked archive. In a checkout:
 #   deploy/bin/package && docker build -t cartwheel deploy/target/dist/cartwheel
+
+# A stage of its own, or the untrimmed jars would stay in a layer of the image.
+FROM debian:12-slim AS libraries
+RUN apt-get update && apt-get install -y --no-install-recommends zip
+COPY deploy/container/trim-libraries /usr/local/bin/
+COPY lib /opt/cartwheel/lib
+RUN /usr/local/bin/trim-libraries /opt/cartwheel/lib
+
 FROM debian:12-slim
 
 # The JRE's package links man pages into a directory that slim images lack.
@@ -13,7 +21,7 @@ RUN groupadd --gid 10001 cartwheel \
  && install -d -o 10001 -g 10001 /var/lib/cartwheel \
  && ln -s /opt/cartwheel/bin/cartwheel /usr/local/bin/cartwheel
 
-COPY lib /opt/cartwheel/lib
+COPY --from=libraries /opt/cartwheel/lib /opt/cartwheel/lib
 COPY bin /opt/cartwheel/bin
 COPY licenses /opt/cartwheel/licenses
 COPY LICENSE NOTICE bom.cdx.json /opt/cartwheel/

@@ -52,6 +52,11 @@ class ContainerTest {
   }
 
   @Test
+  void nativeLibraries_areOnlyThoseOfLinux() throws Exception {
+    Distribution.assertOnlyLinuxLibraries(image.chroot().file("/opt/cartwheel/lib"));
+  }
+
+  @Test
   void oneContainer_keepsItsDataUnderAnotherHostName() throws Exception {
     Map<String, String> environment = new HashMap<>(Map.of("CARTWHEEL_REQUIREPASS", PASSWORD));
     containers.start(single(environment, Map.of(), image.command("CMD"))).awaitOutput("serving");

@@ -49,6 +49,11 @@ class DebianPackageTest {
   }
 
   @Test
+  void nativeLibraries_areOnlyThoseOfLinux() throws Exception {
+    Distribution.assertOnlyLinuxLibraries(debian.file("/usr/share/cartwheel/lib"));
+  }
+
+  @Test
   void lintian_findsNoError() throws Exception {
     System.out.println(
         Job.run("lintian", "--allow-root", "--fail-on", "error", Distribution.deb().toString()));

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /** What {@code deploy/bin/package} has built. */
 final class Distribution {
@@ -27,6 +30,37 @@ final class Distribution {
 
   static Path deb() throws IOException {
     return find("cartwheel_.*\\.deb");
+  }
+
+  /**
+   * The jars in a directory must have the archive's native libraries for Linux with glibc, and no
+   * others.
+   */
+  static void assertOnlyLinuxLibraries(Path lib) throws IOException {
+    List<String> all = nativeLibraries(unpacked().resolve("lib"));
+    assertTrue(
+        all.containsAll(List.of("librocksdbjni-linux64.so", "librocksdbjni-osx-arm64.jnilib")),
+        all::toString);
+    assertEquals(
+        all.stream()
+            .filter(name -> name.matches("(?i)(?!.*musl).*(linux|epoll|io_uring).*"))
+            .toList(),
+        nativeLibraries(lib));
+  }
+
+  private static List<String> nativeLibraries(Path lib) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "*.jar")) {
+      for (Path jar : jars) {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+          zip.stream().forEach(entry -> names.add(entry.getName()));
+        }
+      }
+    }
+    return names.stream()
+        .filter(name -> name.matches(".*\\.(so|dll|dylib|jnilib)"))
+        .sorted()
+        .toList();
   }
 
   private static Path find(String regex) throws IOException {
