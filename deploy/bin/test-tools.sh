@@ -39,7 +39,7 @@ install_tools_for() { # the quick tier or a group
         apt_install "redis_exporter is" prometheus-redis-exporter
       fi
       fetch_redis_source
-      install_kvrocks
+      install_server kvrocks "$kvrocks_version"
       ;;
     console)
       { has chromium && has chromedriver; } || apt_install "Chromium is" chromium chromium-driver
@@ -53,7 +53,9 @@ install_tools_for() { # the quick tier or a group
       ;;
     bench)
       install_fonts
-      install_kvrocks
+      install_applications
+      install_server etcd "$etcd_version"
+      install_server kvrocks "$kvrocks_version"
       ;;
     backup) install_object_storage ;;
     apps) install_applications ;;
@@ -117,10 +119,18 @@ npm_install() { # directory, what it holds
 # What the scripts in conformance-tests/src/test/apps use.
 install_applications() {
   npm_install conformance-tests/src/test/apps/node "Bull and BullMQ"
-  ruby -e 'require "sidekiq"; require "active_support"' 2>/dev/null ||
-    apt_install "Sidekiq and Rails' cache are" ruby ruby-sidekiq ruby-redis ruby-activesupport
+  install_ruby_applications
   php -r 'require "Illuminate/autoload.php"; new Redis(); mb_strlen("");' >/dev/null 2>&1 ||
     apt_install "Laravel is" php-cli php-mbstring php-redis php-laravel-framework
+  install_python_applications
+}
+
+install_ruby_applications() {
+  ruby -e 'require "sidekiq"; require "active_support"' 2>/dev/null ||
+    apt_install "Sidekiq and Rails' cache are" ruby ruby-sidekiq ruby-redis ruby-activesupport
+}
+
+install_python_applications() {
   local python="$home/.cartwheel/python"
   if [ -x "$python/bin/celery" ]; then
     return
@@ -184,13 +194,15 @@ install_fonts() {
   fi
 }
 
-# Debian has no Kvrocks, conda-forge has.
-kvrocks_prefix="$home/.cartwheel/servers/kvrocks-2.14.0"
-install_kvrocks() {
-  if [ ! -x "$kvrocks_prefix/bin/kvrocks" ] && has micromamba; then
-    echo "cartwheel: installing kvrocks from conda-forge" >&2
-    micromamba create -y -q -p "$kvrocks_prefix" -c conda-forge kvrocks=2.14.0 >&2 ||
-      echo "cartwheel: Kvrocks could not be installed; the comparisons with it are left out" >&2
+# Servers from conda-forge that Cartwheel is compared with.
+kvrocks_version=2.14.0
+etcd_version=3.4.16
+install_server() { # name, version
+  local prefix="$home/.cartwheel/servers/$1-$2"
+  if [ ! -x "$prefix/bin/$1" ] && has micromamba; then
+    echo "cartwheel: installing $1 from conda-forge" >&2
+    micromamba create -y -q -p "$prefix" -c conda-forge "$1=$2" >&2 ||
+      echo "cartwheel: $1 could not be installed; the comparisons with it are left out" >&2
   fi
 }
 
@@ -206,7 +218,7 @@ install_packaging_tools() {
 # that the .deb and the Dockerfile ask for, so the tests install them as users do, but offline.
 make_debian_root() {
   local root="$home/.cartwheel/debian-root" sources="" parts="" file suite
-  local packages="adduser default-jre-headless redis-tools curl" repository=/var/local/packages
+  local packages="adduser default-jre-headless redis-tools curl zip" repository=/var/local/packages
   [ "$(cat "$root$repository/requested" 2>/dev/null)" != "$packages" ] || return 0
   echo "cartwheel: making a minimal Debian system in $root" >&2
   eval "$(apt-config shell sources Dir::Etc::SourceList/f parts Dir::Etc::SourceParts/d)"

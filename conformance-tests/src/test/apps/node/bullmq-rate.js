@@ -1,44 +1,29 @@
-// The BullMQ workload of deploy/bin/bench: default options, no hash tag, and jobs that do nothing.
-// usage: bullmq-rate.js add PORT QUEUE JOBS
-//        bullmq-rate.js work PORT QUEUE JOBS CONCURRENCY
-// Prints the jobs per second, without the time to start and connect.
+// BullMQ for deploy/bin/bench; QueueWorkers.java describes the arguments, input and output.
+const readline = require('node:readline');
 const { Queue, Worker } = require('bullmq');
 
-const [mode, port, name, jobsWord, concurrency] = process.argv.slice(2);
-const jobs = Number(jobsWord);
+const [port, name, concurrency] = process.argv.slice(2);
 const connection = { host: '127.0.0.1', port: Number(port) };
-const BULK = 100;
+const payload = 'x'.repeat(200);
+const queue = new Queue(name, { connection }).on('error', fail);
 
 function fail(error) {
   console.log(error.message);
   process.exit(1);
 }
 
-function report(startMillis) {
-  console.log(Math.round((1000 * jobs) / (performance.now() - startMillis)));
-  process.exit(0);
+// Not awaited: a producer does not take up a worker's slot.
+function add(deadline, length) {
+  queue.add('link', { deadline, length, payload }, { removeOnComplete: 1000 }).catch(fail);
 }
 
-async function add() {
-  const queue = new Queue(name, { connection }).on('error', fail);
-  await queue.waitUntilReady();
-  const start = performance.now();
-  for (let added = 0; added < jobs; added += BULK) {
-    const length = Math.min(BULK, jobs - added);
-    await queue.addBulk(Array.from({ length }, (_, i) => ({ name: 'job', data: { n: added + i } })));
-  }
-  report(start);
+async function work({ data }) {
+  if (Date.now() >= data.deadline) return data.length;
+  add(data.deadline, data.length + 1);
 }
 
-async function work() {
-  const options = { connection, concurrency: Number(concurrency), autorun: false };
-  const worker = new Worker(name, async () => {}, options).on('error', fail);
-  await worker.waitUntilReady();
-  const start = performance.now();
-  let completed = 0;
-  worker.on('failed', (job, error) => fail(error));
-  worker.on('completed', () => ++completed === jobs && report(start));
-  await worker.run();
-}
-
-({ add, work })[mode]().catch(fail);
+new Worker(name, work, { connection, concurrency: Number(concurrency) })
+  .on('error', fail)
+  .on('failed', (_job, error) => fail(error))
+  .on('completed', (_job, length) => length && console.log(`chain ${length}`));
+readline.createInterface({ input: process.stdin }).on('line', (deadline) => add(Number(deadline), 1));

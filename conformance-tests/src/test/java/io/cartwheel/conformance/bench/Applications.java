@@ -79,7 +79,7 @@ final class Applications implements Experiment {
             + " items, and values of 100 bytes. "
             + Capacity.CONNECTIONS
             + " connections, spread over the nodes, each send one command and wait for its reply."
-            + " An operation is one command. Rate, share of Redis's rate and CPU time of all"
+            + " An operation is one command. Rate, share of the first row's rate and CPU time of all"
             + " processes are medians of "
             + options.rounds()
             + " rounds; p99.9 is that of all rounds, at this full load. Disk and resident memory are"
@@ -102,10 +102,7 @@ final class Applications implements Experiment {
 
   /** Redis is the first. */
   private List<Deployment> deployments() {
-    List<Deployment> all = new ArrayList<>(List.of(Deployment.redisWithLog(FSYNC)));
-    if (Launcher.hasKvrocks()) {
-      all.add(Deployment.KVROCKS);
-    }
+    List<Deployment> all = new ArrayList<>(options.rivals(Deployment.redisWithLog(FSYNC)));
     options.nodes().forEach(nodes -> all.add(new Deployment(nodes, FSYNC)));
     return all;
   }
@@ -137,10 +134,10 @@ final class Applications implements Experiment {
           new Contender(loaded, application.mix(options.keys(), new SplittableRandom(2)));
       contenders.add(contender);
       progress.accept(name(application, loaded.deployment) + ", warm-up");
-      runMix(
-          application,
-          contender,
-          areCold ? options.firstWarmUpMillis(loaded.deployment) : options.warmUpMillis());
+      WarmUp.run(
+          loaded.servers,
+          areCold ? options.firstWarmUpMillis(loaded.deployment) : options.warmUpMillis(),
+          () -> runMix(application, contender, options.warmUpMillis()));
     }
     for (int round = 1; round <= options.rounds(); round++) {
       progress.accept(application.label() + ", round " + round);
@@ -160,6 +157,7 @@ final class Applications implements Experiment {
             application.fill(options.keys()),
             Until.commands(application.commandsToFill(options.keys())));
     noteErrors(application, deployment, result);
+    servers.awaitReplicas();
     double copies = (double) options.keys() * deployment.copies();
     return new Loaded(
         deployment,
@@ -171,11 +169,11 @@ final class Applications implements Experiment {
   private void takeTurns(Application application, List<Contender> contenders) throws IOException {
     double redisPerSecond = Double.NaN;
     for (Contender contender : contenders) {
-      long cpuBefore = contender.loaded.servers.cpuMicros();
+      CpuMeter cpu = new CpuMeter(contender.loaded.servers);
       Result result = runMix(application, contender, options.openLoopMillis());
-      double cpuMicros =
-          (double) (contender.loaded.servers.cpuMicros() - cpuBefore) / result.replies();
-      redisPerSecond = contender.loaded.deployment.isRedis() ? result.perSecond() : redisPerSecond;
+      double cpuMicros = (double) cpu.microsWithoutCompilers() / result.replies();
+      contender.samples.addCompilerPercent(cpu.compilerPercent());
+      redisPerSecond = Double.isNaN(redisPerSecond) ? result.perSecond() : redisPerSecond;
       contender.samples.add(result.perSecond(), cpuMicros, redisPerSecond);
       contender.latencyMicros.add(result.latencyMicros());
     }
@@ -186,6 +184,7 @@ final class Applications implements Experiment {
     Shape shape = new Shape(contender.loaded.servers.ports(), Capacity.CONNECTIONS, 1);
     Result result = ClosedLoop.run(shape, contender.mix, Until.millis(millis));
     noteErrors(application, contender.loaded.deployment, result);
+    contender.loaded.servers.awaitReplicas();
     return result;
   }
 
@@ -205,7 +204,14 @@ final class Applications implements Experiment {
     Table table =
         new Table(
             application.label(),
-            List.of("per second", "share", "CPU us", "p99.9 ms", "disk B/item", "memory B/item"));
+            List.of(
+                "per second",
+                "share",
+                "CPU us",
+                "p99.9 ms",
+                "disk B/item",
+                "memory B/item",
+                "JIT %"));
     for (Contender contender : measured.get(application)) {
       table.row(
           contender.loaded.deployment.name(),
@@ -215,7 +221,8 @@ final class Applications implements Experiment {
               Figure.tenths(contender.samples.cpuMicros()),
               Figure.tenths(contender.tailMillis()),
               Figure.whole(contender.loaded.diskBytes),
-              Figure.whole(contender.loaded.memoryBytes)));
+              Figure.whole(contender.loaded.memoryBytes),
+              Figure.whole(contender.samples.compilerPercent())));
     }
     report.text("### " + application.label());
     report.text("An item is " + application.item + ". Commands: " + application.commands + ".");

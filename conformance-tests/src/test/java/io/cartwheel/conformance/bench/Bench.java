@@ -117,32 +117,44 @@ public final class Bench {
 
   private Experiment experiment(String part, Sandbox sandbox, Launcher launcher) {
     FixedRates loops = new FixedRates(options, progress);
+    Launcher commit = new Launcher(sandbox, OTHER_BUILD, progress);
     return switch (part) {
       case "throughput" -> new Throughput(options, sandbox, launcher, progress);
       case "latency" -> new TailLatency(options, sandbox, launcher, loops);
       case "coordination" -> new Coordination(options, launcher, loops);
       case "fsync" -> new Durability(options, launcher, loops);
       case "moves" -> new Moves(options, sandbox, launcher, loops);
-      case "commands" -> new CommandCosts(options, sandbox, launcher, progress);
+      case "commands" ->
+          options.against()
+              ? new CommitComparison(options, sandbox, launcher, commit, progress)
+              : new CommandCosts(options, sandbox, launcher, progress);
       case "collections" -> new CollectionCosts(options, sandbox, launcher, progress);
       case "transactions" -> new Transactions(options, launcher, progress);
       case "applications" -> new Applications(options, launcher, progress);
-      case "bullmq" -> new JobQueue(options, sandbox, launcher, progress, home);
+      case "queues" ->
+          new JobQueues(
+              options,
+              sandbox,
+              options.against() ? List.of(launcher, commit) : List.of(launcher),
+              progress,
+              home);
+      case "consistency" -> new ConsistencyCosts(options, sandbox, launcher, progress);
+      case "cache" -> new CacheCost(options, sandbox, launcher, progress);
+      case "json" -> new JsonCosts(options, sandbox, launcher, progress);
+      case "production" -> new Production(options, launcher, progress);
       case "engines" -> new Engines(options, sandbox, launcher, loops, progress);
       case "versions" -> new Divergence(options, launcher, progress);
       case "footprint" -> new Footprint(options, sandbox, launcher, progress);
       case "large" -> new LargeData(options, sandbox, launcher, progress);
       case "tls" -> new TlsCost(options, sandbox, launcher, progress);
       case "peers" -> new Throughput(options, sandbox, launcher, progress)::runPeers;
-      case BenchOptions.AGAINST ->
-          new CommitComparison(
-              options, sandbox, launcher, new Launcher(sandbox, OTHER_BUILD, progress), progress);
+
       default -> throw new IllegalArgumentException(part);
     };
   }
 
   private String title() {
-    return options.parts().contains(BenchOptions.AGAINST)
+    return options.against()
         ? "The checkout against commit " + OTHER_BUILD.getFileName()
         : "Cartwheel beside redis-server";
   }
@@ -153,7 +165,7 @@ public final class Bench {
     return String.format(
         Locale.ROOT,
         "%s, Cartwheel %s on Java %s, redis-server %s, %d cores, %s %s. Servers and clients share the"
-            + " machine.",
+            + " machine. CPU time leaves out the JIT compilers; `JIT %%` is their share of all CPU time.",
         now("yyyy-MM-dd HH:mm"),
         revision(sandbox),
         Runtime.version(),

@@ -3,6 +3,8 @@ package io.cartwheel.conformance.bench;
 import io.cartwheel.conformance.bench.load.Application;
 import io.cartwheel.conformance.bench.load.Workload;
 import io.cartwheel.conformance.bench.server.Deployment;
+import io.cartwheel.conformance.bench.server.Launcher;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +26,8 @@ import java.util.stream.Stream;
  * @param shares of what a cluster can do, in percent, which the open loops ask for then
  * @param thorough whether there is time for latency during compactions and Merkle exchanges
  * @param memoryMegabytes of the node that has much data; 0 for no limit
+ * @param durationMillis of the fixed rate in production's configuration
+ * @param against whether another commit is measured too
  * @param out the folder of the report, null for a new one
  */
 record BenchOptions(
@@ -41,11 +45,21 @@ record BenchOptions(
     List<Integer> shares,
     boolean thorough,
     int memoryMegabytes,
+    Queues queues,
+    long durationMillis,
+    boolean against,
     String out,
     boolean help) {
 
-  /** The only part of a run with {@code --against}. */
-  static final String AGAINST = "against";
+  /**
+   * The options of the part {@code queues}.
+   *
+   * @param jobs that a queue has run before it is measured
+   * @param spread whether clusters are also measured with clients at all nodes
+   */
+  record Queues(List<String> libraries, int jobs, boolean spread) {}
+
+  static final List<String> LIBRARIES = List.of("bullmq", "sidekiq", "celery");
 
   static final List<String> PARTS =
       List.of(
@@ -61,7 +75,11 @@ record BenchOptions(
           "collections",
           "transactions",
           "applications",
-          "bullmq",
+          "queues",
+          "consistency",
+          "cache",
+          "json",
+          "production",
           "tls",
           "peers",
           "large");
@@ -82,9 +100,13 @@ record BenchOptions(
                              for their parts, no footprint, compactions or Merkle exchanges
         --only PART[,...]    of throughput, latency, coordination, fsync, versions, moves,
                              footprint (these), engines, commands, collections, transactions,
-                             applications, bullmq, tls, peers, large
-        --against COMMIT     instead of the parts: builds that commit, runs everyday commands on it and on
-                             the checkout in turns, and prints the ratios of rate and CPU time
+                             applications, queues, consistency, cache, json, production, tls, peers, large
+        --against COMMIT     builds that commit, runs commands (or --only queues) on it and on the checkout
+                             in turns, and prints the ratios of rate and CPU time
+        --libraries L[,...]  what queues runs: bullmq, sidekiq, celery (all)
+        --jobs J             that a queue runs before it is measured (3000)
+        --spread             queues also measures with clients at all nodes
+        --duration S         of the fixed rate in production (600)
         --engines NAME[,...] what that part compares: rocksdb, bdb, mvstore, memory-log, memory,
                              jdbc (all)
         --applications A[,..] what that part runs: sessions, limiter, queue, leaderboard, ycsb-a,
@@ -96,10 +118,10 @@ record BenchOptions(
         --rounds R           of each measurement, whose medians count (3)
         --seconds S          of each measurement (2); open loops and applications take five times
                              as long
-        --warm-up S          for each node in commands, applications, tls and --against (ten times
-                             --seconds)
+        --warm-up S          for each node, at most; most parts go on once the JIT compilers rest (ten
+                             times --seconds)
         --rates R[,...]      commands per second of the open loops (a quarter and a half of what the
-                             cluster can do)
+                             cluster can do; 3000 in production)
         --memory-mb M        limits the node of the part large by a control group, where one may be
                              made; its heap has 512 MB (no limit, but direct reads)
         --out DIR            folder of the report, empty or new (.cartwheel/bench/DATE-TIME); the
@@ -122,7 +144,12 @@ record BenchOptions(
       transactions  a MULTI on a queue that all clients share, in two slots against one slot
       applications  a session store, a rate limiter, a job queue, a leaderboard, and YCSB's mixes A and B,
                     beside Redis with its append-only file and Kvrocks, which micromamba fetches for it
-      bullmq        jobs per second of a BullMQ worker without a hash tag; npm fetches BullMQ for it
+      queues        BullMQ, Sidekiq and Celery, beside Redis with its append-only file and two replicas
+      consistency   each consistency level beside etcd, and the longest wait after a kill
+      cache         SET into a full cache, beside plain SET
+      json          JSON.GET and JSON.SET of a path, beside Kvrocks
+      production    three servers with 4 GB of heap and full caches: p99.9 through a kill and a restart,
+                    pauses, idle CPU; JAVA_HOME and CARTWHEEL_JAVA_OPTS choose JDK and collector
       tls           SET and GET with TLS for clients and between nodes, against none
       peers         throughput of three nodes beside three of Infinispan, which Maven fetches for it
       large         one node with --keys rows, meant for --keys 20000000 --memory-mb 1024: cold reads
@@ -141,7 +168,7 @@ record BenchOptions(
     Arguments given =
         Arguments.parse(
             words,
-            List.of("--quick", "--help"),
+            List.of("--quick", "--spread", "--help"),
             List.of(
                 "--only",
                 "--against",
@@ -155,6 +182,9 @@ record BenchOptions(
                 "--seconds",
                 "--warm-up",
                 "--rates",
+                "--libraries",
+                "--jobs",
+                "--duration",
                 "--memory-mb",
                 "--out"));
     boolean quick = given.has("--quick");
@@ -174,6 +204,12 @@ record BenchOptions(
         quick ? List.of(50) : List.of(25, 50),
         !quick || given.has("--only"),
         given.number("--memory-mb", 0),
+        new Queues(
+            given.choices("--libraries", LIBRARIES, LIBRARIES),
+            given.number("--jobs", 3_000),
+            given.has("--spread")),
+        given.millis("--duration", 600_000),
+        given.has("--against"),
         given.text("--out", null),
         given.has("--help"));
   }
@@ -183,11 +219,7 @@ record BenchOptions(
       return given.choices(
           "--only", PARTS, PARTS.subList(0, PARTS.indexOf(quick ? "footprint" : "engines")));
     }
-    if (given.has("--only")) {
-      throw new Arguments.WrongUsageException(
-          "options --against and --only are both given; allowed: one of them");
-    }
-    return List.of(AGAINST);
+    return given.choices("--only", List.of("commands", "queues"), List.of("commands"));
   }
 
   private static List<Application> applications(Arguments given) {
@@ -206,6 +238,21 @@ record BenchOptions(
     return workload(valueBytes.get(0));
   }
 
+  /** Redis and Kvrocks, with as many copies as the clusters have. */
+  List<Deployment> rivals(Deployment singleRedis) {
+    List<Deployment> all = new ArrayList<>();
+    if (nodes.contains(1)) {
+      all.addAll(List.of(singleRedis, Deployment.KVROCKS));
+    }
+    if (mostNodes() > 1) {
+      all.addAll(
+          List.of(
+              Deployment.redisWithLog("everysec").replicated(), Deployment.KVROCKS.replicated()));
+    }
+    all.removeIf(rival -> !rival.isRedis() && !Launcher.hasKvrocks());
+    return all;
+  }
+
   int mostNodes() {
     return Collections.max(nodes);
   }
@@ -216,6 +263,11 @@ record BenchOptions(
 
   long warmUpMillis() {
     return WARM_UP_FACTOR * millis;
+  }
+
+  /** Less for a load that is like an earlier one. */
+  long warmUpMillis(Deployment deployment, boolean isNewLoad) {
+    return isNewLoad || !deployment.isCartwheel() ? firstWarmUpMillis(deployment) : warmUpMillis();
   }
 
   /** For new servers. The nodes of a cluster share the cores on which they compile their code. */

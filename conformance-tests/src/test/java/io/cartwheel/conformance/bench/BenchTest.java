@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,8 @@ class BenchTest {
 
   @TempDir Path directory;
 
+  private final Map<String, String> variables = new HashMap<>();
+
   private record Ended(int code, String output) {}
 
   private Ended run(String words) throws Exception {
@@ -39,6 +43,7 @@ class BenchTest {
     command.addAll(List.of(words.split(" ", -1)));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("TEST_CLASS_PATH", System.getProperty("java.class.path"));
+    builder.environment().putAll(variables);
     if (words.startsWith("micro")) {
       // Else JMH waits for nobody, and refuses to run beside another on the same machine.
       builder.environment().put("JAVA_TOOL_OPTIONS", "-Djmh.ignoreLock=true");
@@ -163,6 +168,51 @@ class BenchTest {
     assertHasRows(ended, "redis-server, AOF everysec", "1 node, fsync everysec");
     assertTrue(ended.output.contains("Kvrocks"), ended.output);
     assertTrue(Files.exists(out.resolve("applications-share.png")));
+  }
+
+  @Test
+  void queues_runBesideReplicatedRedisAndACommit() throws Exception {
+    Ended ended =
+        run(
+            "--only queues --against 42c4515d --libraries bullmq,sidekiq --nodes 1 --jobs 50"
+                + briefly());
+    assertHasRows(
+        ended,
+        "bullmq, concurrency 24",
+        "sidekiq, concurrency 1",
+        "redis-server, AOF everysec, 2 async replicas",
+        "commit, 1 node, fsync everysec");
+  }
+
+  @Test
+  void cacheAndJson_runWithoutErrors() throws Exception {
+    assertHasRows(
+        run("--only cache,json --nodes 1 --keys 1000" + briefly()),
+        "full cache, new keys",
+        "JSON.SET, P1",
+        "JSON.GET, P16");
+  }
+
+  @Test
+  void consistencyLevels_meetNoErrorsThoughANodeIsKilled() throws Exception {
+    assertHasRows(
+        run("--only consistency --keys 300" + briefly()),
+        "transactional",
+        "linearizable",
+        "linearizable, from the kill on");
+  }
+
+  @Test
+  void production_fillsTheCaches_andFindsThePausesOfTheChosenCollector() throws Exception {
+    variables.put("CARTWHEEL_JAVA_OPTS", "-Xmx256m -XX:+UseG1GC");
+    Ended ended = run("--only production --value-bytes 4000 --rates 100 --duration 10" + briefly());
+    assertHasRows(ended, "kill and restart", "resident MB");
+    assertTrue(
+        ended.output.contains("Using G1") && ended.output.contains(" G1Collect"), ended.output);
+  }
+
+  private String briefly() {
+    return " --seconds 0.1 --rounds 1 --out " + directory.resolve("out");
   }
 
   @Test

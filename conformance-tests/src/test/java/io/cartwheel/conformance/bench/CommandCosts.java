@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Everyday commands on many small keys, beside Redis without persistence and Kvrocks. All servers
- * run at once and take turns in every round, so that the ratios hold on a busy machine too.
+ * Everyday commands on many small keys, beside Redis and Kvrocks. All servers run at once and take
+ * turns in every round, so that the ratios hold on a busy machine too.
  */
 final class CommandCosts implements Experiment {
   private static final String ANY = "__rand_int__";
@@ -45,13 +45,16 @@ final class CommandCosts implements Experiment {
       return new Work(command + " " + arguments, 1, keys, pipeline);
     }
 
-    /** Stores the keys, or brings them back into the caches. Lines at depth 1 reuse them. */
+    /**
+     * Stores the keys, or brings them back into the caches. Reads, and lines at depth 1, reuse
+     * them.
+     */
     void prepare(RedisBenchmark client, BenchOptions options) throws IOException {
       Work work = work(options.keys());
-      if (pipeline == PIPELINE) {
+      if (pipeline == PIPELINE && baseline.equals("SET") && arguments.contains(ANY)) {
         client.send(work, (long) REQUESTS_PER_KEY * options.keys());
       } else {
-        client.run(work, options.millis());
+        client.warmUp(work, options.millis() / 2);
       }
     }
 
@@ -107,12 +110,11 @@ final class CommandCosts implements Experiment {
             + " keys of each type, and one list. `EVAL` runs `INCR` and `EXPIRE`; `HSET` sets three"
             + " fields. Medians of "
             + options.rounds()
-            + " rounds."
+            + " rounds. Shares are of the first table's rates."
             + (Launcher.hasKvrocks() ? "" : " Kvrocks is left out, because it is not installed."));
     try {
-      start(Deployment.REDIS);
-      if (Launcher.hasKvrocks()) {
-        start(Deployment.KVROCKS);
+      for (Deployment rival : options.rivals(Deployment.REDIS)) {
+        start(rival);
       }
       for (int nodes : options.nodes()) {
         warmUp(start(new Deployment(nodes, "everysec")));
@@ -139,12 +141,16 @@ final class CommandCosts implements Experiment {
 
   /** Lets the JVM compile the code of all commands. */
   private void warmUp(Contender contender) throws IOException {
-    for (Line line : lines) {
-      progress.accept(contender.deployment.name() + ", warm-up: " + line.name());
-      contender.client.warmUp(
-          line.work(options.keys()),
-          options.firstWarmUpMillis(contender.deployment) / lines.size());
-    }
+    progress.accept(contender.deployment.name() + ", warm-up");
+    // In rotation, since each new command invalidates code that was compiled without it.
+    WarmUp.run(
+        contender.servers,
+        options.firstWarmUpMillis(contender.deployment),
+        () -> {
+          for (Line line : lines) {
+            contender.client.run(line.work(options.keys()), options.millis() / 2);
+          }
+        });
   }
 
   private void measure(Line line) throws IOException {
@@ -156,8 +162,10 @@ final class CommandCosts implements Experiment {
     for (int round = 0; round < options.rounds(); round++) {
       double redisPerSecond = Double.NaN;
       for (Contender contender : contenders) {
+        CpuMeter cpu = new CpuMeter(contender.servers);
         Run run = contender.client.run(work, options.millis());
-        redisPerSecond = contender.deployment.isRedis() ? run.perSecond() : redisPerSecond;
+        contender.of(line.name()).addCompilerPercent(cpu.compilerPercent());
+        redisPerSecond = Double.isNaN(redisPerSecond) ? run.perSecond() : redisPerSecond;
         contender.of(line.name()).add(run.perSecond(), run.cpuMicros(), redisPerSecond);
       }
     }
@@ -167,7 +175,7 @@ final class CommandCosts implements Experiment {
     Table table =
         new Table(
             contender.deployment.name(),
-            List.of("per second", "share", "CPU us", "CPU, SET or GET = 1"));
+            List.of("per second", "share", "CPU us", "CPU, SET or GET = 1", "JIT %"));
     for (Line line : lines) {
       Samples samples = contender.of(line.name());
       table.row(
@@ -177,7 +185,8 @@ final class CommandCosts implements Experiment {
               Figure.ratio(samples.ratio()),
               Figure.tenths(samples.cpuMicros()),
               Figure.tenths(
-                  samples.cpuMicros() / contender.of(line.nameOf(line.baseline)).cpuMicros())));
+                  samples.cpuMicros() / contender.of(line.nameOf(line.baseline)).cpuMicros()),
+              Figure.whole(samples.compilerPercent())));
     }
     return table;
   }

@@ -12,12 +12,8 @@ import io.cartwheel.conformance.bench.server.Sandbox;
 import io.cartwheel.conformance.bench.server.Servers;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 
 /**
  * The commands of {@link CommandCosts} on the checkout and on another commit. Both clusters stay up
@@ -39,16 +35,6 @@ record CommitComparison(
           "rate ratio",
           "CPU ratio");
 
-  private record Build(Servers servers, RedisBenchmark client) {
-    /** Leaves out the JIT compilers, whose bursts of work go on long after the warm-up. */
-    Run run(Work work, long millis) throws IOException {
-      long before = servers.compilerCpuMicros();
-      Run run = client.run(work, millis);
-      double compiling = (double) (servers.compilerCpuMicros() - before) / run.requests();
-      return new Run(run.perSecond(), run.cpuMicros() - compiling, run.requests());
-    }
-  }
-
   @Override
   public List<String> run(Report report) throws IOException {
     report.text(
@@ -66,25 +52,26 @@ record CommitComparison(
     List<Line> lines = CommandCosts.lines(options);
     try (Servers ofCommit = commit.start(deployment);
         Servers ofCheckout = checkout.start(deployment)) {
-      Build base = new Build(ofCommit, new RedisBenchmark(sandbox, ofCommit));
-      Build changed = new Build(ofCheckout, new RedisBenchmark(sandbox, ofCheckout));
+      RedisBenchmark base = new RedisBenchmark(sandbox, ofCommit);
+      RedisBenchmark changed = new RedisBenchmark(sandbox, ofCheckout);
       long warmUpMillis = options.firstWarmUpMillis(deployment) / lines.size();
       for (Line line : lines) {
         progress.accept(deployment.name() + ", warm-up: " + line.name());
-        base.client.warmUp(line.work(options.keys()), warmUpMillis);
-        changed.client.warmUp(line.work(options.keys()), warmUpMillis);
+        base.warmUp(line.work(options.keys()), warmUpMillis);
+        changed.warmUp(line.work(options.keys()), warmUpMillis);
       }
       for (Line line : lines) {
         progress.accept(deployment.name() + ": " + line.name());
-        line.prepare(base.client, options);
-        line.prepare(changed.client, options);
+        line.prepare(base, options);
+        line.prepare(changed, options);
         table.row(line.name(), measure(line.work(options.keys()), base, changed));
       }
     }
     return table;
   }
 
-  private List<String> measure(Work work, Build base, Build changed) throws IOException {
+  private List<String> measure(Work work, RedisBenchmark base, RedisBenchmark changed)
+      throws IOException {
     List<Run> before = new ArrayList<>();
     List<Run> after = new ArrayList<>();
     for (int round = 0; round < options.rounds(); round++) {
@@ -108,21 +95,8 @@ record CommitComparison(
       figures.add(Figure.whole(Samples.median(runs.stream().map(Run::perSecond).toList())));
       figures.add(Figure.tenths(Samples.median(runs.stream().map(Run::cpuMicros).toList())));
     }
-    figures.add(ratio(before, after, Run::perSecond));
-    figures.add(ratio(before, after, Run::cpuMicros));
+    figures.add(Turns.ratio(before, after, Run::perSecond));
+    figures.add(Turns.ratio(before, after, Run::cpuMicros));
     return figures;
-  }
-
-  private static String ratio(List<Run> before, List<Run> after, ToDoubleFunction<Run> figure) {
-    List<Double> ratios =
-        IntStream.range(0, before.size())
-            .mapToObj(i -> figure.applyAsDouble(after.get(i)) / figure.applyAsDouble(before.get(i)))
-            .toList();
-    return String.format(
-        Locale.ROOT,
-        "%.2f (%.2f-%.2f)",
-        Samples.median(ratios),
-        Collections.min(ratios),
-        Collections.max(ratios));
   }
 }

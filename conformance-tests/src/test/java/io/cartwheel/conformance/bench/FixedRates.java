@@ -68,7 +68,11 @@ final class FixedRates {
     String what = name + ", " + Figure.whole((double) perSecond) + "/s";
     progress.accept(what);
     Rate rate = new Rate(perSecond, options.openLoopMillis());
-    Result result = OpenLoop.run(ports, workload, rate, route, event);
+    return note(what, OpenLoop.run(ports, workload, rate, route, event));
+  }
+
+  /** Keeps the errors of a loop, and how punctual this client was. */
+  Latencies note(String what, Result result) {
     result.errors().forEach((text, count) -> failures.add(what + ": " + count + " x " + text));
     long lateMicros = result.lateMicros().getValueAtPercentile(99);
     if (lateMicros > latestMicros) {

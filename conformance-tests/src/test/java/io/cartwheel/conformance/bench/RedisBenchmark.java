@@ -106,6 +106,7 @@ final class RedisBenchmark {
             ? List.of(work.command.split(" "))
             : List.of("-t", work.command.toLowerCase(Locale.ROOT)));
     String printed = sandbox.run(words, TIMEOUT_MILLIS);
+    servers.awaitReplicas();
     double cpuMicros = servers.cpuMicros() - cpuBefore;
     perSecond.put(work, perSecond(printed, work.command));
     return new Run(perSecond.get(work), cpuMicros / requests, requests);

@@ -9,6 +9,7 @@ final class Samples {
   private final List<Double> ratios = new ArrayList<>();
   private final List<Double> ratiosToAlike = new ArrayList<>();
   private final List<Double> cpuMicros = new ArrayList<>();
+  private final List<Double> compilerPercents = new ArrayList<>();
 
   /**
    * @param perSecond operations
@@ -29,6 +30,14 @@ final class Samples {
   /** As {@link #ratio}, to the redis-server that syncs as often. */
   double ratioToAlike() {
     return median(ratiosToAlike);
+  }
+
+  void addCompilerPercent(double percent) {
+    compilerPercents.add(percent);
+  }
+
+  double compilerPercent() {
+    return median(compilerPercents);
   }
 
   double perSecond() {

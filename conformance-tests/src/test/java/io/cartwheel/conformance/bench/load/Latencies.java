@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.PackedHistogram;
 
 /** How long reads and writes took, in microseconds, by when each was due. For one thread. */
 public final class Latencies {
@@ -27,8 +28,9 @@ public final class Latencies {
   void record(long dueMillis, boolean isRead, long micros) {
     int slice = (int) (dueMillis / SLICE_MILLIS);
     while (reads.size() <= slice) {
-      reads.add(new Histogram(DIGITS));
-      writes.add(new Histogram(DIGITS));
+      // Packed, or the slices of ten minutes would fill this client's heap.
+      reads.add(new PackedHistogram(DIGITS));
+      writes.add(new PackedHistogram(DIGITS));
     }
     (isRead ? reads : writes).get(slice).recordValue(micros);
   }

@@ -34,6 +34,7 @@ final class OpenConnection {
 
   private final List<Integer> ports;
   private final Selector selector;
+  private final String keyspace;
   private final String value;
   private final Sink sink;
 
@@ -54,13 +55,14 @@ final class OpenConnection {
    * @param ports of 127.0.0.1
    * @param server the index of the port to begin with
    * @param selector has this as the attachment of the connection's key
-   * @param value that is written
+   * @param workload has the keys' prefix and the value
    */
-  OpenConnection(List<Integer> ports, int server, Selector selector, String value, Sink sink)
+  OpenConnection(List<Integer> ports, int server, Selector selector, Workload workload, Sink sink)
       throws IOException {
     this.ports = ports;
     this.selector = selector;
-    this.value = value;
+    this.keyspace = workload.keyspace();
+    this.value = workload.value();
     this.sink = sink;
     connect(server);
   }
@@ -142,7 +144,7 @@ final class OpenConnection {
   }
 
   private void write(Operation operation) {
-    String key = Workload.key(operation.key);
+    String key = keyspace + Workload.key(operation.key);
     if (operation.isRead) {
       output.command("GET", key);
     } else {

@@ -129,7 +129,7 @@ public final class OpenLoop {
       List<OpenConnection> ofServer = new ArrayList<>();
       connections.add(ofServer);
       for (int i = 0; i < Math.max(1, Capacity.CONNECTIONS / ports.size()); i++) {
-        ofServer.add(new OpenConnection(ports, server, selector, workload.value(), this::onReply));
+        ofServer.add(new OpenConnection(ports, server, selector, workload, this::onReply));
       }
     }
   }

@@ -8,9 +8,14 @@ import java.util.SplittableRandom;
  *
  * @param keys how many there are
  * @param valueBytes of each value
+ * @param keyspace the prefix of all keys
  */
-public record Workload(int keys, int valueBytes) {
+public record Workload(int keys, int valueBytes, String keyspace) {
   private static final long TWELVE_DIGITS = 1_000_000_000_000L;
+
+  public Workload(int keys, int valueBytes) {
+    this(keys, valueBytes, "");
+  }
 
   /** The name of a key, 0 to {@link #keys}. */
   public static String key(int number) {
@@ -26,7 +31,7 @@ public record Workload(int keys, int valueBytes) {
     String value = value();
     int[] next = {0};
     return (connection, number, out) -> {
-      out.command("SET", prefix + key(next[0]), value);
+      out.command("SET", keyspace + prefix + key(next[0]), value);
       next[0] = (next[0] + 1) % keys;
     };
   }
@@ -36,7 +41,7 @@ public record Workload(int keys, int valueBytes) {
     String value = value();
     SplittableRandom random = new SplittableRandom(1);
     return (connection, number, out) -> {
-      String key = key(random.nextInt(keys));
+      String key = keyspace + key(random.nextInt(keys));
       if (random.nextBoolean()) {
         out.command("GET", key);
       } else {
@@ -45,7 +50,7 @@ public record Workload(int keys, int valueBytes) {
     };
   }
 
-  String value() {
+  public String value() {
     return "x".repeat(valueBytes);
   }
 }

@@ -6,6 +6,8 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** One command to a server, where starting {@code redis-cli} would disturb what is measured. */
 public final class Console {
@@ -26,6 +28,24 @@ public final class Console {
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1)));
     }
+  }
+
+  /** As {@link #ask}, for a command that must succeed. */
+  public static void expectOk(int port, String command) throws IOException {
+    String reply = ask(port, command);
+    if (!reply.startsWith("+OK")) {
+      throw new IOException(command + ": " + reply.strip());
+    }
+  }
+
+  /** A numeric field of {@code INFO}. */
+  public static long info(int port, String section, String field) throws IOException {
+    Matcher found =
+        Pattern.compile("(?m)^" + field + ":(\\d+)").matcher(ask(port, "INFO " + section));
+    if (!found.find()) {
+      throw new IOException("INFO " + section + " has no " + field);
+    }
+    return Long.parseLong(found.group(1));
   }
 
   private static String reply(BufferedReader in) throws IOException {

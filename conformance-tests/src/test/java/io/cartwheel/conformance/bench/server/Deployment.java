@@ -11,8 +11,10 @@ import java.util.TreeMap;
  *     #NO_LOG}
  * @param engine that stores the bytes of Cartwheel; empty for the usual one
  * @param settings of Cartwheel that are not as usual, by their names
+ * @param replicas asynchronous ones, of Redis or Kvrocks
  */
-public record Deployment(int nodes, String fsync, String engine, Map<String, String> settings) {
+public record Deployment(
+    int nodes, String fsync, String engine, Map<String, String> settings, int replicas) {
   /** A redis-server that keeps nothing on the disk. */
   public static final Deployment REDIS = new Deployment(0, Deployment.NO_LOG);
 
@@ -21,6 +23,9 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
 
   /** Kvrocks as it comes: every write goes to RocksDB's log, which is not synced. */
   public static final Deployment KVROCKS = new Deployment(1, "no", "Kvrocks");
+
+  /** Three members of etcd as it comes: a put is synced by a majority. */
+  public static final Deployment ETCD = new Deployment(3, "always", "etcd");
 
   private static final int DEFAULT_COPIES = 3;
 
@@ -33,7 +38,7 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
 
   /** With the usual settings. */
   public Deployment(int nodes, String fsync, String engine) {
-    this(nodes, fsync, engine, Map.of());
+    this(nodes, fsync, engine, Map.of(), 0);
   }
 
   /** A redis-server with an append-only file. */
@@ -45,7 +50,16 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
   public Deployment with(String setting, String value) {
     Map<String, String> more = new TreeMap<>(settings);
     more.put(setting, value);
-    return new Deployment(nodes, fsync, engine, more);
+    return new Deployment(nodes, fsync, engine, more, replicas);
+  }
+
+  /** The same Redis or Kvrocks with as many copies as a cluster keeps. */
+  public Deployment replicated() {
+    return new Deployment(nodes, fsync, engine, settings, DEFAULT_COPIES - 1);
+  }
+
+  boolean isKvrocks() {
+    return engine.equals(KVROCKS.engine);
   }
 
   public boolean isRedis() {
@@ -53,15 +67,21 @@ public record Deployment(int nodes, String fsync, String engine, Map<String, Str
   }
 
   public boolean isCartwheel() {
-    return !isRedis() && !equals(KVROCKS) && !equals(INFINISPAN);
+    return !isRedis() && !isKvrocks() && !equals(ETCD) && !equals(INFINISPAN);
   }
 
   /** Of each key. */
   public int copies() {
-    return Math.max(1, Math.min(nodes, DEFAULT_COPIES));
+    return Math.max(1, Math.min(nodes, DEFAULT_COPIES)) + replicas;
   }
 
   public String name() {
+    if (replicas > 0) {
+      return new Deployment(nodes, fsync, engine).name() + ", " + replicas + " async replicas";
+    }
+    if (equals(ETCD)) {
+      return "etcd, " + nodes + " nodes";
+    }
     if (isRedis()) {
       return fsync.equals(NO_LOG) ? "redis-server, no persistence" : "redis-server, AOF " + fsync;
     }

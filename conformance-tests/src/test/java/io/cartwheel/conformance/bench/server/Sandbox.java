@@ -90,7 +90,7 @@ public final class Sandbox implements AutoCloseable {
    * Ends a process and all that it has started. They get no time to do it cleanly, since what they
    * have written is deleted next.
    */
-  void end(Process process) {
+  public void end(Process process) {
     List<ProcessHandle> family = process.descendants().toList();
     process.destroy();
     family.forEach(ProcessHandle::destroyForcibly);

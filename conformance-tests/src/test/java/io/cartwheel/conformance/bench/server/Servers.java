@@ -7,23 +7,37 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Processes that serve together, from their start to their end. */
 public final class Servers implements AutoCloseable {
+  private static final long SETTLE_SECONDS = 120;
+
   private final List<Integer> ports;
+  private final List<Integer> replicaPorts;
   private final List<ProcessHandle> processes;
   private final Path directory;
   private final Runnable end;
 
   /**
-   * @param ports of 127.0.0.1, one for each process
+   * @param ports of 127.0.0.1, which clients use
    * @param directory in which they write
    * @param end of all processes
    */
   Servers(List<Integer> ports, List<ProcessHandle> processes, Path directory, Runnable end) {
+    this(ports, List.of(), processes, directory, end);
+  }
+
+  Servers(
+      List<Integer> ports,
+      List<Integer> replicaPorts,
+      List<ProcessHandle> processes,
+      Path directory,
+      Runnable end) {
+    this.replicaPorts = List.copyOf(replicaPorts);
     this.ports = List.copyOf(ports);
     this.processes = List.copyOf(processes);
     this.directory = directory;
@@ -39,8 +53,49 @@ public final class Servers implements AutoCloseable {
     return ports;
   }
 
-  /** CPU time that those which run have taken since their start, in microseconds. */
+  /**
+   * Returns once asynchronous replicas have all writes so far, and so have spent their CPU time.
+   */
+  public void awaitReplicas() throws IOException {
+    for (int replica : replicaPorts) {
+      long written = replicationOffset(ports.get(0));
+      await("a replica does not catch up", () -> replicationOffset(replica) >= written);
+    }
+  }
+
+  private static long replicationOffset(int port) throws IOException {
+    return Console.info(port, "replication", "master_repl_offset");
+  }
+
+  /** Returns once all nodes have the keyspace. */
+  public void addKeyspace(String prefix, String settings) throws IOException {
+    Console.expectOk(ports.get(0), "RING KEYSPACE SET " + prefix + " " + settings);
+    for (int port : ports) {
+      await(
+          "the change of " + prefix + " does not end",
+          () ->
+              Console.ask(port, "RING KEYSPACE STATUS")
+                  .matches("(?s)(?!.*step=(?!done)).*step=done.*"));
+    }
+  }
+
+  private static void await(String failure, Startup.Condition condition) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS);
+    while (!condition.holds()) {
+      if (System.nanoTime() > deadline) {
+        throw new IOException(failure);
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+    }
+  }
+
+  /** CPU time without the JIT compilers, whose bursts of work go on long after the warm-up. */
   public long cpuMicros() {
+    return totalCpuMicros() - compilerCpuMicros();
+  }
+
+  /** CPU time that those which run have taken since their start, in microseconds. */
+  public long totalCpuMicros() {
     return processes.stream()
         .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
         .mapToLong(cpu -> TimeUnit.NANOSECONDS.toMicros(cpu.toNanos()))
@@ -60,7 +115,9 @@ public final class Servers implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMicros(nanos);
   }
 
-  /** The part of {@link #cpuMicros()} that the running threads of the JIT compilers have taken. */
+  /**
+   * The part of {@link #totalCpuMicros} that the running threads of the JIT compilers have taken.
+   */
   public long compilerCpuMicros() {
     return cpuMicros("C1 Compiler") + cpuMicros("C2 Compiler");
   }
