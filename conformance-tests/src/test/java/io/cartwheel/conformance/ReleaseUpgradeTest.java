@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * The rolling upgrade from the {@link PreviousRelease} to this build, under clients that accept no
- * error.
+ * error. The finalized cluster then uses each new feature.
  */
 @Tag("long")
 @Tag("upgrade")
@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Timeout;
 class ReleaseUpgradeTest {
   private static final String SCANNED = "scanned:";
   private static final int SCANNED_KEYS = 200;
+  private static final int SITE_PORT_OFFSET = 3_000;
+  private static final String CACHE_SIZE = "200kb";
 
   private final TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT);
   private final Map<TestNode, FeatureClients> features = new HashMap<>();
@@ -52,6 +54,11 @@ class ReleaseUpgradeTest {
     assertJsonWritesAnswer("-ERR JSON needs cluster version 2");
     underLoad(cluster.nodes(), load -> PreviousRelease.finalizeUpgrade(cluster));
     assertJsonWritesAnswer("+OK");
+    useJson();
+    useLevel("transactional");
+    useLevel("linearizable");
+    useCache();
+    useSites();
 
     for (StrictLoad load : loads) {
       load.verify(cluster.nodes());
@@ -80,7 +87,84 @@ class ReleaseUpgradeTest {
     }
   }
 
+  private void useJson() {
+    assertEquals("+OK", cluster.node(0).ask("JSON.SET", "document", "$", "[1]"));
+    assertEquals(":2", cluster.node(1).ask("JSON.ARRAPPEND", "document", ".", "2"));
+    assertEquals("$5 [1,2]", cluster.node(2).ask("JSON.GET", "document"));
+  }
+
+  /** Raises the level under load, also of a key that the previous release has written. */
+  private void useLevel(String level) throws IOException {
+    try (StrictLoad load = new StrictLoad(level + ":", cluster.nodes())) {
+      loads.add(load);
+      KeyspaceAdmin.set(cluster.nodes(), level + ":", "CONSISTENCY", level);
+      load.awaitProgress();
+      load.stopAndVerify(cluster.nodes());
+    }
+    assertEquals(":42", cluster.node(1).ask("INCR", level + ":old"));
+  }
+
+  /** Writes three times the limit. */
+  private void useCache() {
+    KeyspaceAdmin.set(cluster.nodes(), "lru:", "MAX-SIZE", CACHE_SIZE);
+    List<String> exists = new ArrayList<>(List.of("EXISTS"));
+    for (int i = 0; i < 150; i++) {
+      exists.add("lru:" + i);
+      assertEquals(
+          "+OK", cluster.node(i % cluster.size()).ask("SET", "lru:" + i, "x".repeat(4_096)));
+    }
+    Await.until(
+        "the cache is over half full, and within its limit",
+        60_000,
+        () -> {
+          int left =
+              Integer.parseInt(cluster.node(0).ask(exists.toArray(String[]::new)).substring(1));
+          return left > 25 && left <= 50;
+        });
+  }
+
+  /** A new site gets the previous release's data, and sends a write back. */
+  private void useSites() {
+    for (TestNode node : cluster.nodes()) {
+      node.awaitSafeToStop();
+      node.stop();
+      asSite("east", node).start();
+      FaultyCluster.awaitWhole(cluster);
+    }
+    try (TestCluster other = TestCluster.prepare(1, KillTest.PATIENT)) {
+      TestNode east = cluster.node(0);
+      TestNode west = asSite("west", other.node(0)).start().awaitServing();
+      PreviousRelease.awaitStatus(other, "state=finalized");
+      KeyspaceAdmin.set(other.nodes(), "lru:", "MAX-SIZE", CACHE_SIZE);
+      String id = west.ask("RING", "SITE", "STATUS").replaceFirst("(?s).*? id=(\\w+).*", "$1");
+      assertEquals(
+          "+OK", east.ask("RING", "SITE", "ADD", "west", id, siteAddress(west), "SIBLINGS"));
+      assertEquals("+OK", west.ask("RING", "SITE", "JOIN", siteAddress(east), "SIBLINGS"));
+      Await.until(
+          "the new site is filled",
+          120_000,
+          () -> west.ask("RING", "SITE", "STATUS").contains("state=active local=yes"));
+      for (int i = 0; i < SCANNED_KEYS; i++) {
+        assertEquals("$5 value", west.ask("GET", SCANNED + i));
+      }
+      assertEquals("+OK", west.ask("SET", SCANNED + 0, "west"));
+      Await.until(
+          "the write has crossed", 60_000, () -> east.ask("GET", SCANNED + 0).equals("$4 west"));
+    }
+  }
+
+  private static TestNode asSite(String name, TestNode node) {
+    return node.with(
+        "site.name=" + name, "site.secret=shared", "site.port=" + (node.port() + SITE_PORT_OFFSET));
+  }
+
+  private static String siteAddress(TestNode node) {
+    return "127.0.0.1:" + (node.port() + SITE_PORT_OFFSET);
+  }
+
   private void prepareClients() {
+    assertEquals(":41", cluster.node(0).ask("INCRBY", "transactional:old", "41"));
+    assertEquals(":41", cluster.node(0).ask("INCRBY", "linearizable:old", "41"));
     assertEquals("$8 counting", cluster.node(0).ask("FUNCTION", "LOAD", FeatureClients.LIBRARY));
     for (int i = 0; i < SCANNED_KEYS; i++) {
       assertEquals("+OK", cluster.node(0).ask("SET", SCANNED + i, "value"));

@@ -117,6 +117,7 @@ class SoakTest {
     Weather.logEveryLine(faulty);
     faulty.startAll();
     faulty.awaitSettled();
+    SteadyApplications.addKeyspaces(faulty.members());
     assertTrue(faulty.node(0).ask("INFO", "ring").contains(" transport_peers_tls:" + (NODES - 1)));
   }
 
@@ -147,8 +148,9 @@ class SoakTest {
       clients.readAll(faulty.members());
       assertEquals(List.of(), clients.complaints());
       for (TestNode node : faulty.members()) {
-        applications.checkBank(node);
+        applications.checkBanks(node);
       }
+      applications.checkCache();
     }
   }
 

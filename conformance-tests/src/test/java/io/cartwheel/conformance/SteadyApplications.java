@@ -8,9 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -32,6 +35,12 @@ final class SteadyApplications implements AutoCloseable {
   private static final String LIMITER =
       "local n = redis.call('INCR', KEYS[1]) redis.call('EXPIRE', KEYS[1], 5) return n";
 
+  /** The prefixes of one keyspace for each consistency level. */
+  private static final List<String> LEVELS = List.of("", "transactional:", "linearizable:");
+
+  private static final int CACHE_BYTES = 1 << 20;
+  private static final int FRAGMENT_BYTES = 8 << 10;
+
   private interface Step {
     void run(RawClient client, int number, SplittableRandom random) throws IOException;
   }
@@ -39,6 +48,8 @@ final class SteadyApplications implements AutoCloseable {
   private final Supplier<List<TestNode>> members;
   private final List<Client> clients = new ArrayList<>();
   private final Queue<String> complaints = new ConcurrentLinkedQueue<>();
+  private final Set<Long> tickets = ConcurrentHashMap.newKeySet();
+  private final AtomicLong highestTicket = new AtomicLong();
   private volatile boolean isOver;
 
   SteadyApplications(Supplier<List<TestNode>> members, SplittableRandom random) {
@@ -49,9 +60,25 @@ final class SteadyApplications implements AutoCloseable {
     clients.add(new Client("worker", SteadyApplications::takeJob, random.split()));
     clients.add(new Client("leaderboard", SteadyApplications::rank, random.split()));
     clients.add(new Client("events", SteadyApplications::recordEvent, random.split()));
-    clients.add(new Client("bank", SteadyApplications::transfer, random.split()));
+    for (String level : LEVELS) {
+      clients.add(
+          new Client(
+              level + "bank",
+              (client, number, own) -> transfer(level, client, number, own),
+              random.split()));
+    }
+    clients.add(new Client("tickets 1", this::drawTicket, random.split()));
+    clients.add(new Client("tickets 2", this::drawTicket, random.split()));
+    clients.add(new Client("fragments", SteadyApplications::cacheFragment, random.split()));
     clients.add(new Client("visitors", this::visit, random.split()));
     clients.forEach(Thread::start);
+  }
+
+  /** Before the applications start. */
+  static void addKeyspaces(List<TestNode> nodes) {
+    KeyspaceAdmin.set(nodes, "transactional:", "CONSISTENCY", "transactional");
+    KeyspaceAdmin.set(nodes, "linearizable:", "CONSISTENCY", "linearizable");
+    KeyspaceAdmin.set(nodes, "fragment:", "MAX-SIZE", Integer.toString(CACHE_BYTES));
   }
 
   /** Ends the applications; each must have got on, without an error that no fault explains. */
@@ -68,13 +95,29 @@ final class SteadyApplications implements AutoCloseable {
   }
 
   /** Each transfer must have reached both of its accounts or none, whatever it was answered. */
-  void checkBank(TestNode node) throws IOException {
+  void checkBanks(TestNode node) throws IOException {
     try (RawClient client = node.connect(TIMEOUT_MILLIS)) {
-      long total = 0;
-      for (String account : ACCOUNTS) {
-        total += Long.parseLong(RawClient.text(client.call("GET", account)));
+      for (String level : LEVELS) {
+        long total = 0;
+        for (String account : ACCOUNTS) {
+          total += Long.parseLong(RawClient.text(client.call("GET", level + account)));
+        }
+        assertEquals(0, total, "the total of " + level + "bank at " + node.port());
       }
-      assertEquals(0, total, "the bank's total at " + node.port());
+    }
+  }
+
+  /** Nothing but eviction removes fragments. The limit is per node, and each has three copies. */
+  void checkCache() throws IOException {
+    int most = members.get().size() * CACHE_BYTES / (3 * FRAGMENT_BYTES);
+    try (RawClient client = members.get().get(0).connect(60_000)) {
+      Await.until(
+          "the cache has 1 to " + most + " keys",
+          60_000,
+          () -> {
+            int keys = RawClient.elements(call(client, "KEYS", "fragment:*")).size();
+            return keys > 0 && keys <= most;
+          });
     }
   }
 
@@ -137,12 +180,30 @@ final class SteadyApplications implements AutoCloseable {
     call(client, "PUBLISH", "news", "event" + number);
   }
 
-  private static void transfer(RawClient client, int number, SplittableRandom random)
+  private static void cacheFragment(RawClient client, int number, SplittableRandom random)
+      throws IOException {
+    call(client, "SET", "fragment:" + number, "x".repeat(FRAGMENT_BYTES));
+    call(client, "GET", "fragment:" + (number - random.nextInt(100)));
+  }
+
+  /** Under any fault, a number is new, and above all that were answered before it was asked for. */
+  private void drawTicket(RawClient client, int number, SplittableRandom random)
+      throws IOException {
+    long before = highestTicket.get();
+    long ticket = Long.parseLong(call(client, "INCR", "linearizable:ticket").substring(1).strip());
+    if (!tickets.add(ticket) || ticket <= before) {
+      throw new IllegalStateException(
+          "ticket " + ticket + " is repeated or stale, after " + before);
+    }
+    highestTicket.accumulateAndGet(ticket, Math::max);
+  }
+
+  private static void transfer(String level, RawClient client, int number, SplittableRandom random)
       throws IOException {
     String amount = Integer.toString(random.nextInt(1, 1_000));
     call(client, "MULTI");
-    call(client, "DECRBY", ACCOUNTS.get(number % ACCOUNTS.size()), amount);
-    call(client, "INCRBY", ACCOUNTS.get(random.nextInt(ACCOUNTS.size())), amount);
+    call(client, "DECRBY", level + ACCOUNTS.get(number % ACCOUNTS.size()), amount);
+    call(client, "INCRBY", level + ACCOUNTS.get(random.nextInt(ACCOUNTS.size())), amount);
     call(client, "EXEC");
   }
 
