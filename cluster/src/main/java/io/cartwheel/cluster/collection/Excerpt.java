@@ -12,6 +12,8 @@ public record Excerpt(List<StoredPage> pages, List<ElementRow> rows, int nextRan
   /** For {@link Request#fromRank}: no range is wanted. */
   public static final int NO_RANGE = Integer.MAX_VALUE;
 
+  public static final Excerpt EMPTY = new Excerpt(List.of(), List.of(), 0);
+
   /** A page of the index in its stored form. */
   public record StoredPage(long number, byte[] bytes) {}
 

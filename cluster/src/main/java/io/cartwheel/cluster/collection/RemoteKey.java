@@ -27,14 +27,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction's working copy of a key that it has locked: a cache of the coordinator's snapshot,
- * with the changes of the transaction's commands on top. Each command gets a fresh {@link Draft} of
- * it, and its rows are {@linkplain #apply applied} only if it ends, so a command that meets a cache
- * miss leaves nothing to undo. For one thread at a time.
+ * A transaction's working copy of a key: a pack, or a cache of one replica's snapshot, with the
+ * changes of the transaction's commands on top. Each command gets a fresh {@link Draft} of it, and
+ * its rows are {@linkplain #apply applied} only if it ends, so a command that meets a cache miss
+ * leaves nothing to undo. For one thread at a time.
  *
- * <p>An element that the index lacks counts as absent, although the coordinator may hold a
- * tombstone for it. A new value is then concurrent with that tombstone, and wins as an add does.
- * This saves a round trip for every new element.
+ * <p>An element that the index lacks counts as absent, although that replica may hold a tombstone
+ * for it. A new value is then concurrent with that tombstone, and wins as an add does. This saves a
+ * round trip for every new element.
  */
 public final class RemoteKey implements StoredKey {
   /** About what the objects around a row cost here. */
@@ -65,6 +65,11 @@ public final class RemoteKey implements StoredKey {
   private final PageTable fetchedPages = new PageTable();
   private final Pages pages = Pages.over(this::fetchedPage);
   private final ElementIndex index;
+
+  /** All rows as they were read; null if they come from a snapshot. */
+  private @Nullable Pack pack;
+
+  private @Nullable SharedSnapshot shared;
   private final Map<EntryId, Row> rows = new LinkedHashMap<>();
   private final Set<EntryId> changed = new LinkedHashSet<>();
   private final ArrayDeque<RowChange> unindexed = new ArrayDeque<>(0);
@@ -92,6 +97,39 @@ public final class RemoteKey implements StoredKey {
     this.sizeBytes = KEY_OVERHEAD_BYTES + 2L * key.bytes().length + head.sizeBytes() + index.length;
   }
 
+  /** A copy of a whole key, which never misses anything. */
+  public RemoteKey(Key key, Pack pack, Dot dot) {
+    this.key = key;
+    this.pack = pack;
+    this.spent = Frontier.EMPTY;
+    this.actor = dot.actor();
+    this.head =
+        new StoredRow(pack.head().row(), new StoredRow.Mint(dot.actor(), dot.counter() - 1, 0));
+    this.index = ElementIndex.of(pack, 0, pages);
+    this.grantedItems = pack.entries().size();
+
+    this.sizeBytes =
+        KEY_OVERHEAD_BYTES + 2L * key.bytes().length + head.row().sizeBytes() + packedBytes(pack);
+  }
+
+  private static long packedBytes(Pack pack) {
+    long bytes = 0;
+    for (Pack.Entry entry : pack.entries()) {
+      bytes += ROW_OVERHEAD_BYTES + entry.name().length + entry.row().row().sizeBytes();
+    }
+    return bytes;
+  }
+
+  /** As {@link ElementIndex#digest}; only before the first command. */
+  public long elementsDigest() {
+    return index.digest();
+  }
+
+  /** The snapshot is on this node: only what is not in memory has to be fetched. */
+  public void readThrough(@Nullable SharedSnapshot snapshot) {
+    shared = snapshot;
+  }
+
   @Override
   public Key key() {
     return key;
@@ -106,11 +144,19 @@ public final class RemoteKey implements StoredKey {
     if (row != null) {
       return new StoredRow(row, null);
     }
+    if (pack != null) {
+      return pack.find(id.element());
+    }
     if (index.tree().lacks(id.element(), pages::find)) {
       return StoredRow.ABSENT;
     }
-    wantedRows.add(id);
-    return null;
+    row = shared == null ? null : shared.row(id);
+    if (row == null) {
+      wantedRows.add(id);
+      return null;
+    }
+    put(id, row);
+    return new StoredRow(row, null);
   }
 
   @Override
@@ -120,10 +166,21 @@ public final class RemoteKey implements StoredKey {
 
   private @Nullable Page fetchedPage(long number) {
     Page page = fetchedPages.get(number);
+    if (page != null) {
+      return page;
+    }
+    page = shared == null ? null : shared.copyOfPage(number);
     if (page == null) {
       wantedPages.add(number);
+    } else {
+      add(page);
     }
     return page;
+  }
+
+  private void add(Page page) {
+    // A page that changes is there twice.
+    sizeBytes += 2 * fetchedPages.add(page).sizeBytes();
   }
 
   /** It follows the changes only now: those of a transaction's last command need no pages. */
@@ -138,7 +195,10 @@ public final class RemoteKey implements StoredKey {
 
   private void follow() {
     while (!unindexed.isEmpty()) {
-      List<RowChange> some = unindexed.stream().limit(RowChange.TOGETHER).toList();
+      List<RowChange> some =
+          unindexed.size() <= RowChange.TOGETHER
+              ? new ArrayList<>(unindexed)
+              : unindexed.stream().limit(RowChange.TOGETHER).toList();
       if (!index.tryFollow(some)) {
         index.canFollow(List.copyOf(unindexed));
         throw new CacheMiss();
@@ -156,7 +216,7 @@ public final class RemoteKey implements StoredKey {
       throw new CacheMiss();
     }
     for (EntryId id : ids) {
-      Row before = Objects.requireNonNull(rows.get(id));
+      Row before = Objects.requireNonNull(find(id, Use.READ)).row();
       Row rest = before.siftedBy(index.context());
       rows.put(id, rest);
       unindexed.add(new RowChange(id.element(), before, rest));
@@ -225,8 +285,7 @@ public final class RemoteKey implements StoredKey {
     for (Excerpt.StoredPage page : excerpt.pages()) {
       wantedPages.remove(page.number());
       if (fetchedPages.get(page.number()) == null) {
-        // A page that changes is there twice.
-        sizeBytes += 2 * fetchedPages.add(Page.of(page.number(), page.bytes())).sizeBytes();
+        add(Page.of(page.number(), page.bytes()));
       }
     }
     for (Excerpt.ElementRow row : excerpt.rows()) {
@@ -269,7 +328,7 @@ public final class RemoteKey implements StoredKey {
             new RowChange(one.id().element(), one.before().row(), after.siftedBy(index.context())));
       }
     }
-    if (changed.isEmpty() && unindexed.isEmpty() && index.tree().size() == 0) {
+    if (changed.isEmpty() && unindexed.isEmpty() && index.live() == 0) {
       forgetRows();
     }
   }
@@ -279,6 +338,10 @@ public final class RemoteKey implements StoredKey {
     rows.forEach(
         (id, row) -> sizeBytes -= ROW_OVERHEAD_BYTES + id.element().length + row.sizeBytes());
     rows.clear();
+    if (pack != null) {
+      sizeBytes -= packedBytes(pack);
+      pack = Pack.EMPTY;
+    }
   }
 
   /** Whether it has no elements and no changes, so that a new copy would be the same. */

@@ -624,7 +624,10 @@ public sealed interface Message
 
   /** A transaction's request to a partition's shard; see {@link TransactionMessages}. */
   sealed interface TransactionRequest extends Request
-      permits TransactionMessages.Lock, TransactionMessages.Fetch, TransactionMessages.Apply {}
+      permits TransactionMessages.Lock,
+          TransactionMessages.Open,
+          TransactionMessages.Fetch,
+          TransactionMessages.Apply {}
 
   /** A request from another site; see {@link SiteMessages}. */
   sealed interface SiteRequest extends Request
@@ -641,12 +644,16 @@ public sealed interface Message
   /** The reply to a transaction's message. */
   sealed interface TransactionReply extends Reply
       permits TransactionMessages.Granted,
+          BulkMessages.LockedAll,
+          BulkMessages.AppliedAll,
           TransactionMessages.Fetched,
           TransactionMessages.Verdict {}
 
-  /** A message to an attempt's executor or witness, for the shard that the attempt's id selects. */
+  /** A message about a whole attempt, for the shard that the attempt's id selects. */
   sealed interface AboutAttempt extends Message
       permits TransactionMessages.Wound,
+          BulkMessages.LockAll,
+          BulkMessages.ApplyAll,
           TransactionMessages.Inquire,
           TransactionMessages.StoreRecord,
           TransactionMessages.ForgetRecord {

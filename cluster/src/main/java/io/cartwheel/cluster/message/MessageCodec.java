@@ -40,6 +40,7 @@ public final class MessageCodec {
               SiteFormats.ALL,
               VoteFormats.ALL,
               ElementFormats.ALL,
+              BulkFormats.ALL,
               TransactionFormats.ALL)
           .flatMap(List::stream)
           .toList();

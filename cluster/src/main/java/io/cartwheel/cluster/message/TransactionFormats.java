@@ -54,6 +54,22 @@ public final class TransactionFormats {
                       in.readVarint(Integer.MAX_VALUE),
                       in.readBoolean())),
           new Format<>(
+                  47,
+                  TransactionMessages.Open.class,
+                  (out, m) -> {
+                    Fields.request(out, m);
+                    writeAttempt(Fields.entry(out, m.key()), m.attempt()).writeVarint(m.copies());
+                  },
+                  in ->
+                      new TransactionMessages.Open(
+                          in.readLong(),
+                          Fields.partition(in),
+                          in.readVarint(),
+                          Fields.key(in),
+                          readAttempt(in),
+                          count(in)))
+              .since(BulkMessages.SINCE),
+          new Format<>(
               142, Granted.class, TransactionFormats::granted, TransactionFormats::readGranted),
           new Format<>(143, Fetch.class, TransactionFormats::fetch, TransactionFormats::readFetch),
           new Format<>(
@@ -160,15 +176,15 @@ public final class TransactionFormats {
     return new Slice(count(in), Fields.nullableName(in), Fields.rows(in), in.readBoolean());
   }
 
-  private static ByteWriter id(ByteWriter out, RequestId id) {
+  static ByteWriter id(ByteWriter out, RequestId id) {
     return out.writeLong(id.process()).writeVarint(id.sequence());
   }
 
-  private static RequestId readId(ByteReader in) {
+  static RequestId readId(ByteReader in) {
     return new RequestId(in.readLong(), in.readVarint());
   }
 
-  private static int count(ByteReader in) {
+  static int count(ByteReader in) {
     return in.readVarint(Integer.MAX_VALUE);
   }
 
@@ -188,7 +204,7 @@ public final class TransactionFormats {
         readExcerpt(in));
   }
 
-  private static Dot readDot(ByteReader in) {
+  static Dot readDot(ByteReader in) {
     long actor = in.readLong();
     long counter = in.readVarint();
     if (counter == 0) {

@@ -42,6 +42,18 @@ public final class TransactionMessages {
   }
 
   /**
+   * As {@link Lock} to a coordinator, but the receiver asks no other replica: the executor
+   * validates later.
+   */
+  public record Open(long id, int partition, long epoch, Key key, Attempt attempt, int copies)
+      implements TransactionRequest {
+    @Override
+    public long batchedBytes() {
+      return HEADER_BYTES + key.bytes().length + attempt.sizeBytes();
+    }
+  }
+
+  /**
    * The lock is set, and the coordinator keeps a snapshot of the key.
    *
    * @param dot the key's next; the attempt may use it and those that follow

@@ -151,7 +151,7 @@ public final class ReplicaService {
       rows.consult(elements);
       VersionReader versions = new VersionReader(rows, disk, loop);
       rows.listen(versions);
-      TransactionRows transactions = new TransactionRows(rows, hints);
+      TransactionRows transactions = new TransactionRows(rows, hints, elements.optimisticReads());
       rows.maintain(transactions);
       ConflictIndex conflicts =
           new ConflictIndex(shard, settings.partitions(), survey, disk, limits.conflictBytes());

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.commit.SecondaryIndex;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.WriteBatch;
@@ -21,12 +22,19 @@ final class TransactionRows implements TransactionStorage, SecondaryIndex {
   private final RowStore rows;
   private final PeerUpdates updates;
   private final Hints hints;
+  private final OptimisticReads reads;
   private final List<Chunk> staged = new ArrayList<>();
 
-  TransactionRows(RowStore rows, Hints hints) {
+  TransactionRows(RowStore rows, Hints hints, OptimisticReads reads) {
     this.rows = rows;
     this.updates = new PeerUpdates(rows);
     this.hints = hints;
+    this.reads = reads;
+  }
+
+  @Override
+  public OptimisticReads reads() {
+    return reads;
   }
 
   @Override

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * thread, but only one at a time. Every run ends with one call of {@link #commit} or {@link
  * #rollback}, also if it has been aborted.
  *
+ * <p>Each key shows a state that it has had, but until they are validated, several keys need not
+ * have had theirs at the same time. Both ends validate first.
+ *
  * @param <R> the transaction's result
  */
 public interface TransactionRun<R> {
@@ -37,8 +40,20 @@ public interface TransactionRun<R> {
    */
   void fetch(Runnable ready);
 
-  /** These keys will probably be used: the next {@link #fetch} locks them too. */
-  void expect(List<Key> keys);
+  /**
+   * Locks what the run has read so far, and aborts it if that is stale. The run must not be used
+   * meanwhile.
+   *
+   * @param ready run on an event loop, perhaps at once
+   */
+  void validate(Runnable ready);
+
+  /**
+   * These keys will probably be used: the next {@link #fetch} gets them too.
+   *
+   * @return whether all are there already
+   */
+  boolean expect(List<Key> keys);
 
   /** Whether this run can no longer commit, and should end soon. Cheap, and from any thread. */
   boolean isAborted();

@@ -88,6 +88,11 @@ public record QuorumPolicy(int n, int r, int w, int leastW, int surplus, boolean
     return new Quorum(Math.min(w, owners));
   }
 
+  /** The replicas that hold a lock: a read quorum, and enough for every other one to meet it. */
+  public Quorum lock() {
+    return read().and(write(0));
+  }
+
   /** Every owner. */
   public Quorum all() {
     return new Quorum(n);

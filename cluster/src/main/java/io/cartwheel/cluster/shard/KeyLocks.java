@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.shard;
 
+import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.Attempt;
@@ -35,6 +36,7 @@ public final class KeyLocks {
     private final Set<Waiter> waiters = new LinkedHashSet<>(2);
     private boolean isPartlyMerged;
     private volatile boolean isRestored;
+    private volatile @Nullable SharedSnapshot snapshot;
 
     private Lock(Attempt holder, long sinceNanos) {
       this.holder = holder;
@@ -48,6 +50,16 @@ public final class KeyLocks {
     /** An earlier process has set it, so it may be of any age. */
     public void onRestored() {
       isRestored = true;
+    }
+
+    /** Lets a holder that runs on this node read its snapshot without messages. */
+    public void share(SharedSnapshot taken) {
+      snapshot = taken;
+    }
+
+    /** From any thread; null if none was shared. */
+    public @Nullable SharedSnapshot snapshot() {
+      return snapshot;
     }
 
     /** Some of the holder's rows are here, and others are not. */
@@ -103,11 +115,16 @@ public final class KeyLocks {
 
   /** From any thread. */
   public boolean isLocked(EntryId key) {
+    return getShared(key) != null;
+  }
+
+  /** As {@link #get}, from any thread. */
+  public @Nullable Lock getShared(EntryId key) {
     if (isEmpty) {
-      return false;
+      return null;
     }
     synchronized (this) {
-      return locks.containsKey(key);
+      return locks.get(key);
     }
   }
 

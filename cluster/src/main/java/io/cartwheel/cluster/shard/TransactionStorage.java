@@ -30,4 +30,7 @@ public interface TransactionStorage {
    * @param value null to delete it
    */
   void stageChunk(byte[] name, byte @Nullable [] value);
+
+  /** From any thread. */
+  OptimisticReads reads();
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * counter that ran on without its row would let {@code A:900} cover a live sibling {@code (A, 7)}
  * that its own minter has forgotten.
  *
- * <p>Not safe for use by several threads at once.
+ * <p>Safe for use by all threads.
  */
 public final class DotAllocator {
   private final SplittableRandom random;
@@ -111,7 +111,12 @@ public final class DotAllocator {
     return new StoredRow.Mint(freshActor(), 1, process);
   }
 
-  private long freshActor() {
+  /** The right of this process to continue an actor after this dot. */
+  public StoredRow.Mint mintAt(Dot dot) {
+    return new StoredRow.Mint(dot.actor(), dot.counter(), process);
+  }
+
+  private synchronized long freshActor() {
     actorCount++;
     if (actorCount == 0) {
       renewHighBits();

@@ -129,7 +129,18 @@ abstract class TransactionCluster {
                 0,
                 run ->
                     TestLists.execute(
-                        run, List.of(steps), new ArrayList<>(), results -> runs.add(run))));
+                        run,
+                        List.of(steps),
+                        new ArrayList<>(),
+                        results ->
+                            run.validate(
+                                () -> {
+                                  if (run.isAborted()) {
+                                    run.rollback(results);
+                                  } else {
+                                    runs.add(run);
+                                  }
+                                }))));
     cluster.await(() -> !runs.isEmpty(), "locks");
     return answer;
   }

@@ -104,9 +104,9 @@ class TransactionExecutionTest extends TransactionCluster {
     assertEquals(List.of(list(0, "b").split(" ")), inA, "both lists have one serial order");
     assertTrue(nodes == 1 || count("transaction.wounds") > 0);
     assertEquals(
-        1,
+        Math.min(nodes, 3),
         cluster.preferenceList("a").get(0).row("a").context().size(),
-        "all writes share the coordinator's actor");
+        "each owner continues its one actor");
     awaitQuiet();
   }
 
@@ -236,12 +236,12 @@ class TransactionExecutionTest extends TransactionCluster {
 
   @Test
   void commandThatMissesARow_leavesNoTraceBeforeItRunsAgain() {
-    start(3);
+    start(5);
     valueOf(beginWrite(0, push("long", numbers(2_000))));
 
     List<String> results =
         run(
-            1,
+            cluster.preferenceList("long").get(4).index,
             new Step(
                 keys("a", "long"),
                 drafts -> {

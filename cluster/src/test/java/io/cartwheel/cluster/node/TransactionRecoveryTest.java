@@ -9,6 +9,7 @@ import io.cartwheel.cluster.kit.TestLists;
 import io.cartwheel.cluster.kit.TestLists.Step;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
@@ -93,7 +94,7 @@ class TransactionRecoveryTest extends TransactionCluster {
   void onlyWitnessesHaveTheRows_theClientWaitsForTheOwners() {
     start(3);
     List<Result<List<String>>> answer = beginAndHold(0, runs, push("a", "t"));
-    lose((from, to, message) -> message instanceof Apply);
+    lose((from, to, message) -> isDelivery(message));
 
     runs.get(0).commit(List.of());
     cluster.time.advanceMillis(500);
@@ -114,7 +115,7 @@ class TransactionRecoveryTest extends TransactionCluster {
     beginAndHold(executor.index, runs, push("a", "t"), push("b", "t"));
     lose(
         (from, to, message) ->
-            message instanceof StoreRecord ? to != witness : message instanceof Apply);
+            message instanceof StoreRecord ? to != witness : isDelivery(message));
 
     runs.get(0).commit(List.of());
     cluster.await(() -> hasRecord(witness), "record");
@@ -300,7 +301,9 @@ class TransactionRecoveryTest extends TransactionCluster {
     List<Machine> owners = cluster.preferenceList("a").subList(0, 3);
     lose(
         (from, to, message) ->
-            message instanceof Lock lock && lock.isForReplica() && owners.contains(to));
+            (message instanceof BulkMessages.LockAll
+                    || (message instanceof Lock lock && lock.isForReplica()))
+                && owners.contains(to));
 
     List<Result<List<String>>> answer = begin(0, multi(push("a", "t")));
     cluster.time.advanceMillis(1_000);
@@ -334,7 +337,7 @@ class TransactionRecoveryTest extends TransactionCluster {
   void ownerIsSlow_theRecordIsKeptUntilItHasTheRows() {
     start(3);
     Machine slow = owner("a", 0);
-    lose((from, to, message) -> message instanceof Apply && to == slow);
+    lose((from, to, message) -> isDelivery(message) && to == slow);
 
     run(owner("a", 1).index, push("a", "t"));
     cluster.time.advanceMillis(600);
@@ -367,14 +370,16 @@ class TransactionRecoveryTest extends TransactionCluster {
   void ownersThatAreOnlyBusy_areWaitedFor() {
     start(3);
     long busyUntil = cluster.time.monotonicNanos() + 3_500_000_000L;
-    lose(
-        (from, to, message) ->
-            message instanceof Apply && cluster.time.monotonicNanos() < busyUntil);
+    lose((from, to, message) -> isDelivery(message) && cluster.time.monotonicNanos() < busyUntil);
 
     run(0, push("a", "t"), push("b", "t"));
 
     assertTrue(cluster.time.monotonicNanos() >= busyUntil);
     assertEquals("t", list(1, "a"));
     assertEquals("t", list(2, "b"));
+  }
+
+  private static boolean isDelivery(Message message) {
+    return message instanceof Apply || message instanceof BulkMessages.ApplyAll;
   }
 }

@@ -78,8 +78,14 @@ final class InMemoryTransaction<R> implements TransactionRun<R> {
   }
 
   @Override
-  public void expect(List<Key> keys) {
+  public void validate(Runnable ready) {
+    ready.run();
+  }
+
+  @Override
+  public boolean expect(List<Key> keys) {
     wanted.addAll(keys);
+    return locked.containsAll(keys);
   }
 
   @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pages in memory, by their numbers. They are chained through themselves: a map's entry and boxed
  * key would double the misses of the processor's cache in a descent. Room is made by the clock
- * algorithm. For one thread.
+ * algorithm. For one thread, except for {@link #getShared}.
  */
 public final class PageTable {
   private static final @Nullable Page[] NONE = new Page[1];
@@ -30,6 +30,11 @@ public final class PageTable {
     return page;
   }
 
+  /** As {@link #get}, from any thread. The caller must keep the page from being edited. */
+  public synchronized @Nullable Page getShared(long number) {
+    return get(number);
+  }
+
   private @Nullable Page peek(long number) {
     Page page = chains[chainOf(number)];
     while (page != null && page.number() != number) {
@@ -39,7 +44,7 @@ public final class PageTable {
   }
 
   /** Takes a page that is in no table, and whose number is not in this one; returns it. */
-  public Page add(Page page) {
+  public synchronized Page add(Page page) {
     count++;
     if (count >= chains.length) {
       rechain(Math.max(LEAST_CHAINS, 2 * chains.length));
@@ -51,7 +56,7 @@ public final class PageTable {
   }
 
   /** If it is here; it no longer counts as changed either. */
-  public void remove(long number) {
+  public synchronized void remove(long number) {
     int chain = chainOf(number);
     Page before = null;
     for (Page page = chains[chain]; page != null; page = page.next) {
@@ -172,7 +177,7 @@ public final class PageTable {
     page.countedBytes += growth;
   }
 
-  private void rechain(int length) {
+  private synchronized void rechain(int length) {
     @Nullable Page[] old = chains;
     chains = new Page[length];
     for (Page page : old) {

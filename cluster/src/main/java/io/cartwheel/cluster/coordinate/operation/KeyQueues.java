@@ -3,18 +3,21 @@ package io.cartwheel.cluster.coordinate.operation;
 import io.cartwheel.cluster.ring.EntryId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the requests of each key in order. A run of requests on one key alone begins together, as
- * one group, and so shares a read-check and a replication. A request on several keys begins by
- * itself, once it is at the head of all its queues. Pure.
+ * one group, and so shares a read-check and a replication. A request on several keys begins once it
+ * is at the head of all its queues, and takes along those that could follow it at once. Pure.
  *
  * <p>A request on several keys enters all its queues at the same moment. So of any two requests
  * that share keys, one comes first in all of them, and there is no deadlock.
@@ -22,7 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param <W> a request, compared by identity
  */
 public final class KeyQueues<W> {
-  /** Requests that begin together, all on exactly these keys. */
+  /** A group is not widened beyond so many keys. */
+  private static final int MAX_GROUP_KEYS = 128;
+
+  /**
+   * Requests that begin together, on these keys; each on all of them, unless the first has widened
+   * the group.
+   */
   public record Group<W>(List<? extends EntryId> keys, List<W> requests) {}
 
   /** A queued request; compared by identity. */
@@ -78,16 +87,28 @@ public final class KeyQueues<W> {
 
   private final int limitPerKey;
   private final BiPredicate<W, W> joins;
+  private final BiPredicate<W, W> widens;
   private final Consumer<Group<W>> runner;
   private boolean isBeginning;
 
+  /** For requests whose groups are never widened. */
+  public KeyQueues(int limitPerKey, BiPredicate<W, W> joins, Consumer<Group<W>> runner) {
+    this(limitPerKey, joins, (next, first) -> false, runner);
+  }
+
   /**
    * @param joins whether a request may be in the group of an earlier one
+   * @param widens the same if that has several keys, which need not be its own
    * @param runner runs a group, and calls {@link #end} for it, at once or later
    */
-  public KeyQueues(int limitPerKey, BiPredicate<W, W> joins, Consumer<Group<W>> runner) {
+  public KeyQueues(
+      int limitPerKey,
+      BiPredicate<W, W> joins,
+      BiPredicate<W, W> widens,
+      Consumer<Group<W>> runner) {
     this.limitPerKey = limitPerKey;
     this.joins = joins;
+    this.widens = widens;
     this.runner = runner;
   }
 
@@ -144,8 +165,8 @@ public final class KeyQueues<W> {
         head.task.run();
       } else if (head != null && head.keys.size() == 1) {
         runner.accept(takeRun(queue, head));
-      } else if (head != null && takeAlone(head)) {
-        runner.accept(new Group<>(head.keys, List.of(head.request())));
+      } else if (head != null && tryTake(head, List.of())) {
+        runner.accept(widen(head));
       }
     }
     isBeginning = false;
@@ -171,9 +192,12 @@ public final class KeyQueues<W> {
     return new Group<>(head.keys, requests);
   }
 
-  private boolean takeAlone(Waiting<W> head) {
+  /**
+   * @param own the keys that its group has taken already
+   */
+  private boolean tryTake(Waiting<W> head, Collection<EntryId> own) {
     for (EntryId key : head.keys) {
-      if (queueOf(key).running || queueOf(key).first != head) {
+      if ((queueOf(key).running && !own.contains(key)) || queueOf(key).first != head) {
         return false;
       }
     }
@@ -182,6 +206,28 @@ public final class KeyQueues<W> {
       queueOf(key).running = true;
     }
     return true;
+  }
+
+  /**
+   * Adds the requests that wait for nothing but this group, in an order that all their queues agree
+   * on.
+   */
+  private Group<W> widen(Waiting<W> head) {
+    Set<EntryId> keys = new LinkedHashSet<>(head.keys);
+    List<W> requests = new ArrayList<>(List.of(head.request()));
+    ArrayDeque<EntryId> toVisit = new ArrayDeque<>(head.keys);
+    while (!toVisit.isEmpty() && keys.size() < MAX_GROUP_KEYS) {
+      Waiting<W> next = queueOf(toVisit.remove()).first;
+      if (next != null
+          && next.task == null
+          && widens.test(next.request(), head.request())
+          && tryTake(next, keys)) {
+        requests.add(next.request());
+        keys.addAll(next.keys);
+        toVisit.addAll(next.keys);
+      }
+    }
+    return new Group<>(requests.size() == 1 ? head.keys : List.copyOf(keys), requests);
   }
 
   /** The group is through with its keys: their next groups begin. */
@@ -208,5 +254,10 @@ public final class KeyQueues<W> {
   /** Keys with waiting or running requests. */
   public int size() {
     return queues.size();
+  }
+
+  /** Whether the key is one of those. */
+  public boolean contains(EntryId key) {
+    return queues.containsKey(key);
   }
 }

@@ -22,6 +22,12 @@ public final class TransactionMetrics {
               "transaction.fetches",
               "round trips for parts of a collection that did not come with its lock"),
           counter(
+              "transaction.rounds",
+              "serial rounds of locking, fetching and validating at other nodes"),
+          counter(
+              "transaction.stale-reads",
+              "optimistic attempts that failed their validation and ran again"),
+          counter(
               "transaction.wounds", "attempts that gave way to an older transaction and ran again"),
           counter("transaction.faults", "attempts that ended because a node failed or refused"),
           counter(
@@ -40,6 +46,8 @@ public final class TransactionMetrics {
   public final Histogram micros;
   public final Histogram batchSize;
   public final Counter fetches;
+  public final Counter rounds;
+  public final Counter staleReads;
   public final Counter wounds;
   public final Counter faults;
   public final Counter inDoubt;
@@ -51,6 +59,8 @@ public final class TransactionMetrics {
     micros = registry.histogram("transaction.time");
     batchSize = registry.histogram("transaction.batch-size");
     fetches = registry.counter("transaction.fetches");
+    rounds = registry.counter("transaction.rounds");
+    staleReads = registry.counter("transaction.stale-reads");
     wounds = registry.counter("transaction.wounds");
     faults = registry.counter("transaction.faults");
     inDoubt = registry.counter("transaction.in-doubt");

@@ -188,7 +188,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     ExecutionContext context =
         new ExecutionContext(coordinator, idOf(request), nowMillis, shard.events().lines());
     try {
-      AttemptResult refusal = run(request, keys.drafts(context));
+      AttemptResult refusal = run(request, keys.drafts(request.entries(), context));
       if (refusal == null) {
         context.onAccepted();
       }
@@ -223,7 +223,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   protected final void reportUnsettled(List<Draft> drafts) {
     for (int k = 0; k < drafts.size(); k++) {
       if (!drafts.get(k).isSettled()) {
-        keys.get(k).onUnsettled();
+        keys.get(keys.indexOf(drafts.get(k).key(), k)).onUnsettled();
       }
     }
   }

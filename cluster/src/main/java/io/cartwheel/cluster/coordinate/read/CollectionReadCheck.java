@@ -85,7 +85,7 @@ public final class CollectionReadCheck extends ReadCheck {
   }
 
   private Quorum essential(KeyReplicas key) {
-    return locker == null ? key.policy().read() : key.policy().read().and(key.policy().write(0));
+    return locker == null ? key.policy().read() : key.policy().lock();
   }
 
   private void onRepaired(KeyReplicas key, CollectionReadRepair repair) {

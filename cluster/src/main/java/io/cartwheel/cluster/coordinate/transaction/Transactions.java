@@ -7,6 +7,7 @@ import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
+import io.cartwheel.cluster.coordinate.transaction.execute.OwnReplica;
 import io.cartwheel.cluster.coordinate.transaction.execute.SingleUpdate;
 import io.cartwheel.cluster.coordinate.transaction.execute.StrictAttempts;
 import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
@@ -80,13 +81,24 @@ public final class Transactions implements TransactionRoute {
     // One witness is enough to commit, so the witnesses need not agree on an order.
     this.records =
         new OverdraftBudget<>(total, MemoryUse.RECORDS, limitBytes, (one, other) -> false);
+    OwnReplica replica =
+        new OwnReplica(
+            ports.stream()
+                .map(of -> new OwnReplica.Part(of.shard.locks(), of.storage.reads()))
+                .toList());
     for (Ports of : ports) {
       Promises promises = new Promises(of.shard.ring(), of.storage, of.shard.rows());
       Fences fences = new Fences(promises, shards.size());
       shards.add(
           new TransactionShard(
               new ExecutorShard(
-                  of.shard, of.ids, memory, workers, new LinkedHashMap<>(), new StrictAttempts()),
+                  of.shard,
+                  of.ids,
+                  replica,
+                  memory,
+                  workers,
+                  new LinkedHashMap<>(),
+                  new StrictAttempts()),
               new LockManager(of.shard, of.writes, of.replica, of.storage, locks),
               new Witness(of.shard, of.storage, records, overdueRecords, fences),
               fences));
@@ -180,7 +192,9 @@ public final class Transactions implements TransactionRoute {
 
   /** The service for a shard's messages of transactions. */
   public ShardService service(int shard) {
-    return shards.get(shard);
+    TransactionShard own = shards.get(shard);
+    BulkRequests bulk = new BulkRequests(own.executor().shard(), shards);
+    return (from, message) -> own.onMessage(from, message) || bulk.onMessage(from, message);
   }
 
   /**

@@ -87,6 +87,11 @@ public final class PendingWrite extends PendingRequest {
     onlyReads = true;
   }
 
+  /** Whether it can be executed together with writes of elements. */
+  public boolean mayRunOnDrafts() {
+    return write.kind().reads() && !isRemote();
+  }
+
   /** Whether it may begin together with an earlier write of its key. */
   public boolean joins(PendingWrite first) {
     if (isRemote() || first.isRemote()) {

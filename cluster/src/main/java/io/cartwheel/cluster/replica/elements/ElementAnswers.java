@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Answers peers that compare their elements of a key with ours. On the shard's loop only. */
 final class ElementAnswers implements ShardService {
@@ -35,22 +34,18 @@ final class ElementAnswers implements ShardService {
   private final ElementPorts ports;
   private final InSyncState inSync;
   private final Function<Key, PinnedKey> keys;
-  private final Function<Key, @Nullable ClosedKey> closedKeys;
+  private final KeyStates states;
   private int waiting;
 
   /**
    * @param keys opens a key
-   * @param closedKeys gives null for a key that has to be open
    */
   ElementAnswers(
-      ElementPorts ports,
-      InSyncState inSync,
-      Function<Key, PinnedKey> keys,
-      Function<Key, @Nullable ClosedKey> closedKeys) {
+      ElementPorts ports, InSyncState inSync, Function<Key, PinnedKey> keys, KeyStates states) {
     this.ports = ports;
     this.inSync = inSync;
     this.keys = keys;
-    this.closedKeys = closedKeys;
+    this.states = states;
   }
 
   @Override
@@ -89,23 +84,10 @@ final class ElementAnswers implements ShardService {
   }
 
   private void check(NodeName from, CheckElements asked) {
-    ClosedKey closed = closedKeys.apply(asked.key());
-    if (closed != null) {
-      StoredRow head = headOf(closed.layout);
-      ElementState state = closed.state();
-      if (head != null && state != null) {
-        answerCheck(from, asked, head, state);
-        return;
-      }
-    }
-    checkOpen(from, asked);
-  }
-
-  /** Null if the head is not in memory, or if earlier merges are queued for it. */
-  private @Nullable StoredRow headOf(KeyLayout layout) {
-    Key key = layout.key();
-    StoredRow packed = ports.rows().isAwaited(key) ? null : layout.find(key);
-    return packed != null ? packed : ports.rows().latestVersions(key);
+    states.read(
+        asked.key(),
+        (head, state) -> answerCheck(from, asked, head, state),
+        () -> answer(from, asked.key(), new Message.Overloaded(asked.id())));
   }
 
   private void answerCheck(NodeName to, CheckElements asked, StoredRow head, ElementState state) {
@@ -114,31 +96,6 @@ final class ElementAnswers implements ShardService {
         to,
         asked.key(),
         new Message.ElementsChecked(asked.id(), isCurrent, head.row().versionsOnly(), state));
-  }
-
-  /** Head and digest are of one moment: the index is opened first, and then found ready or not. */
-  private void checkOpen(NodeName from, CheckElements asked) {
-    PinnedKey held = keys.apply(asked.key());
-    held.open.hold();
-    // First, so that the head of a pack is not read by itself.
-    held.open.load();
-    Consumer<StoredRow> reader =
-        head -> {
-          if (held.open.catchUp()) {
-            answerCheck(from, asked, head, held.peers.state(held.open.index()));
-            held.release();
-          } else {
-            held.open.whenResident(
-                () -> {
-                  checkOpen(from, asked);
-                  held.release();
-                });
-          }
-        };
-    if (!ports.rows().tryReadVersions(asked.key(), reader)) {
-      held.release();
-      answer(from, asked.key(), new Message.Overloaded(asked.id()));
-    }
   }
 
   private void compare(NodeName from, CompareElements asked) {

@@ -14,6 +14,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.LocalElements;
+import io.cartwheel.cluster.shard.OptimisticReads;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.version.Row;
@@ -92,7 +93,17 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
 
   /** The part that answers peers. */
   public ShardService answers(InSyncState inSync) {
-    return new ElementAnswers(ports, inSync, this::open, this::closedOrOpen);
+    return new ElementAnswers(
+        ports, inSync, this::open, new KeyStates(ports, this::open, this::closedOrOpen));
+  }
+
+  /** The part that serves optimistic transactions. */
+  public OptimisticReads optimisticReads() {
+    return new CachedKeys(
+        ports,
+        new KeyStates(ports, this::open, this::closedOrOpen),
+        key -> isOpen(key) || closed.findChanged(key) != null,
+        common::departureTime);
   }
 
   /** Tells the listener of keys that may have to be settled, and from when; 0 for now. */

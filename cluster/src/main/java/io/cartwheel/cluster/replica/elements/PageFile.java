@@ -153,6 +153,11 @@ final class PageFile implements Pages {
     return resident.get(number);
   }
 
+  /** As {@link PageTable#getShared}. */
+  @Nullable Page peekShared(long number) {
+    return resident.getShared(number);
+  }
+
   boolean hasMissedLately() {
     return editsSinceMiss < LATELY_EDITS;
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerDigests {
   /** Fewer dead rows are not worth a question to all owners. */
-  private static final int LEAST_SPENT = 8;
+  static final int LEAST_SPENT = 8;
 
   /** They are asked no more often, and awaited no longer. */
   private static final int SPENT_MILLIS = 500;
@@ -211,6 +211,7 @@ final class PeerDigests {
         };
     // Like the others, this node counts only with what a crash would leave it.
     open.ports.rows().atBoundary(() -> onSame.accept(shard.self()));
+    // The questions ignore locks: a busy queue has changed again by the time one ends.
     List<Long> calls = new ArrayList<>();
     for (NodeName owner : owners.selfFirst().subList(1, owners.copies())) {
       calls.add(
@@ -218,7 +219,9 @@ final class PeerDigests {
               .calls()
               .ask(
                   owner,
-                  id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), open.key),
+                  id ->
+                      new Message.CheckElements(
+                          id, owners.partition(), owners.epoch(), open.key, true),
                   (from, reply) -> {
                     if (reply instanceof Message.ElementsChecked told
                         && told.state().digest() == digest) {

@@ -1,6 +1,8 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.ElementIndex;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
@@ -10,6 +12,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,6 +65,7 @@ final class Snapshots {
   void drop(long name) {
     Snapshot gone = all.remove(name);
     if (gone != null) {
+      gone.onDropped();
       gone.timer.cancel();
       gone.reservation.giveBack();
       open.leave();
@@ -71,7 +75,7 @@ final class Snapshots {
   void onStaged(EntryId id, StoredRow before) {
     if (!all.isEmpty()) {
       keep(
-          kept -> kept.rows.putIfAbsent(id, before) == null,
+          kept -> kept.keeps(id, before),
           FetchedRows.OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, before.row()));
     }
   }
@@ -90,14 +94,22 @@ final class Snapshots {
     }
   }
 
-  private final class Snapshot implements StoredKey {
+  /**
+   * The loop takes its monitor before it changes a row or a page, so other threads can read under
+   * it.
+   */
+  private final class Snapshot implements StoredKey, SharedSnapshot {
     private final long name;
     private final ElementIndex index;
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
     private final Reservation reservation = new Reservation(open.ports.budget());
     private EventLoop.Timer timer = () -> {};
-    private boolean wasUsed;
+    private volatile boolean wasUsed;
+    private boolean isDropped;
+
+    /** Null unless the key was packed. */
+    private final @Nullable Pack pack = open.layout.mayStayPacked() ? open.layout.current() : null;
 
     Snapshot(long name, StoredRow head, ElementIndex now) {
       this.name = name;
@@ -107,12 +119,39 @@ final class Snapshots {
     }
 
     /** Returns false if it has the page as it was earlier. */
-    private boolean keeps(Page page) {
+    private synchronized boolean keeps(Page page) {
       boolean isFirst = pages.get(page.number()) == null;
       if (isFirst) {
         pages.add(page.copy());
       }
       return isFirst;
+    }
+
+    private synchronized boolean keeps(EntryId id, StoredRow before) {
+      return rows.putIfAbsent(id, before) == null;
+    }
+
+    private synchronized void onDropped() {
+      isDropped = true;
+    }
+
+    @Override
+    public synchronized @Nullable Page copyOfPage(long number) {
+      wasUsed = true;
+      Page old = pages.get(number);
+      Page page = old != null || isDropped ? old : open.pages.peekShared(number);
+      return page == null ? null : page.copy();
+    }
+
+    @Override
+    public synchronized @Nullable Row row(EntryId id) {
+      wasUsed = true;
+      StoredRow row = pack != null ? pack.find(id.element()) : rows.get(id);
+      if (row == null && !isDropped) {
+        row = open.ports.rows().tryLocalRead(id);
+      }
+      // A key that has been packed since has no records of elements.
+      return row == null || row.isAbsent() ? null : row.row();
     }
 
     private void awaitIdle() {

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.replica.rows;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Remembers ids by a few bits each, and says of nearly all others that they are not among them. It
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). It grows
  * by further parts, each larger than the one before (Almeida, Baquero, Preguica and Hutchison,
  * "Scalable Bloom Filters", 2007). When it may not grow any more, it goes on with the last part,
- * and tells fewer ids apart. Not safe for use by several threads.
+ * and tells fewer ids apart. For one thread; others may ask, but may miss the latest ids.
  */
 final class IdFilter {
   private static final int FIRST_WORDS = 8;
@@ -29,7 +29,7 @@ final class IdFilter {
 
   private long maxWords;
   private long borrowedBytes;
-  private final List<long[]> parts = new ArrayList<>();
+  private volatile List<long[]> parts = List.of();
   private long words;
 
   /** How many more ids fit the last part. */
@@ -82,8 +82,9 @@ final class IdFilter {
   boolean mayHave(long hash) {
     long mixed = mix(hash);
     long bits = bitsOf(mixed);
-    for (int i = parts.size() - 1; i >= 0; i--) {
-      long[] part = parts.get(i);
+    List<long[]> all = parts;
+    for (int i = all.size() - 1; i >= 0; i--) {
+      long[] part = all.get(i);
       if ((part[wordOf(mixed, part)] & bits) == bits) {
         return true;
       }
@@ -95,7 +96,7 @@ final class IdFilter {
     int last = parts.isEmpty() ? FIRST_WORDS : parts.get(parts.size() - 1).length;
     long next = Math.min(maxWords - words, parts.isEmpty() ? FIRST_WORDS : (long) GROWTH * last);
     if (next >= last && next <= Integer.MAX_VALUE / IDS_PER_WORD) {
-      parts.add(new long[(int) next]);
+      parts = Stream.concat(parts.stream(), Stream.of(new long[(int) next])).toList();
       words += next;
     }
     left = parts.get(parts.size() - 1).length * IDS_PER_WORD;

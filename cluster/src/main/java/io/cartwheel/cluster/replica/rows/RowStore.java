@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.replica.rows;
 
+import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.replica.rows.cache.RowCache;
@@ -228,6 +229,11 @@ public final class RowStore {
    */
   public @Nullable StoredRow tryLocalRead(EntryId id) {
     return table.tryLocalRead(id, commit.shown());
+  }
+
+  /** As {@link RowCache#tryLocalReadWhole}; also for a key that seems to be absent. */
+  public @Nullable Pack tryLocalReadWhole(Key key) {
+    return absent.test(key) ? Pack.EMPTY : cache().tryLocalReadWhole(key, commit.shown());
   }
 
   /** As {@link io.cartwheel.cluster.shard.LocalRows#latestVersions}. */

@@ -37,7 +37,7 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
 
   private static final class OfPartition {
     /** Null until the partition has been surveyed. */
-    @Nullable IdFilter filter;
+    volatile @Nullable IdFilter filter;
 
     /** What is new since the snapshot was taken, while it is walked. */
     @Nullable List<Long> later;
@@ -70,7 +70,7 @@ public final class StoredIds implements RowStore.Listener, RowSurvey.Surveyor {
     }
   }
 
-  /** Whether there certainly is no row for the id. */
+  /** Whether there certainly is no row for the id. On another thread the answer may be stale. */
   public boolean isAbsent(EntryId id) {
     IdFilter filter = ids.get(share.placeOf(id.partition(partitions))).filter;
     return filter != null && !filter.mayHave(id.hash());

@@ -150,4 +150,26 @@ class KeyQueuesTest {
     assertEquals(List.of("idle", "first", "task", "second"), order);
     assertEquals(0, ofTexts.size());
   }
+
+  @Test
+  void writeOfSeveralKeys_takesAlongThoseThatWaitOnlyForIt() {
+    KeyQueues<Integer> wide =
+        new KeyQueues<>(100, (next, first) -> true, (next, first) -> true, begun::add);
+    Key busy = new Key("d".getBytes(UTF_8));
+    wide.offer(List.of(busy), 0);
+    wide.offer(List.of(A, B), 1);
+    wide.offer(List.of(B, C), 2);
+    wide.offer(List.of(A, C), 3);
+    wide.offer(List.of(A, busy), 4);
+    wide.offer(List.of(A), 5);
+    wide.beginReady();
+    assertEquals(List.of(List.of(0), List.of(1, 2, 3)), begun());
+    assertEquals(List.of(A, B, C), begun.get(1).keys());
+
+    wide.end(begun.get(0));
+    wide.end(begun.get(1));
+    assertEquals(List.of(4, 5), begun.get(2).requests());
+    wide.end(begun.get(2));
+    assertEquals(0, wide.size());
+  }
 }

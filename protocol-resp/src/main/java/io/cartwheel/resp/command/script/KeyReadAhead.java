@@ -22,17 +22,23 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guesses the undeclared keys that a loop is going to use, so that they are locked in a few rounds
- * instead of one each. It works like a file system's read-ahead: after two keys that differ only by
- * neighbouring items of an earlier reply, or by neighbouring numbers, it asks for the next ones, in
- * a window that doubles. A wrong guess costs a lock that was not needed. For one run of a
- * transaction, on its thread.
+ * Guesses the undeclared keys that a loop is going to use, so that those on other nodes or on the
+ * disk are loaded in a few rounds instead of one each. It works like a file system's read-ahead:
+ * after two keys that differ only by neighbouring items of an earlier reply, or by neighbouring
+ * numbers, it asks for the next ones, in a window that doubles. A wrong guess costs a lock that was
+ * not needed. For one run of a transaction, on its thread.
  */
 final class KeyReadAhead {
   private static final int MAX_WINDOW = 256;
 
   /** A loop over members with their scores, for one, takes every second item. */
   private static final int MAX_STRIDE = 4;
+
+  /** It rests until so many commands have missed keys: most runs find all in memory. */
+  private static final int MIN_MISSES = 2;
+
+  /** So many keys from before are looked at then, since a loop is recognized by its start. */
+  private static final int MAX_SKIPPED = 32;
 
   private static final int MIN_LIST_ITEMS = 8;
   private static final int MAX_LISTS = 4;
@@ -79,6 +85,8 @@ final class KeyReadAhead {
 
   private final Set<Key> requested;
   private final Set<Key> unusedGuesses = new HashSet<>();
+  private final List<Key> skipped = new ArrayList<>();
+  private int misses;
   private int scriptsLeft;
 
   /**
@@ -115,6 +123,7 @@ final class KeyReadAhead {
     if (size < MIN_LIST_ITEMS) {
       return;
     }
+    skipped.clear();
     lists.addFirst(
         new Sequence(
             index -> {
@@ -124,6 +133,22 @@ final class KeyReadAhead {
     if (lists.size() > MAX_LISTS) {
       lists.removeLast();
     }
+  }
+
+  /** As {@link #onKey} for the keys of a command, once guessing pays. */
+  List<Key> onCommand(List<Key> keys, boolean hasMissed) {
+    misses += hasMissed ? 1 : 0;
+    if (misses < MIN_MISSES) {
+      for (int k = 0; k < keys.size() && skipped.size() < MAX_SKIPPED; k++) {
+        skipped.add(keys.get(k));
+      }
+      return List.of();
+    }
+    List<Key> guesses = new ArrayList<>(0);
+    skipped.addAll(keys);
+    skipped.forEach(key -> guesses.addAll(onKey(key)));
+    skipped.clear();
+    return guesses;
   }
 
   /** A command uses this key. Returns the keys that should be locked together with it. */

@@ -19,6 +19,23 @@ public final class PooledThreads implements ScriptThreads {
   /** A class of its own, so that a node without scripts never loads the management classes. */
   private static final class CpuClock {
     static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    static final ThreadLocal<CpuClock> OF_THREAD = ThreadLocal.withInitial(CpuClock::new);
+
+    /** A reading is a system call, which costs as much as a short command. */
+    private static final long RESOLUTION_NANOS = 1_000_000;
+
+    private long readAtNanos = System.nanoTime() - RESOLUTION_NANOS;
+    private long reading;
+
+    long nanos() {
+      long now = System.nanoTime();
+      if (now - readAtNanos >= RESOLUTION_NANOS) {
+        readAtNanos = now;
+        reading =
+            THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : now;
+      }
+      return reading;
+    }
   }
 
   private Thread newThread(Runnable task) {
@@ -41,8 +58,6 @@ public final class PooledThreads implements ScriptThreads {
 
   @Override
   public long processorNanos() {
-    return CpuClock.THREADS.isCurrentThreadCpuTimeSupported()
-        ? CpuClock.THREADS.getCurrentThreadCpuTime()
-        : System.nanoTime();
+    return CpuClock.OF_THREAD.get().nanos();
   }
 }

@@ -1,13 +1,14 @@
 package io.cartwheel.resp.command.script;
 
 import io.cartwheel.resp.command.RecentlyUsed;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What the scripts of a node share when they run as transactions. Safe for use by all threads. */
 final class ScriptResources {
   /** Most permits belong to transactions that wait for locks, and occupy no thread yet. */
   static final int MAX_THREADS = 256;
 
-  private static final long HISTORY_BYTES = 1 << 20;
+  private static final long HISTORY_BYTES = 256 << 10;
 
   final ScriptThreads threads;
 
@@ -19,24 +20,28 @@ final class ScriptResources {
 
   final LongScripts longScripts = new LongScripts();
 
-  private final RecentlyUsed<ScriptHistory> histories =
-      new RecentlyUsed<>(HISTORY_BYTES, history -> ScriptHistory.SIZE_BYTES);
+  /**
+   * By script, whether its latest run would have left the short path, so that trying that is a
+   * waste.
+   */
+  private final RecentlyUsed<AtomicBoolean> exceedsShortPath =
+      new RecentlyUsed<>(HISTORY_BYTES, flag -> 0);
 
   ScriptResources(ScriptThreads threads) {
     this.threads = threads;
   }
 
-  ScriptHistory historyOf(Source source) {
-    ScriptHistory history = histories.get(source.id());
-    if (history == null) {
-      history = new ScriptHistory();
-      histories.put(source.id(), history);
+  void onRun(Source source, boolean hasExceededShortPath) {
+    AtomicBoolean known = exceedsShortPath.get(source.id());
+    if (known != null) {
+      known.set(hasExceededShortPath);
+    } else if (hasExceededShortPath) {
+      exceedsShortPath.put(source.id(), new AtomicBoolean(true));
     }
-    return history;
   }
 
   boolean isKnownToExceedShortPath(Source source) {
-    ScriptHistory history = histories.get(source.id());
-    return history != null && history.exceedsShortPath();
+    AtomicBoolean known = exceedsShortPath.get(source.id());
+    return known != null && known.get();
   }
 }

@@ -1,12 +1,11 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.lua.Meter;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 
 /**
  * Ends a script on a script thread when it has been killed, has used up its processor time or its
@@ -31,16 +30,19 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
    */
   private static final long EARNED_NANOS_PER_BYTE = 100;
 
+  /** Reads that do not belong together can make a script loop, so they are validated this often. */
+  private static final long VALIDATION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final ScriptThreads threads;
   private final LongScripts longScripts;
   private final LongScripts.Run run;
   private final long limitMillis;
-  private final BooleanSupplier isAborted;
-  private final LongSupplier transactionBytes;
+  private final TransactionRun<?> transaction;
   private final LongConsumer reserve;
   private final long startNanos;
   private final long startBytes;
   private long work;
+  private long validatedNanos;
   private long peakAddedBytes;
   private int reports;
   private boolean isLong;
@@ -54,16 +56,14 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
       ScriptResources resources,
       LongScripts.Run run,
       long limitMillis,
-      BooleanSupplier isAborted,
-      LongSupplier transactionBytes,
+      TransactionRun<?> transaction,
       LongConsumer reserve) {
     this.threads = resources.threads;
     this.longScripts = resources.longScripts;
     this.run = run;
     this.limitMillis = limitMillis;
-    this.isAborted = isAborted;
-    this.transactionBytes = transactionBytes;
-    this.startBytes = transactionBytes.getAsLong();
+    this.transaction = transaction;
+    this.startBytes = transaction.sizeBytes();
     this.reserve = reserve;
     this.startNanos = threads.processorNanos();
   }
@@ -85,7 +85,7 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
   void check() {
     if (run.isKilled()) {
       throw new Halt(run.killedError());
-    } else if (isAborted.getAsBoolean()) {
+    } else if (transaction.isAborted()) {
       throw new Halt(Failures.ABORTED.text());
     }
     long nanos = threads.processorNanos() - startNanos;
@@ -94,13 +94,21 @@ final class ScriptSupervisor implements Meter.Supervisor, AutoCloseable {
       isLong = true;
       longScripts.add(run);
     }
-    peakAddedBytes = Math.max(peakAddedBytes, transactionBytes.getAsLong() - startBytes);
+    peakAddedBytes = Math.max(peakAddedBytes, transaction.sizeBytes() - startBytes);
     long earnedNanos = EARNED_NANOS_PER_BYTE * peakAddedBytes;
-    hasTimedOut =
+    boolean isOverLimit =
         limitMillis > 0
             && nanos - earnedNanos > TimeUnit.MILLISECONDS.toNanos(limitMillis)
             && (hasWorkedMuch || nanos > GRACE_NANOS);
-    if (hasTimedOut) {
+    if (isOverLimit || nanos - validatedNanos > VALIDATION_NANOS) {
+      validatedNanos = nanos;
+      threads.suspend(transaction::validate);
+      if (transaction.isAborted()) {
+        throw new Halt(Failures.ABORTED.text());
+      }
+    }
+    if (isOverLimit) {
+      hasTimedOut = true;
       throw Halt.beyond("busy-reply-threshold (" + limitMillis + " ms of processor time)");
     }
   }

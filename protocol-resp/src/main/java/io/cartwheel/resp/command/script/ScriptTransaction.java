@@ -50,7 +50,7 @@ final class ScriptTransaction {
     this.resources = resources;
     this.call = call;
     this.steps = steps;
-    this.firstKeys = declaredAndPredictedKeys();
+    this.firstKeys = declaredKeys();
     this.limitBytes = call.services().config().transactionMaxBytes();
     Tracker tracker = call.client().tracker();
     this.noLoopTracker = tracker.isNoLoop() ? tracker : null;
@@ -67,13 +67,11 @@ final class ScriptTransaction {
         () -> cluster.transact(request, result -> onResult(result, done)));
   }
 
-  private List<Key> declaredAndPredictedKeys() {
+  private List<Key> declaredKeys() {
     Set<Key> keys = new LinkedHashSet<>();
     for (Plan.Write step : steps) {
       if (step.update() instanceof ScriptUpdate script) {
-        List<Key> declared = script.call().keys();
-        keys.addAll(declared);
-        keys.addAll(resources.historyOf(script.call().source()).predict(declared));
+        keys.addAll(script.call().keys());
       } else {
         keys.addAll(step.keys());
       }
@@ -162,25 +160,18 @@ final class ScriptTransaction {
             resources,
             killable,
             call.services().config().scriptTimeLimitMillis(),
-            run::isAborted,
-            run::sizeBytes,
+            run,
             bytes -> reserve(run, heldBytes + bytes));
-    ScriptHistory.Recorder recorder =
-        resources.historyOf(script.call().source()).new Recorder(script.call().keys());
-    keys.beginScript(
-        script.call(),
-        steps.size() - index - 1,
-        used -> {
-          supervisor.check();
-          used.forEach(key -> run.expect(recorder.onKey(key)));
-        });
+
+    keys.beginScript(script.call(), steps.size() - index - 1, supervisor::check);
     Meter meter = new Meter(supervisor);
     UpdateResult result;
     try (supervisor) {
       result = script.run(keys, meter);
     }
     if (result instanceof UpdateResult.Evaluated) {
-      recorder.end(meter.work());
+      resources.onRun(
+          script.call().source(), keys.hasUsedUndeclared() || meter.work() > ShortPath.MAX_WORK);
     }
     if (killable.isKilled()) {
       result = new UpdateResult.Aborted(new Reply.Error(killable.killedError()));

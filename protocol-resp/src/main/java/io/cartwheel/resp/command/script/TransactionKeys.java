@@ -15,10 +15,11 @@ import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.lua.Halt;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
 /**
  * One run of a transaction as its script thread sees it: a command that lacks a lock or a row
@@ -30,7 +31,9 @@ final class TransactionKeys implements ScriptKeys {
   private final Call call;
   private final UncommittedKeys uncommitted = new UncommittedKeys();
   private final KeyReadAhead readAhead;
-  private Consumer<List<Key>> onCommand = keys -> {};
+  private Runnable onCommand = () -> {};
+  private Set<Key> declared = Set.of();
+  private boolean hasUsedUndeclared;
 
   /**
    * @param call the client's, which has started the transaction
@@ -46,11 +49,18 @@ final class TransactionKeys implements ScriptKeys {
 
   /**
    * @param following how many steps of the transaction come after the script
-   * @param listener told of the keys of each of its commands, before that runs
+   * @param listener run before each of its commands
    */
-  void beginScript(ScriptCall script, int following, Consumer<List<Key>> listener) {
+  void beginScript(ScriptCall script, int following, Runnable listener) {
     readAhead.onScript(script.words().subList(script.keyCount(), script.words().size()), following);
     onCommand = listener;
+    declared = new HashSet<>(script.keys());
+    hasUsedUndeclared = false;
+  }
+
+  /** Whether the latest script has. */
+  boolean hasUsedUndeclared() {
+    return hasUsedUndeclared;
   }
 
   List<Key> written() {
@@ -74,10 +84,10 @@ final class TransactionKeys implements ScriptKeys {
 
   @Override
   public void beginCommand(List<Key> keys) {
-    onCommand.accept(keys);
+    onCommand.run();
+    hasUsedUndeclared = hasUsedUndeclared || !declared.containsAll(keys);
     // DEL, for one, has an update per key, and would wait for each lock in turn.
-    run.expect(keys);
-    keys.forEach(key -> run.expect(readAhead.onKey(key)));
+    run.expect(readAhead.onCommand(keys, !run.expect(keys)));
   }
 
   @Override

@@ -1,11 +1,14 @@
 package io.cartwheel.resp.command.script;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.resp.lua.Halt;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -16,13 +19,14 @@ class ScriptSupervisorTest {
 
   private long processorMillis;
   private long transactionBytes;
+  private boolean isStale;
+  private int validations;
   private final ScriptResources resources = new ScriptResources(new Threads());
   private final LongScripts.Run run =
       new LongScripts.Run(
           new ScriptCall(new Source("", new byte[0]), List.of(), 0, false, null), 0);
   private final ScriptSupervisor supervisor =
-      new ScriptSupervisor(
-          resources, run, LIMIT_MILLIS, () -> false, () -> transactionBytes, bytes -> {});
+      new ScriptSupervisor(resources, run, LIMIT_MILLIS, transaction(), bytes -> {});
 
   @Test
   void scriptThatHasDoneLittle_survivesAColdJvm_andCannotBeKilledByMistake() {
@@ -38,6 +42,15 @@ class ScriptSupervisorTest {
     processorMillis = 6_000;
 
     assertThrows(Halt.class, supervisor::check);
+  }
+
+  @Test
+  void scriptThatLoopsOnStaleReads_runsAgainInsteadOfTimingOut() {
+    isStale = true;
+    processorMillis = 6_000;
+
+    assertThrows(Halt.class, supervisor::check);
+    assertFalse(supervisor.hasTimedOut());
   }
 
   @Test
@@ -61,12 +74,26 @@ class ScriptSupervisorTest {
 
     @Override
     public void suspend(Consumer<Runnable> request) {
-      throw new UnsupportedOperationException();
+      request.accept(() -> {});
     }
 
     @Override
     public long processorNanos() {
       return TimeUnit.MILLISECONDS.toNanos(processorMillis);
     }
+  }
+
+  /** One that is never aborted. */
+  private TransactionRun<?> transaction() {
+    return (TransactionRun<?>)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {TransactionRun.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "sizeBytes" -> transactionBytes;
+                  case "isAborted" -> isStale && validations > 0;
+                  default -> validations++;
+                });
   }
 }

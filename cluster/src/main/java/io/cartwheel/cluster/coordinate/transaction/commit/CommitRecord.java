@@ -167,7 +167,11 @@ public final class CommitRecord {
   }
 
   byte[] chunk(int index) {
-    ByteWriter out = new ByteWriter();
+    long bytes = 0;
+    for (Part part : chunks.get(index)) {
+      bytes += part.slice.sizeBytes();
+    }
+    ByteWriter out = new ByteWriter((int) Math.min(bytes, CHUNK_BYTES));
     for (Part part : chunks.get(index)) {
       TransactionFormats.writeSlice(
           out.writeVarint(part.share.partition).writeVarint(part.share.w), part.slice);

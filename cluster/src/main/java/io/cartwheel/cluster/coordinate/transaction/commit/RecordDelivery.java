@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.replicate.QuorumWrite;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
@@ -11,7 +12,6 @@ import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.QuorumPolicy;
-import io.cartwheel.cluster.shard.Calls;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,7 +34,8 @@ public final class RecordDelivery extends Operation {
    */
   private static final int PATIENCE = 2;
 
-  private static final int SHARES_AT_ONCE = 32;
+  /** Shares are delivered side by side while their slices together are smaller than this. */
+  private static final int WINDOW_BYTES = 1 << 20;
 
   /** Is told how far it has come. */
   public interface Listener {
@@ -56,6 +57,8 @@ public final class RecordDelivery extends Operation {
   private final Listener listener;
   private final ArrayDeque<CommitRecord.Share> waiting = new ArrayDeque<>();
   private final Set<ShareDelivery> running = new LinkedHashSet<>();
+  private final ApplyOutbox outbox;
+  private long runningBytes;
   private int belowQuorum;
   private int fewestOwners = Integer.MAX_VALUE;
 
@@ -64,32 +67,25 @@ public final class RecordDelivery extends Operation {
     super(shard);
     this.attemptId = attemptId;
     this.listener = listener;
+    this.outbox = new ApplyOutbox(shard, attemptId, this::call);
     waiting.addAll(record.shares());
     belowQuorum = (int) waiting.stream().filter(CommitRecord.Share::hasRows).count();
   }
 
   /** Ends the locks of an attempt that has no rows. A lock that this misses is left to recovery. */
   public static void unlock(RequestShard shard, RequestId attemptId, CommitRecord record) {
-    record.shares().forEach(share -> unlock(shard, attemptId, share));
+    ApplyOutbox outbox =
+        new ApplyOutbox(
+            shard, attemptId, (to, answer, message) -> shard.calls().ask(to, message, answer));
+    record.shares().forEach(share -> unlock(shard, outbox, share));
+    outbox.flush();
   }
 
-  private static void unlock(RequestShard shard, RequestId attemptId, CommitRecord.Share share) {
+  private static void unlock(RequestShard shard, ApplyOutbox outbox, CommitRecord.Share share) {
     Owners owners = shard.ring().owners(share.partition(), share.copies());
-    Consumer<NodeName> tell =
-        to ->
-            shard
-                .calls()
-                .tell(
-                    to,
-                    id ->
-                        new Apply(
-                            id,
-                            share.partition(),
-                            owners.epoch(),
-                            attemptId,
-                            share.slices().get(0),
-                            0,
-                            null));
+    BulkMessages.Part part =
+        new BulkMessages.Part(share.partition(), owners.epoch(), share.slices().get(0));
+    Consumer<NodeName> tell = to -> outbox.add(to, part, null);
     owners.committed().forEach(tell);
     owners.fallbacksInUse(shard.ring()::isReachable).forEach(tell);
   }
@@ -100,17 +96,19 @@ public final class RecordDelivery extends Operation {
   }
 
   private void advance() {
-    while (!waiting.isEmpty() && running.size() < SHARES_AT_ONCE) {
+    while (!waiting.isEmpty() && runningBytes < WINDOW_BYTES) {
       CommitRecord.Share share = waiting.remove();
       if (share.hasRows()) {
         ShareDelivery delivery = new ShareDelivery(share);
         running.add(delivery);
+        runningBytes += delivery.sliceBytes;
         delivery.start();
         delivery.onProgress();
       } else {
-        unlock(shard, attemptId, share);
+        unlock(shard, outbox, share);
       }
     }
+    outbox.flush();
     if (running.isEmpty() && !isEnded()) {
       end();
       listener.onEnded(belowQuorum == 0);
@@ -169,7 +167,7 @@ public final class RecordDelivery extends Operation {
       legs.put(leg.owner, leg);
       deadline.restart();
       restartBackoff();
-      leg.send();
+      leg.sendFirst();
     }
 
     @Override
@@ -222,13 +220,13 @@ public final class RecordDelivery extends Operation {
           listener.onQuorum(fewestOwners);
         }
       }
-      if (legs.isEmpty()) {
-        running.remove(this);
+      if (legs.isEmpty() && running.remove(this)) {
+        runningBytes -= sliceBytes;
       }
     }
 
     /** One slice on its way to an owner, or to a node that keeps it for that owner. */
-    private final class Leg implements Calls.Answer {
+    private final class Leg implements ApplyOutbox.Waiter {
       private final NodeName owner;
       private final NodeName target;
       private final int index;
@@ -237,6 +235,24 @@ public final class RecordDelivery extends Operation {
         this.owner = owner;
         this.target = target;
         this.index = index;
+      }
+
+      void sendFirst() {
+        if (target.equals(owner)) {
+          outbox.add(
+              target,
+              new BulkMessages.Part(owners.partition(), owners.epoch(), share.slices().get(index)),
+              this);
+        } else {
+          send();
+        }
+      }
+
+      @Override
+      public void sendAlone() {
+        if (legs.get(owner) == this) {
+          send();
+        }
       }
 
       void send() {

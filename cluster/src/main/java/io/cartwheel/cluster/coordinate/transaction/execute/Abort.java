@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why an attempt has ended before it sent its record.
  *
- * @param key that it could not lock or fetch; null if the cause concerns no single key
+ * @param key that it could not lock, fetch or validate; null if the cause concerns no single key
  * @param suspect a coordinator that the next attempt should pass over
  * @param refusal what the members are told if there is no further attempt
  */
@@ -18,6 +18,10 @@ record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, Attempt
      * An older attempt wants one of its locks, or a member has rolled back: it runs again at once.
      */
     RERUN,
+    /** What it has read was overwritten: it runs again at once. */
+    STALE,
+    /** Its reads could not be validated: it runs again at once, and locks first. */
+    UNCONFIRMED,
     /** A node has failed or refused: it runs again for a while. */
     FAULT,
     /** It has waited too long for a lock. */
@@ -32,5 +36,9 @@ record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, Attempt
 
   static Abort of(Cause cause) {
     return new Abort(cause, null, null, AttemptResult.NOT_SERVING);
+  }
+
+  static Abort stale(Key key) {
+    return new Abort(Cause.STALE, key, null, AttemptResult.NOT_SERVING);
   }
 }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,6 +32,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   /** And after so many if enough are, so that another attempt may well succeed. */
   private static final int QUORUM_PATIENCE = 8;
 
+  /** After so many failed validations it locks first, so that writers cannot starve it. */
+  private static final int OPTIMISTIC_ATTEMPTS = 3;
+
   /** The scheduler. */
   interface Listener {
     /**
@@ -48,6 +52,8 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   private final Listener listener;
   private final long age;
   private long faultNanos;
+  private final Set<Key> contended = new LinkedHashSet<>();
+  private int optimisticAttempts;
 
   /**
    * @param faultNanos as the batch before it has ended, for which its members have waited
@@ -58,6 +64,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     this.members = members;
     this.faultNanos = faultNanos;
     this.listener = listener;
+    this.optimisticAttempts = faultNanos == NO_FAULT ? OPTIMISTIC_ATTEMPTS : 0;
     this.age = shard.hybrid().tick();
   }
 
@@ -67,7 +74,15 @@ final class Batch extends Operation implements BatchAttempt.Listener {
 
   private void attempt(ExecutorMemory.Account memory) {
     new BatchAttempt(
-            executor, new BatchAttempt.Plan(List.copyOf(members), age, suspects), memory, this)
+            executor,
+            new BatchAttempt.Plan(
+                List.copyOf(members),
+                age,
+                new TreeSet<>(suspects),
+                optimisticAttempts > 0,
+                contended),
+            memory,
+            this)
         .start();
   }
 
@@ -98,10 +113,17 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     members.removeIf(Member::isAnswered);
     switch (why.cause()) {
       case FAULT -> onFault(why, running);
-      case LOCKED -> failConcerned(why, running, member -> true);
+      case LOCKED -> {
+        contended.clear();
+        failConcerned(why, running, member -> true);
+      }
       case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
       case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
-      case RERUN, AWAITS_MEMORY -> faultNanos = NO_FAULT;
+      case STALE, UNCONFIRMED -> onNotValidated(why.key());
+      case RERUN, AWAITS_MEMORY -> {
+        faultNanos = NO_FAULT;
+        members.forEach(member -> contended.addAll(member.request().keys()));
+      }
     }
     members.removeIf(Member::isAnswered);
     if (members.isEmpty()) {
@@ -119,7 +141,19 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     }
   }
 
+  private void onNotValidated(@Nullable Key stale) {
+    shard.metrics().transactions.staleReads.inc();
+    if (stale == null) {
+      optimisticAttempts = 0;
+    } else {
+      optimisticAttempts--;
+      contended.add(stale);
+    }
+  }
+
   private void onFault(Abort why, @Nullable Member<?> running) {
+    optimisticAttempts = 0;
+    contended.clear();
     shard.metrics().transactions.faults.inc();
     long now = shard.time().machineNanos();
     faultNanos = Math.min(faultNanos, now);
@@ -140,7 +174,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       return false;
     }
     KeyReplicas replicas = KeyReplicas.of(shard.ring(), key);
-    Quorum needed = replicas.policy().read().and(replicas.policy().write(0));
+    Quorum needed = replicas.policy().lock();
     return replicas.owners().count(shard.ring()::isReachable) < needed.size();
   }
 
@@ -165,6 +199,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       List<Member<?>> second = members.subList(members.size() / 2, members.size());
       deferred.addAll(0, second);
       second.clear();
+      contended.clear();
     }
   }
 

@@ -10,20 +10,22 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a batch, by strict two-phase locking: locks the declared keys, runs the members
- * one after the other, commits their changes as one record, and delivers it. Until the record is
- * sent it may abort, and unlock. From then on it may do neither, because a witness may have stored
- * the record. On its shard's loop only.
+ * One attempt at a batch: loads the declared keys, runs the members one after the other, locks and
+ * validates what they have read, commits their changes as one record, and delivers it. Until the
+ * record is sent it may abort, and unlock. From then on it may do neither, because a witness may
+ * have stored the record. On its shard's loop only.
  */
 final class BatchAttempt implements Run.Host {
   private static final int WITNESSES = 2;
@@ -46,12 +48,12 @@ final class BatchAttempt implements Run.Host {
   private final Listener listener;
   private final Attempt attempt;
   private final Workspace workspace;
-  private final KeyRequests.Scope scope;
+  private final WorkspaceLoader loader;
+  private final Plan plan;
 
   /** All keys whose locks have been asked for; without rows. */
   private final CommitRecord.Builder asked = new CommitRecord.Builder();
 
-  private @Nullable KeyRequests requests;
   private @Nullable Member<?> running;
   private int next;
   private boolean isInRunLoop;
@@ -61,8 +63,15 @@ final class BatchAttempt implements Run.Host {
   /**
    * @param age as {@link Attempt#age}
    * @param suspects coordinators that have failed earlier attempts
+   * @param isOptimistic whether keys may be read before they are locked at a quorum
+   * @param contended the keys that earlier attempts have read in vain
    */
-  record Plan(List<Member<?>> members, long age, Set<NodeName> suspects) {}
+  record Plan(
+      List<Member<?>> members,
+      long age,
+      Set<NodeName> suspects,
+      boolean isOptimistic,
+      Set<Key> contended) {}
 
   BatchAttempt(
       ExecutorShard executor, Plan plan, ExecutorMemory.Account memory, Listener listener) {
@@ -82,14 +91,10 @@ final class BatchAttempt implements Run.Host {
                     shard.self(),
                     plan.age,
                     peers.isEmpty() ? List.of(shard.self()) : peers));
-    this.workspace =
-        new Workspace(shard.hybrid(), shard.ring(), memory, shard.events().areWanted());
-    this.scope =
-        new KeyRequests.Scope(
-            attempt,
-            workspace,
-            plan.suspects,
-            (key, coordinator) -> asked.add(key, coordinator, key.policy().write(0)));
+    this.plan = plan;
+    KeySources sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
+    this.workspace = new Workspace(sources, memory);
+    this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
   }
 
   /**
@@ -114,8 +119,9 @@ final class BatchAttempt implements Run.Host {
 
   void start() {
     executor.active().put(attempt.id(), this::onWound);
-    members.forEach(member -> workspace.require(member.request().keys()));
-    fetch(this::runMembers);
+    Set<Key> declared = new LinkedHashSet<>(plan.contended);
+    members.forEach(member -> declared.addAll(member.request().keys()));
+    loader.begin(declared, !plan.contended.isEmpty(), this::runMembers);
   }
 
   private void onWound() {
@@ -123,27 +129,26 @@ final class BatchAttempt implements Run.Host {
       shard.metrics().transactions.wounds.inc();
       workspace.abort(Abort.of(Abort.Cause.RERUN));
       unlock();
-      if (requests != null) {
-        requests.advance();
-      }
+      loader.onAborted();
     }
   }
 
   @Override
   public void fetch(Runnable then) {
-    requests =
-        new KeyRequests(
-            shard,
-            scope,
-            () -> {
-              requests = null;
-              workspace.onNewTurn();
-              if (workspace.aborted() != null) {
-                unlock();
-              }
-              then.run();
-            });
-    requests.start();
+    loader.fetch(() -> resume(then));
+  }
+
+  @Override
+  public void validate(Runnable then) {
+    loader.validate(() -> resume(then));
+  }
+
+  private void resume(Runnable member) {
+    workspace.onNewTurn();
+    if (workspace.aborted() != null) {
+      unlock();
+    }
+    member.run();
   }
 
   private void runMembers() {
@@ -154,14 +159,27 @@ final class BatchAttempt implements Run.Host {
     }
     isInRunLoop = false;
     if (running == null && workspace.aborted() == null) {
+      loader.validate(this::finish);
+    } else if (running == null) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    if (workspace.aborted() == null) {
       commit();
     }
     Abort why = workspace.aborted();
-    if (running == null && why != null) {
-      unlock();
-      close();
-      listener.onAborted(why, next == 0 ? null : members.get(next - 1));
+    if (why == null) {
+      return;
     }
+    if (why.cause() == Abort.Cause.TOO_LARGE && members.size() == 1 && !workspace.isValidated()) {
+      // No error may rest on reads that were never valid together.
+      why = Abort.of(Abort.Cause.UNCONFIRMED);
+    }
+    unlock();
+    close();
+    listener.onAborted(why, next == 0 ? null : members.get(next - 1));
   }
 
   @Override
@@ -186,13 +204,14 @@ final class BatchAttempt implements Run.Host {
 
   /** Sends the record, or aborts the workspace. */
   private void commit() {
-    if (workspace.keys().isEmpty()) {
+    List<WorkspaceKey> keys = workspace.lockedKeys();
+    if (keys.isEmpty()) {
       onRead();
       return;
     }
-    List<KeyReplicas> replicas = new ArrayList<>(workspace.keys().size());
+    List<KeyReplicas> replicas = new ArrayList<>(keys.size());
     CommitRecord.Builder builder = new CommitRecord.Builder();
-    for (LockedKey key : workspace.keys()) {
+    for (WorkspaceKey key : keys) {
       Quorum w = quorumOf(key.replicas());
       AttemptResult noSpace =
           key.hasNewValue()
@@ -295,7 +314,7 @@ final class BatchAttempt implements Run.Host {
   private void failInDoubt() {
     shard.metrics().transactions.inDoubt.inc();
     executor.strict().onInDoubt(attempt);
-    int needed = quorumOf(workspace.keys().iterator().next().replicas()).size();
+    int needed = quorumOf(workspace.lockedKeys().get(0).replicas()).size();
     for (Member<?> member : members) {
       if (!member.isAnswered()) {
         member.fail(

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 public record ExecutorShard(
     RequestShard shard,
     Supplier<RequestId> ids,
+    OwnReplica replica,
     ExecutorMemory memory,
     Executor workers,
     Map<RequestId, Runnable> active,

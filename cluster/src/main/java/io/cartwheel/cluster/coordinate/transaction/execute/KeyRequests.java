@@ -5,61 +5,51 @@ import io.cartwheel.cluster.coordinate.operation.CoordinatorCall;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets what a workspace misses from the keys' coordinators, in parallel: locks, and parts of
- * snapshots. It waits for other transactions' locks, and aborts the workspace if a node fails.
+ * Gets what a workspace misses in parallel: snapshots with their locks, and further parts of them.
+ * It waits for other transactions' locks, and aborts the workspace if a node fails.
  */
 final class KeyRequests {
   private static final int AT_ONCE = 128;
 
-  /** What stays the same in all rounds of an attempt. */
-  record Scope(
-      Attempt attempt,
-      Workspace workspace,
-      Set<NodeName> suspects,
-      BiConsumer<KeyReplicas, NodeName> onAsked) {}
-
-  private final Scope scope;
+  private final LockScope scope;
   private final Workspace workspace;
   private final Runnable done;
   private final RequestShard shard;
   private final ArrayDeque<Ask> waiting = new ArrayDeque<>();
   private final Set<Ask> running = new LinkedHashSet<>();
   private boolean isDone;
+  private boolean hasAskedPeer;
 
   /**
    * @param done run when all is there, or the workspace is aborted; never before {@link #start}
    *     returns
    */
-  KeyRequests(RequestShard shard, Scope scope, Runnable done) {
-    this.shard = shard;
+  KeyRequests(LockScope scope, Runnable done) {
+    this.shard = scope.shard();
     this.scope = scope;
-    this.workspace = scope.workspace;
+    this.workspace = scope.workspace();
     this.done = done;
   }
 
   void start() {
-    workspace.takeKeysToLock().forEach(key -> waiting.add(new LockAsk(key)));
+    workspace.takeKeysToLoad().forEach(key -> waiting.add(new LockAsk(key)));
     workspace.takeKeysToFetch().forEach(key -> waiting.add(new FetchAsk(key)));
 
     advance();
@@ -98,6 +88,10 @@ final class KeyRequests {
 
     abstract Message question(long id);
 
+    boolean locksQuorum() {
+      return false;
+    }
+
     abstract void take(Message.TransactionReply reply);
 
     @Override
@@ -107,6 +101,10 @@ final class KeyRequests {
 
     @Override
     protected void attempt() {
+      if (!hasAskedPeer && (!target.equals(shard.self()) || locksQuorum())) {
+        hasAskedPeer = true;
+        shard.metrics().transactions.rounds.inc();
+      }
       if (shard.ring().isReachable(target)) {
         send(this::question, shard.settings().resendNanos(0, 1 + timesResent));
       } else {
@@ -158,10 +156,7 @@ final class KeyRequests {
 
     @Override
     protected void failOver() {
-      abort(
-          Abort.Cause.FAULT,
-          lastRefusal(),
-          this instanceof LockAsk && shard.ring().isReachable(target));
+      abort(Abort.Cause.FAULT, lastRefusal(), locksQuorum() && shard.ring().isReachable(target));
     }
 
     @Override
@@ -181,65 +176,58 @@ final class KeyRequests {
   }
 
   private final class LockAsk extends Ask {
-    /** Looked up once: its n names the share of the commit record that ends the lock. */
-    private final Keyspace keyspace;
+    private final WorkspaceKey entry;
+    private boolean isRouted;
 
-    /** As of when the coordinator was chosen. */
-    private @Nullable KeyReplicas replicas;
+    LockAsk(WorkspaceKey entry) {
+      super(entry.key());
+      this.entry = entry;
+    }
 
-    LockAsk(Key key) {
-      super(key);
-      this.keyspace = shard.ring().keyspaces().of(key);
+    @Override
+    boolean locksQuorum() {
+      return entry.source() == WorkspaceKey.Source.QUORUM;
     }
 
     @Override
     protected KeyReplicas lookUp() {
-      return KeyReplicas.of(shard.ring(), key, keyspace);
+      return KeyReplicas.of(shard.ring(), key, entry.replicas().keyspace());
     }
 
     @Override
     protected NodeName coordinatorAfter(@Nullable NodeName last) {
-      if (replicas != null && replicas.owners().epoch() == route.owners().epoch()) {
-        return target;
+      // An optimistic key keeps its route, and fails its validation if the partition has moved.
+      if (locksQuorum()
+          && (!isRouted || entry.replicas().owners().epoch() != route.owners().epoch())) {
+        isRouted = true;
+        entry.reroute(route, scope.sources().coordinatorOf(route.owners()));
       }
-      replicas = route;
-      NodeName chosen = coordinatorOf(route.owners());
-      scope.onAsked.accept(route, chosen);
-      return chosen;
+      scope.onAsking(entry);
+      return scope.sources().holderOf(entry);
     }
 
     @Override
     Message question(long id) {
-      return new Lock(
-          id, route.partition(), route.owners().epoch(), key, scope.attempt, keyspace.n(), false);
-    }
-
-    /**
-     * As for a write; but a fallback only if no owner is left, and a suspect only if no other is.
-     */
-    private NodeName coordinatorOf(Owners owners) {
-      Predicate<NodeName> mayCoordinate = shard.coordinators(owners);
-      NodeName trusted =
-          owners.coordinatorAfter(
-              null,
-              node ->
-                  owners.include(node)
-                      && mayCoordinate.test(node)
-                      && !scope.suspects.contains(node));
-      NodeName any = trusted != null ? trusted : owners.coordinatorAfter(null, mayCoordinate);
-      return any != null ? any : owners.first();
+      long epoch = route.owners().epoch();
+      int copies = route.keyspace().n();
+      return locksQuorum()
+          ? new Lock(id, route.partition(), epoch, key, scope.attempt(), copies, false)
+          : new TransactionMessages.Open(
+              id, route.partition(), epoch, key, scope.attempt(), copies);
     }
 
     @Override
     void take(Message.TransactionReply reply) {
-      workspace.onGranted(Objects.requireNonNull(replicas), target, (Granted) reply);
+      if (!workspace.onGranted(entry, (Granted) reply)) {
+        workspace.abort(Abort.stale(key));
+      }
     }
   }
 
   private final class FetchAsk extends Ask {
-    private final LockedKey locked;
+    private final WorkspaceKey locked;
 
-    FetchAsk(LockedKey locked) {
+    FetchAsk(WorkspaceKey locked) {
       super(locked.key());
       this.locked = locked;
     }
@@ -251,7 +239,7 @@ final class KeyRequests {
 
     @Override
     protected NodeName coordinatorAfter(@Nullable NodeName last) {
-      return locked.coordinator();
+      return scope.sources().holderOf(locked);
     }
 
     @Override
@@ -263,7 +251,7 @@ final class KeyRequests {
           owners.partition(),
           owners.epoch(),
           key,
-          scope.attempt.id(),
+          scope.attempt().id(),
           workspace.wanted(locked));
     }
 

@@ -31,6 +31,9 @@ final class Run<R> implements TransactionRun<R> {
     /** Gets what the workspace misses, and then runs the task in a new turn. */
     void fetch(Runnable then);
 
+    /** Validates what the workspace has read, and then runs the task. */
+    void validate(Runnable then);
+
     /** The member has committed or rolled back. */
     void onEnded();
   }
@@ -149,8 +152,13 @@ final class Run<R> implements TransactionRun<R> {
   }
 
   @Override
-  public void expect(List<Key> keys) {
-    workspace.require(keys);
+  public void validate(Runnable ready) {
+    onLoop(() -> host.validate(() -> guard(ready)));
+  }
+
+  @Override
+  public boolean expect(List<Key> keys) {
+    return workspace.require(keys);
   }
 
   @Override
@@ -181,6 +189,11 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public void rollback(R result) {
+    if (!isAborted() && !workspace.isValidated()) {
+      validate(() -> rollback(result));
+      return;
+    }
+
     // Decided here: a body that has seen the abort only unwinds, and its result means nothing.
     boolean counts = !isAborted();
     end(

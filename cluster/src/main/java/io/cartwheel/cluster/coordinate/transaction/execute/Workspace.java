@@ -5,13 +5,12 @@ import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
-import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.HybridClock;
@@ -28,8 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that an attempt has locked, with its changes to them. It belongs to the thread that runs
- * a member's commands, and between them to the attempt's loop. Only {@link #abort} and {@link
+ * The keys that an attempt has read, with its changes to them. It belongs to the thread that runs a
+ * member's commands, and between them to the attempt's loop. Only {@link #abort} and {@link
  * #aborted} are for any thread.
  */
 final class Workspace {
@@ -41,30 +40,35 @@ final class Workspace {
 
   private static final int EVENT_BYTES = 32;
 
+  private final KeySources sources;
   private final HybridClock clock;
   private final int clusterVersion;
   private final LinkedSites sites;
   private final ExecutorMemory.Account memory;
   private final boolean wantsEvents;
   private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
-  private final Map<Key, LockedKey> keys = new LinkedHashMap<>();
-  private final Set<Key> toLock = new LinkedHashSet<>();
-  private final List<LockedKey> toFetch = new ArrayList<>(0);
+  private final Map<Key, WorkspaceKey> keys = new LinkedHashMap<>();
+  private final Set<WorkspaceKey> toLoad = new LinkedHashSet<>();
+  private final List<WorkspaceKey> toValidate = new ArrayList<>();
+  private final List<WorkspaceKey> toFetch = new ArrayList<>(0);
   private final List<Key> eventKeys = new ArrayList<>(0);
   private final List<Update.Event> events = new ArrayList<>(0);
 
   /** The keys of the last command: its own in their order, then the undeclared ones. */
-  private final List<LockedKey> used = new ArrayList<>();
+  private final List<WorkspaceKey> used = new ArrayList<>();
 
   private long changes;
   private long work;
 
-  Workspace(HybridClock clock, Ring ring, ExecutorMemory.Account memory, boolean wantsEvents) {
-    this.clock = clock;
+  Workspace(KeySources sources, ExecutorMemory.Account memory) {
+    RequestShard shard = sources.executor().shard();
+    Ring ring = shard.ring();
+    this.sources = sources;
+    this.clock = shard.hybrid();
     this.clusterVersion = ring.clusterVersion();
     this.sites = ring.sites();
     this.memory = memory;
-    this.wantsEvents = wantsEvents;
+    this.wantsEvents = shard.events().areWanted();
   }
 
   /** The first cause counts. */
@@ -96,41 +100,77 @@ final class Workspace {
     return memory.usedBytes();
   }
 
-  /** Notes those of the keys that are not locked yet; returns whether all are. */
-  boolean require(List<Key> wanted) {
-    boolean areLocked = true;
-    for (Key key : wanted) {
-      if (!keys.containsKey(key)) {
-        areLocked = false;
-        toLock.add(key);
-      }
+  /** The key's entry, which need not be loaded. */
+  WorkspaceKey entryOf(Key key) {
+    WorkspaceKey entry = keys.get(key);
+    if (entry == null) {
+      entry = sources.route(key);
+      keys.put(key, entry);
     }
-    return areLocked;
+    return entry;
   }
 
-  List<Key> takeKeysToLock() {
-    List<Key> taken = List.copyOf(toLock);
-    toLock.clear();
+  /**
+   * Loads those of the keys that this node has in memory, and notes the others; returns whether
+   * there are none.
+   */
+  boolean require(List<Key> wanted) {
+    boolean areLoaded = true;
+    for (int k = 0; k < wanted.size(); k++) {
+      areLoaded &= require(entryOf(wanted.get(k)));
+    }
+    return areLoaded;
+  }
+
+  boolean require(WorkspaceKey key) {
+    if (key.isLoaded()) {
+      return true;
+    }
+    if (aborted() != null || toLoad.contains(key) || !sources.tryLoad(key)) {
+      toLoad.add(key);
+      return false;
+    }
+    count(key.recount());
+    return true;
+  }
+
+  List<WorkspaceKey> takeKeysToLoad() {
+    return drain(toLoad);
+  }
+
+  /** Those that commands have read, and that no quorum has locked. */
+  List<WorkspaceKey> takeKeysToValidate() {
+    return drain(toValidate);
+  }
+
+  boolean isValidated() {
+    return toValidate.isEmpty();
+  }
+
+  List<WorkspaceKey> takeKeysToFetch() {
+    return drain(toFetch);
+  }
+
+  private static List<WorkspaceKey> drain(Collection<WorkspaceKey> keys) {
+    List<WorkspaceKey> taken = keys.isEmpty() ? List.of() : List.copyOf(keys);
+    keys.clear();
     return taken;
   }
 
-  List<LockedKey> takeKeysToFetch() {
-    List<LockedKey> taken = List.copyOf(toFetch);
-    toFetch.clear();
-    return taken;
+  /** Returns false if the snapshot is known to be stale. */
+  boolean onGranted(WorkspaceKey key, TransactionMessages.Granted grant) {
+    boolean isLoaded = key.load(grant, sources.snapshotOf(key));
+    if (isLoaded) {
+      count(key.recount());
+    }
+    return isLoaded;
   }
 
-  void onGranted(KeyReplicas replicas, NodeName coordinator, TransactionMessages.Granted grant) {
-    LockedKey locked = new LockedKey(replicas, coordinator, grant);
-    keys.put(locked.key(), locked);
-    count(locked.recount());
-  }
-
-  Excerpt.Request wanted(LockedKey key) {
+  Excerpt.Request wanted(WorkspaceKey key) {
     return key.copy().wanted(memory.isAmple());
   }
 
-  void onFetched(LockedKey key, Excerpt excerpt) {
+  void onFetched(WorkspaceKey key, Excerpt excerpt) {
     key.copy().add(excerpt);
     count(key.recount());
   }
@@ -144,9 +184,9 @@ final class Workspace {
     work = 0;
   }
 
-  /** A context for one command, whose keys are locked. */
+  /** A context for one command, whose keys are loaded. */
   ExecutionContext newContext(List<Key> of, RequestId request, long nowMillis, long maxBytes) {
-    LockedKey first = Objects.requireNonNull(keys.get(of.get(0)));
+    WorkspaceKey first = Objects.requireNonNull(keys.get(of.get(0)));
     int place =
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     return new ExecutionContext(
@@ -157,9 +197,9 @@ final class Workspace {
   }
 
   /**
-   * Executes a command on keys that are locked, and keeps its changes unless it throws.
+   * Executes a command on keys that are loaded, and keeps its changes unless it throws.
    *
-   * @throws CacheMiss having noted what is to be locked or fetched
+   * @throws CacheMiss having noted what is to be loaded or fetched
    */
   <T> T execute(List<Key> of, Update<T> update, ExecutionContext context) {
     used.clear();
@@ -191,7 +231,7 @@ final class Workspace {
 
   /** The keys of the last command, the undeclared ones included. */
   List<Key> usedKeys() {
-    return used.stream().map(LockedKey::key).distinct().toList();
+    return used.stream().map(WorkspaceKey::key).distinct().toList();
   }
 
   /** Throws only after all have been tried, so that what they miss is fetched together. */
@@ -202,8 +242,11 @@ final class Workspace {
     List<Draft> drafts = new ArrayList<>(of.size());
     CacheMiss miss = null;
     for (Key key : of) {
-      LockedKey locked = Objects.requireNonNull(keys.get(key));
+      WorkspaceKey locked = Objects.requireNonNull(keys.get(key));
       used.add(locked);
+      if (locked.onUsed() && locked.source() != WorkspaceKey.Source.QUORUM) {
+        toValidate.add(locked);
+      }
       try {
         drafts.add(new Draft(locked.copy(), locked.replicas().keyspace(), context));
       } catch (CacheMiss one) {
@@ -241,8 +284,11 @@ final class Workspace {
     return changes + events.size();
   }
 
-  Collection<LockedKey> keys() {
-    return keys.values();
+  /** The keys whose locks the commit has to end. */
+  List<WorkspaceKey> lockedKeys() {
+    List<WorkspaceKey> locked = new ArrayList<>(keys.values());
+    locked.removeIf(key -> !key.mayBeLocked());
+    return locked;
   }
 
   /** The attempt has committed: a client that hears of an event and reads waits for the locks. */

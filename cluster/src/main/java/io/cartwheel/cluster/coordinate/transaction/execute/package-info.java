@@ -1,9 +1,9 @@
 /**
  * Runs transactions at their clients' node, the <em>executor</em>. {@link
  * io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler} joins those that share keys
- * into a {@code Batch}, which makes a {@code BatchAttempt} until one commits. An attempt gets locks
- * and rows through {@code KeyRequests}, and its members execute their commands through a {@code
- * Run} on the attempt's {@code Workspace}.
+ * into a {@code Batch}, which makes a {@code BatchAttempt} until one commits. An attempt reads keys
+ * where {@code KeySources} says, and its {@code WorkspaceLoader} fetches, locks and validates them.
+ * Its members execute their commands through a {@code Run} on the attempt's {@code Workspace}.
  *
  * <p>May import {@code commit} and {@code operation}. Start with {@code BatchAttempt}.
  */

@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
 import io.cartwheel.cluster.collection.Draft;
-import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.ExcerptReader;
 import io.cartwheel.cluster.collection.ExecutionContext;
+import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
@@ -15,7 +15,6 @@ import io.cartwheel.cluster.coordinate.read.PinnedKeys;
 import io.cartwheel.cluster.coordinate.read.ReadCheck;
 import io.cartwheel.cluster.coordinate.write.execute.FailbackGuard;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
@@ -26,9 +25,7 @@ import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Row;
-import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
-import io.cartwheel.storage.Durability;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -38,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock at its key's coordinator. It locks a quorum of replicas with the key's read-check, then
- * takes a snapshot, and lends the key's actor to the transaction. On the shard's loop only.
+ * takes a snapshot, and lends the key's actor to the transaction. For an optimistic transaction any
+ * owner does the same without the read-check. On the shard's loop only.
  */
 final class Grant {
   /** What a grant takes with the key's open index and its snapshot, besides the head. */
@@ -62,16 +60,14 @@ final class Grant {
   /** The request that awaits the read-check under way; null if none is. */
   private @Nullable Lock checking;
 
-  /** The first dot that the transaction may use; null until the snapshot is taken. */
-  private @Nullable Dot dot;
+  /** Null until the snapshot is taken. */
+  private @Nullable ActorLoan loan;
 
   /** The key's {@link LocalElements.Held#arrivals} at the end of the read-check. */
   private long checkedArrivals;
 
-  private long process;
   private long snapshot;
-  private @Nullable Sibling lastWrite;
-  private boolean hasRemoved;
+
   private boolean isClosed;
 
   /**
@@ -141,46 +137,65 @@ final class Grant {
       shard.send(from, unchecked.toRefusal(asked.id()));
     } else {
       checkedArrivals = pin().arrivals();
-      // The snapshot may show staged rows, and nobody may see what a crash could still undo.
-      answer(
-          asked.id(),
-          () -> granted(asked, replicas.get(0)),
-          reply -> {
-            pin()
-                .whenStored(
-                    List.of(key), KeyReplicas.durability(replicas), () -> shard.send(from, reply));
-            if (whole != null) {
-              unpin();
-            }
-          });
+      grant(from, asked, replicas, false);
     }
   }
 
-  private Message.Reply granted(Lock asked, KeyReplicas replicas) {
+  /** The executor asks for a snapshot of this replica alone, for the first time or again. */
+  void onOpen(NodeName from, Lock asked) {
+    grant(from, asked, List.of(KeyReplicas.of(shard.ring(), key)), from.equals(shard.self()));
+  }
+
+  private void grant(NodeName to, Lock asked, List<KeyReplicas> replicas, boolean isShared) {
+    // The snapshot may show staged rows, and nobody may see what a crash could still undo.
+    answer(
+        asked.id(),
+        () -> granted(asked, replicas.get(0), isShared),
+        reply -> {
+          pin()
+              .whenStored(
+                  List.of(key), KeyReplicas.durability(replicas), () -> shard.send(to, reply));
+          if (whole != null) {
+            unpin();
+          }
+        });
+  }
+
+  private Message.Reply granted(Lock asked, KeyReplicas replicas, boolean isShared) {
     if (whole != null) {
       return new Granted(
           asked.id(), whole.head(), whole.dot(), whole.spent(), whole.index(), whole.excerpt());
     }
-    if (dot == null
+    if (loan == null
         && replicas.keyspace().isLinearizable()
         && pin().arrivals() != checkedArrivals) {
       // While the disk was read, repair may have brought an element that the replica has removed.
       return AttemptResult.BUSY.toRefusal(asked.id());
     }
-    if (dot == null) {
+    if (loan == null) {
       takeSnapshot(asked, replicas);
     }
     StoredKey kept = pin().snapshot(snapshot);
     if (kept == null) {
       return AttemptResult.NOT_SERVING.toRefusal(asked.id());
     }
-    Excerpt excerpt = ExcerptReader.first(kept);
+    Excerpt excerpt = Excerpt.EMPTY;
+    if (!isShared) {
+      excerpt = ExcerptReader.first(kept);
+    } else if (kept.index().live() > 0 && kept instanceof SharedSnapshot shared) {
+      Objects.requireNonNull(shard.locks().get(key)).share(shared);
+    }
     ByteWriter index = new ByteWriter();
     kept.index().write(index);
     Row head = Objects.requireNonNull(kept.find(key, StoredKey.Use.READ)).row();
     Granted reply =
         new Granted(
-            asked.id(), head, Objects.requireNonNull(dot), pin().spent(), index.finish(), excerpt);
+            asked.id(),
+            head,
+            Objects.requireNonNull(loan).first(),
+            pin().spent(),
+            index.finish(),
+            excerpt);
     whole = kept.index().tree().size() == 0 ? reply : null;
     onResized.accept(head.sizeBytes() + (whole == null ? PINNED_BYTES : UNPINNED_BYTES));
     return reply;
@@ -199,8 +214,11 @@ final class Grant {
       throw new CacheMiss();
     }
     snapshot = pin().snapshot(head);
-    dot = new Dot(mint.actor(), mint.counter());
-    process = mint.process();
+    loan = new ActorLoan(shard, key, new Dot(mint.actor(), mint.counter()));
+  }
+
+  @Nullable ActorLoan loan() {
+    return loan;
   }
 
   /** The executor asks for more of the snapshot. */
@@ -243,55 +261,15 @@ final class Grant {
     }
   }
 
-  /**
-   * One of the transaction's rows is merged. This node continues the actor that it has lent, so
-   * that the key's context does not grow with each transaction.
-   *
-   * @return what is to be stored
-   */
-  StoredRow adopt(KeyedRow theirs, StoredRow merged) {
-    if (!(theirs.entry() instanceof Key)) {
-      hasRemoved |= !Element.isIn(theirs.row());
-      return merged;
-    }
-    for (Sibling sibling : theirs.row().siblings()) {
-      if (dot != null
-          && !isClosed
-          && sibling.actor() == dot.actor()
-          && sibling.counter() >= dot.counter()) {
-        lastWrite = sibling.versionOnly();
-        return new StoredRow(
-            merged.row(), new StoredRow.Mint(sibling.actor(), sibling.counter(), process));
-      }
-    }
-    return merged;
-  }
-
   /** The lock ends: all of the transaction's rows are here, or it has none. */
   void release() {
-    if (!isClosed && lastWrite != null) {
-      pin().adopt(lastWrite, hasRemoved);
+    if (!isClosed && loan != null) {
+      loan.onReturned(this::pin);
     }
     close();
   }
 
-  /**
-   * The lock is broken. The transaction may yet turn out to have committed, and the actor's next
-   * dot would cover its rows unseen: so the key's next write begins another actor.
-   */
-  void retireActor(Runnable retired) {
-    pin().disown();
-    close();
-    shard
-        .rows()
-        .update(
-            List.of(key),
-            rows -> List.of(new StoredRow(rows.get(0).row(), null)),
-            Durability.BUFFERED,
-            retired);
-  }
-
-  private void close() {
+  void close() {
     if (!isClosed) {
       isClosed = true;
       unpin();

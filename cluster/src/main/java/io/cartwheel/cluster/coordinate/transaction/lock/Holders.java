@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.Promises;
+import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +38,9 @@ final class Holders {
     private @Nullable Grant grant;
     private boolean isStored;
 
+    /** For a key that the attempt has read without a grant. */
+    private @Nullable ActorLoan loan;
+
     private Held(
         Key key,
         KeyLocks.Lock lock,
@@ -48,6 +52,10 @@ final class Holders {
       this.lock = lock;
       this.memory = memory;
       this.bytes = bytes;
+    }
+
+    private @Nullable ActorLoan loan() {
+      return grant != null ? grant.loan() : loan;
     }
 
     private void resize(long newBytes) {
@@ -201,6 +209,21 @@ final class Holders {
     return held == null ? null : held.grant;
   }
 
+  /** Lends this node's actor for a key; returns false if the attempt does not hold it any more. */
+  boolean lend(RequestId attempt, int partition, Key key, Dot first) {
+    Held held = heldIn(attempt, partition).get(key);
+    if (held != null && held.loan == null) {
+      held.loan = new ActorLoan(shard, key, first);
+    }
+    return held != null;
+  }
+
+  /** Null unless the attempt holds the key, and has this node's actor. */
+  @Nullable ActorLoan findLoan(RequestId attempt, int partition, Key key) {
+    Held held = heldIn(attempt, partition).get(key);
+    return held == null ? null : held.loan();
+  }
+
   /** The attempt has committed or aborted, and gets no more locks. */
   void onEnded(RequestId attempt) {
     if (ended.add(attempt) && ended.size() > ENDED) {
@@ -272,10 +295,14 @@ final class Holders {
   }
 
   private void breakLock(Held held) {
-    if (held.grant == null) {
+    ActorLoan loan = held.loan();
+    if (held.grant != null) {
+      held.grant.close();
+    }
+    if (loan == null) {
       free(List.of(held));
     } else {
-      held.grant.retireActor(() -> free(List.of(held)));
+      loan.retire(() -> free(List.of(held)));
     }
   }
 

@@ -6,10 +6,17 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
 import io.cartwheel.cluster.memory.OverdraftBudget;
 import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
+import io.cartwheel.cluster.message.BulkMessages.Claim;
+import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
+import io.cartwheel.cluster.message.BulkMessages.LockAll;
+import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Key;
@@ -21,6 +28,7 @@ import io.cartwheel.cluster.shard.ShardService;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +45,7 @@ public final class LockManager {
   private final Promises promises;
   private final OverdraftBudget<Attempt> budget;
   private final SliceMerger merger;
+  private final ClaimRequest.Ports claims;
 
   /**
    * @param replica answers reads
@@ -56,11 +65,23 @@ public final class LockManager {
     this.promises = new Promises(shard.ring(), storage, shard.rows());
     this.holders = new Holders(shard, budget, promises);
     this.merger = new SliceMerger(shard, storage, holders);
+    this.claims = new ClaimRequest.Ports(shard, holders, storage.reads());
   }
 
   public void onRequest(NodeName from, Message.TransactionRequest request) {
     if (request instanceof Lock asked) {
-      contend(from, asked, shard.time().machineNanos());
+      contend(new SingleRequest(from, asked, true));
+    } else if (request instanceof TransactionMessages.Open open) {
+      Lock asked =
+          new Lock(
+              open.id(),
+              open.partition(),
+              open.epoch(),
+              open.key(),
+              open.attempt(),
+              open.copies(),
+              false);
+      contend(new SingleRequest(from, asked, false));
     } else if (request instanceof Fetch asked) {
       Grant grant = holders.findGrant(asked.attemptId(), asked.partition(), asked.key());
       if (grant == null) {
@@ -69,7 +90,23 @@ public final class LockManager {
         grant.onFetch(from, asked);
       }
     } else {
-      merger.onApply(from, (Apply) request);
+      merger.onApply(from, (Apply) request, reply -> shard.send(from, reply));
+    }
+  }
+
+  /** Handles one part of a message. */
+  public void onClaim(NodeName from, LockAll all, Claim claim, Consumer<ClaimResult> done) {
+    contend(new ClaimRequest(claims, from, all, claim, done));
+  }
+
+  /** The same; {@code done} is told whether the part is stored. */
+  public void onPart(NodeName from, ApplyAll all, Part part, Consumer<Boolean> done) {
+    merger.onApply(
+        from,
+        all.alone(part),
+        reply -> done.accept(reply instanceof Verdict stored && stored.yes()));
+    if (part.slice().rows().isEmpty()) {
+      done.accept(true);
     }
   }
 
@@ -91,36 +128,31 @@ public final class LockManager {
   }
 
   /** A free lock is taken between two writes of the key, after those that came before. */
-  private void contend(NodeName from, Lock asked, long arrivalNanos) {
-    if (shard.locks().get(asked.key()) == null) {
-      writes.runInTurn(asked.key(), asked.attempt().id(), () -> take(from, asked, arrivalNanos));
-    } else {
-      take(from, asked, arrivalNanos);
+  private void contend(LockRequest request) {
+    Lock asked = request.asked;
+    if (shard.locks().get(asked.key()) != null
+        || !writes.isWriting(asked.key(), asked.attempt().id())) {
+      take(request);
+    } else if (!request.yieldToWrites()) {
+      writes.runInTurn(asked.key(), asked.attempt().id(), () -> take(request));
     }
   }
 
-  private void take(NodeName from, Lock asked, long arrivalNanos) {
-    Message refusal = refusal(from, asked);
+  private void take(LockRequest request) {
+    Lock asked = request.asked;
+    Message refusal = refusal(request.from, asked);
     KeyLocks.Lock lock = shard.locks().get(asked.key());
     Attempt attempt = asked.attempt();
     if (refusal != null) {
-      shard.send(from, refusal);
+      request.refuse(refusal);
     } else if (lock != null && !lock.holder().id().equals(attempt.id())) {
-      await(from, asked, lock.holder(), arrivalNanos);
+      await(request, lock.holder());
     } else if (lock == null
         && !holders.tryLock(
-            attempt, asked.partition(), asked.key(), asked.copies(), !asked.isForReplica())) {
-      awaitMemory(from, asked);
-    } else if (asked.isForReplica()) {
-      Message check =
-          new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key());
-      if (holders.isStrict(attempt.id())) {
-        promises.whenSynced(() -> replica.onMessage(from, check));
-      } else {
-        replica.onMessage(from, check);
-      }
+            attempt, asked.partition(), asked.key(), asked.copies(), request.pinsKey())) {
+      awaitMemory(request);
     } else {
-      holders.grant(attempt.id(), asked.partition(), asked.key()).onLock(from, asked);
+      request.onLocked();
     }
   }
 
@@ -164,10 +196,11 @@ public final class LockManager {
   }
 
   /** The overdraft is one more lock under wound-wait, so waiting for it forms no cycle either. */
-  private void awaitMemory(NodeName from, Lock asked) {
+  private void awaitMemory(LockRequest request) {
+    Lock asked = request.asked;
     Attempt debtor = budget.debtor();
     if (asked.attempt().equals(debtor)) {
-      shard.send(from, AttemptResult.BUSY.toRefusal(asked.id()));
+      request.refuse(AttemptResult.BUSY.toRefusal(asked.id()));
       return;
     }
     // It keeps its rank until it has asked again, or the wounded attempt would be back first.
@@ -180,7 +213,7 @@ public final class LockManager {
         .loop()
         .schedule(
             shard.settings().lockPollMillis(),
-            () -> shard.send(from, new Message.Locked(asked.id())));
+            () -> request.refuse(new Message.Locked(asked.id())));
     if (debtor != null) {
       woundIfYounger(debtor, asked);
     }
@@ -192,16 +225,53 @@ public final class LockManager {
     }
   }
 
-  private void await(NodeName from, Lock asked, Attempt holder, long arrivalNanos) {
+  private void await(LockRequest request, Attempt holder) {
+    Lock asked = request.asked;
     woundIfYounger(holder, asked);
-    long leftMillis = shard.settings().lockPollMillis() - shard.time().waitedMillis(arrivalNanos);
+    long leftMillis =
+        shard.settings().lockPollMillis() - shard.time().waitedMillis(request.arrivalNanos);
     shard
         .locks()
         .await(
             asked.key(),
             asked.attempt().age(),
             Math.max(1, leftMillis),
-            () -> contend(from, asked, arrivalNanos),
-            () -> shard.send(from, new Message.Locked(asked.id())));
+            () -> contend(request),
+            () -> request.refuse(new Message.Locked(asked.id())));
+  }
+
+  /** A request with a message and a reply of its own. */
+  private final class SingleRequest extends LockRequest {
+    private final boolean locksQuorum;
+
+    SingleRequest(NodeName from, Lock asked, boolean locksQuorum) {
+      super(shard, from, asked);
+      this.locksQuorum = locksQuorum;
+    }
+
+    @Override
+    void onLocked() {
+      if (asked.isForReplica()) {
+        Message check =
+            new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key());
+        if (holders.isStrict(asked.attempt().id())) {
+          promises.whenSynced(() -> replica.onMessage(from, check));
+        } else {
+          replica.onMessage(from, check);
+        }
+        return;
+      }
+      Grant grant = holders.grant(asked.attempt().id(), asked.partition(), asked.key());
+      if (locksQuorum) {
+        grant.onLock(from, asked);
+      } else {
+        grant.onOpen(from, asked);
+      }
+    }
+
+    @Override
+    void refuse(Message why) {
+      shard.send(from, why);
+    }
   }
 }

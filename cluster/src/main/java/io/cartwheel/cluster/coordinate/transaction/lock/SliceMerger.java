@@ -15,6 +15,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Merges the rows of committed transactions, and ends their locks with the last slice. On the
@@ -31,7 +32,10 @@ final class SliceMerger {
     this.holders = holders;
   }
 
-  void onApply(NodeName from, Apply asked) {
+  /**
+   * @param reply not called for a slice without rows
+   */
+  void onApply(NodeName from, Apply asked, Consumer<Message> reply) {
     holders.onEnded(asked.attemptId());
     Slice slice = asked.slice();
     if (slice.rows().isEmpty()) {
@@ -40,9 +44,9 @@ final class SliceMerger {
     }
     Message refusal = shard.ring().refusal(from, asked);
     if (refusal != null) {
-      shard.send(from, refusal);
-    } else if (!admits(asked) || !new Merging(from, asked).begin()) {
-      shard.send(from, new Message.Overloaded(asked.id()));
+      reply.accept(refusal);
+    } else if (!admits(asked) || !new Merging(reply, asked).begin()) {
+      reply.accept(new Message.Overloaded(asked.id()));
     }
   }
 
@@ -58,13 +62,13 @@ final class SliceMerger {
   }
 
   private final class Merging {
-    private final NodeName from;
+    private final Consumer<Message> reply;
     private final Apply asked;
     private final Slice slice;
     private boolean lacksSpace;
 
-    Merging(NodeName from, Apply asked) {
-      this.from = from;
+    Merging(Consumer<Message> reply, Apply asked) {
+      this.reply = reply;
       this.asked = asked;
       this.slice = asked.slice();
     }
@@ -92,10 +96,10 @@ final class SliceMerger {
       boolean isSynced = false;
       for (int i = 0; i < ours.size(); i++) {
         KeyedRow theirs = slice.rows().get(i);
-        Grant grant =
-            holders.findGrant(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
-        if (grant != null) {
-          merged.set(i, grant.adopt(theirs, merged.get(i)));
+        ActorLoan loan =
+            holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
+        if (loan != null) {
+          merged.set(i, loan.adopt(theirs, merged.get(i)));
         }
         if (asked.hintFor() != null) {
           shard.rows().keepFor(asked.hintFor(), theirs.entry(), theirs.row());
@@ -112,13 +116,13 @@ final class SliceMerger {
     private void onStored() {
       if (lacksSpace) {
         holders.breakLocks(asked.attemptId());
-        shard.send(from, new Verdict(asked.id(), false));
+        reply.accept(new Verdict(asked.id(), false));
         return;
       }
       if (slice.coordinator() != null) {
         shard.freshness().onPassedOverStored(slice.coordinator(), asked.partition());
       }
-      shard.send(from, new Verdict(asked.id(), true));
+      reply.accept(new Verdict(asked.id(), true));
       if (slice.isLast()) {
         holders.unlock(asked.attemptId(), asked.partition(), slice.copies());
       }

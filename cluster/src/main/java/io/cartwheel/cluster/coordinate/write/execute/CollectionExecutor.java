@@ -87,7 +87,7 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       if (execution.isQuiet()) {
         shard.events().lines().onQuietWrite(execution.request());
       }
-      write.onExecuted(stage(made));
+      write.onExecuted(stage(write, made));
       write.publishAtEnd(shard.events(), execution.isAbandoned() ? null : workingSet.events());
     }
     return refusal;
@@ -119,18 +119,19 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
       return noSpace != null ? noSpace : AttemptResult.BUSY;
     }
     // A message has a key's own row once, however many writes of the step have replaced it.
-    Changed head = made.size() == 1 && bytes > 0 ? changed.get(keys.get(0).key()) : null;
+    Changed head = made.size() == 1 && bytes > 0 ? changed.get(write.entries().get(0)) : null;
     stepBytes += bytes - (head == null ? 0 : head.after.sizeBytes());
     onCopied(bytes);
     return null;
   }
 
   /** Returns whether there was anything. */
-  private boolean stage(List<List<Draft.Made>> made) {
+  private boolean stage(PendingWrite write, List<List<Draft.Made>> made) {
     boolean any = false;
-    for (int k = 0; k < made.size(); k++) {
-      keys.get(k).stage(made.get(k));
-      for (Draft.Made one : made.get(k)) {
+    for (int i = 0; i < made.size(); i++) {
+      int k = keys.indexOf(write.entries().get(i), i);
+      keys.get(k).stage(made.get(i));
+      for (Draft.Made one : made.get(i)) {
         any = true;
         changed.merge(
             one.id(),
@@ -143,8 +144,8 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
 
   @Override
   protected long stepBytes() {
-    // Only a group on one key has several writes, and the limit of each includes that key's row.
-    Changed head = changed.get(keys.get(0).key());
+    // In a group on one key, the limit of each write includes that key's row.
+    Changed head = operation.keys().size() == 1 ? changed.get(keys.get(0).key()) : null;
     return stepBytes - (head == null ? 0 : head.after.sizeBytes());
   }
 

@@ -9,6 +9,8 @@ import io.cartwheel.cluster.coordinate.write.RemoteRows;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.Message.Write;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The entrance for all writes that this shard coordinates. It admits them, and at the end of the
@@ -41,8 +44,22 @@ public final class WritePipeline {
   public WritePipeline(RequestShard shard) {
     this.shard = shard;
     this.queues =
-        new KeyQueues<>(shard.settings().limits().writesPerKey(), PendingWrite::joins, this::begin);
+        new KeyQueues<>(
+            shard.settings().limits().writesPerKey(),
+            PendingWrite::joins,
+            this::widens,
+            this::begin);
     this.state = new PipelineState(shard, queues);
+  }
+
+  /** The writes of a group are acknowledged together, so they must have the same quorums. */
+  private boolean widens(PendingWrite next, PendingWrite first) {
+    Keyspaces keyspaces = shard.ring().keyspaces();
+    Keyspace shared = keyspaces.of(first.entries().get(0));
+    return first.mayRunOnDrafts()
+        && next.mayRunOnDrafts()
+        && Stream.concat(first.entries().stream(), next.entries().stream())
+            .allMatch(key -> keyspaces.of(key).equals(shared));
   }
 
   /** Coordinates a write, or ends it with the reason why this node cannot. */
@@ -90,10 +107,10 @@ public final class WritePipeline {
    * passes a write of several keys that is waiting for this very transaction.
    */
   public void runInTurn(EntryId key, RequestId attempt, Runnable task) {
-    if (attempt.equals(awaited.get(key))) {
-      task.run();
-    } else {
+    if (isWriting(key, attempt)) {
       queues.runInTurn(key, task);
+    } else {
+      task.run();
     }
   }
 
@@ -132,7 +149,8 @@ public final class WritePipeline {
       operation.refuseAll(refusal);
     } else if (group.requests().get(0).requester().update() instanceof RemoteRows remote) {
       new MergeExecutor(shard, operation, remote).start();
-    } else if (group.requests().get(0).usesElements()) {
+    } else if (group.requests().get(0).usesElements()
+        || (group.keys().size() > 1 && group.requests().size() > 1)) {
       new CollectionExecutor(shard, operation).start(operation.purpose());
     } else {
       new RowExecutor(shard, operation).start(operation.purpose());
@@ -142,5 +160,10 @@ public final class WritePipeline {
   /** Keys with writes under way. */
   public int size() {
     return queues.size();
+  }
+
+  /** Whether {@link #runInTurn} would have to wait. */
+  public boolean isWriting(EntryId key, RequestId attempt) {
+    return queues.contains(key) && !attempt.equals(awaited.get(key));
   }
 }

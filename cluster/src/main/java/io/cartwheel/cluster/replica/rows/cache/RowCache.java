@@ -1,8 +1,11 @@
 package io.cartwheel.cluster.replica.rows.cache;
 
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.PackCodec;
 import io.cartwheel.cluster.memory.CacheStats;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RowCodec;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
@@ -87,6 +90,19 @@ public final class RowCache {
   public @Nullable StoredRow tryLocalRead(EntryId id, long shown) {
     byte[] row = records.tryLocalRead(id, shown);
     return row == null ? null : RowCodec.decode(row);
+  }
+
+  /** The same with the elements, if the key is packed or has never had any; else null. */
+  public @Nullable Pack tryLocalReadWhole(Key key, long shown) {
+    byte[] record = records.tryLocalRead(key, shown);
+    if (record == null) {
+      return null;
+    }
+    if (PackCodec.isPack(record, 0, record.length)) {
+      return PackCodec.decode(record, 0, record.length);
+    }
+    StoredRow head = RowCodec.decode(record);
+    return head.row().elements().isEmpty() ? new Pack(head, List.of()) : null;
   }
 
   /** As {@link RecordCache#put}, for a row that {@link RowCodec} has encoded. */

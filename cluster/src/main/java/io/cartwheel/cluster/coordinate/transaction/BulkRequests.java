@@ -1,0 +1,115 @@
+package io.cartwheel.cluster.coordinate.transaction;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.lock.LockManager;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.BulkMessages.AppliedAll;
+import io.cartwheel.cluster.message.BulkMessages.ApplyAll;
+import io.cartwheel.cluster.message.BulkMessages.Claim;
+import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
+import io.cartwheel.cluster.message.BulkMessages.LockAll;
+import io.cartwheel.cluster.message.BulkMessages.LockedAll;
+import io.cartwheel.cluster.message.BulkMessages.Part;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.ShardService;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.ToIntFunction;
+
+/**
+ * Scatters the parts of {@link BulkMessages} over the node's shards, and gathers one reply.
+ *
+ * @param home the shard that receives and replies; called on its loop
+ * @param shards all, in order of their indices
+ */
+record BulkRequests(RequestShard home, List<TransactionShard> shards) implements ShardService {
+  private interface PartHandler<P, R> {
+    void handle(LockManager locks, P part, Consumer<R> done);
+  }
+
+  @Override
+  public boolean onMessage(NodeName from, Message message) {
+    if (message instanceof LockAll all) {
+      this.<Claim, ClaimResult>scatter(
+          all.claims(),
+          Claim::partition,
+          (locks, claim, done) -> locks.onClaim(from, all, claim, done),
+          results -> home.send(from, new LockedAll(all.id(), results)));
+    } else if (message instanceof ApplyAll all) {
+      this.<Part, Boolean>scatter(
+          all.parts(),
+          Part::partition,
+          (locks, part, done) -> locks.onPart(from, all, part, done),
+          stored -> onApplied(from, all, stored));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void onApplied(NodeName from, ApplyAll all, List<Boolean> stored) {
+    if (all.hasRows()) {
+      List<Integer> refused = new ArrayList<>(0);
+      for (int i = 0; i < stored.size(); i++) {
+        if (!stored.get(i)) {
+          refused.add(i);
+        }
+      }
+      home.send(from, new AppliedAll(all.id(), refused));
+    }
+  }
+
+  private <P, R> void scatter(
+      List<P> parts,
+      ToIntFunction<P> partitionOf,
+      PartHandler<P, R> handler,
+      Consumer<List<R>> gathered) {
+    // Each place is set by one shard, and the counter publishes it.
+    List<R> results = new ArrayList<>(Collections.nCopies(parts.size(), null));
+    AtomicInteger left = new AtomicInteger(parts.size());
+    ObjIntConsumer<R> onResult =
+        (result, place) -> {
+          results.set(place, result);
+          if (left.decrementAndGet() == 0) {
+            runOn(home.loop(), () -> gathered.accept(results));
+          }
+        };
+    BitSet[] places = new BitSet[shards.size()];
+    for (int i = 0; i < parts.size(); i++) {
+      int shard = Share.shardOf(partitionOf.applyAsInt(parts.get(i)), places.length);
+      places[shard] = places[shard] == null ? new BitSet() : places[shard];
+      places[shard].set(i);
+    }
+    for (int index = 0; index < places.length; index++) {
+      TransactionShard shard = shards.get(index);
+      BitSet own = places[index];
+      if (own != null) {
+        runOn(
+            shard.executor().shard().loop(),
+            () ->
+                own.stream()
+                    .forEach(
+                        i ->
+                            handler.handle(
+                                shard.locks(),
+                                parts.get(i),
+                                result -> onResult.accept(result, i))));
+      }
+    }
+  }
+
+  private static void runOn(EventLoop loop, Runnable task) {
+    if (loop.inLoop()) {
+      task.run();
+    } else {
+      loop.execute(task);
+    }
+  }
+}

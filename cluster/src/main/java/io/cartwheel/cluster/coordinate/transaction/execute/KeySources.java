@@ -1,0 +1,96 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.SharedSnapshot;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
+import io.cartwheel.cluster.message.Attempt;
+import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses where an attempt reads each key. Validation covers only the common case, a quorum of
+ * owners that are in sync; in any other, the key is locked first. Safe for use by all threads.
+ *
+ * @param suspects coordinators that have failed earlier attempts
+ */
+record KeySources(
+    ExecutorShard executor, Attempt attempt, boolean isOptimistic, Set<NodeName> suspects) {
+  WorkspaceKey route(Key key) {
+    KeyReplicas replicas = KeyReplicas.of(executor.shard().ring(), key);
+    NodeName coordinator = coordinatorOf(replicas.owners());
+    return new WorkspaceKey(replicas, coordinator, sourceOf(replicas, coordinator));
+  }
+
+  private Source sourceOf(KeyReplicas key, NodeName coordinator) {
+    Ring ring = executor.shard().ring();
+    Owners owners = key.owners();
+    if (!isOptimistic
+        || ring.clusterVersion() < BulkMessages.SINCE
+        || ring.keyspaceChange().isUnderWay()
+        || key.keyspace().isLinearizable()
+        || !owners.isSettled()
+        || !owners.include(coordinator)
+        || !key.policy()
+            .lock()
+            .isMetBy(owners.committed(), i -> ring.isReachable(owners.committed().get(i)))) {
+      return Source.QUORUM;
+    }
+    if (owners.ownPlace() < 0) {
+      return Source.COORDINATOR;
+    }
+    return executor.shard().freshness().isSurelyCurrent(key.partition())
+            && !ring.isDiskLow(ring.self())
+        ? Source.OWN_REPLICA
+        : Source.QUORUM;
+  }
+
+  /** As for a write; but a fallback only if no owner is left, and a suspect only if no other is. */
+  NodeName coordinatorOf(Owners owners) {
+    Predicate<NodeName> mayCoordinate = executor.shard().coordinators(owners);
+    NodeName trusted =
+        owners.coordinatorAfter(
+            null,
+            node -> owners.include(node) && mayCoordinate.test(node) && !suspects.contains(node));
+    NodeName any = trusted != null ? trusted : owners.coordinatorAfter(null, mayCoordinate);
+    return any != null ? any : owners.first();
+  }
+
+  /** Null unless the key can be read from this node's memory at once. */
+  @Nullable Pack peek(WorkspaceKey key) {
+    return key.source() == Source.OWN_REPLICA
+        ? executor.replica().peek(key.replicas(), attempt)
+        : null;
+  }
+
+  /** Loads the key if that is so. */
+  boolean tryLoad(WorkspaceKey key) {
+    Pack pack = peek(key);
+    if (pack == null) {
+      return false;
+    }
+    StoredRow.Mint next =
+        executor.shard().dots().next(pack.head().mint(), pack.head().row().context());
+    return key.load(pack, new Dot(next.actor(), next.counter()));
+  }
+
+  /** The node that keeps the key's snapshot. */
+  NodeName holderOf(WorkspaceKey key) {
+    return key.source() == Source.OWN_REPLICA ? attempt.executor() : key.coordinator();
+  }
+
+  /** As {@link OwnReplica#snapshot}. */
+  @Nullable SharedSnapshot snapshotOf(WorkspaceKey key) {
+    return key.source() == Source.OWN_REPLICA
+        ? executor.replica().snapshot(key.replicas(), attempt)
+        : null;
+  }
+}

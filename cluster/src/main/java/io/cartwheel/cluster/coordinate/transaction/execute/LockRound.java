@@ -1,0 +1,207 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
+import io.cartwheel.cluster.coordinate.operation.Deadline;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.coordinate.operation.Operation;
+import io.cartwheel.cluster.message.BulkMessages;
+import io.cartwheel.cluster.message.BulkMessages.Claim;
+import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
+import io.cartwheel.cluster.message.BulkMessages.LockAll;
+import io.cartwheel.cluster.message.BulkMessages.LockedAll;
+import io.cartwheel.cluster.message.BulkMessages.Role;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Calls;
+import io.cartwheel.cluster.version.Dot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Locks keys at single replicas and gets their digests, with one message per node. It waits for
+ * other attempts' locks and for busy peers. It handles no failure: then it aborts the workspace,
+ * and the next attempt locks through {@link KeyRequests}.
+ */
+final class LockRound extends Operation {
+  /** Messages in flight to each node. */
+  private static final int WINDOW = 2;
+
+  /** A replica that differs is asked so many more times, since a write may be on its way to it. */
+  private static final int LAGGING_RETRIES = 2;
+
+  /** One key at one node. */
+  record Item(NodeName node, WorkspaceKey key, Role role, int retries) {
+    Item(NodeName node, WorkspaceKey key, Role role) {
+      this(node, key, role, 0);
+    }
+  }
+
+  private final LockScope scope;
+  private final Workspace workspace;
+  private final Runnable done;
+  private final Deadline deadline;
+  private final Map<NodeName, Peer> peers = new LinkedHashMap<>(4);
+
+  /**
+   * @param done run when all are locked, or the workspace is aborted; never before {@link #start}
+   *     returns
+   */
+  LockRound(LockScope scope, Runnable done) {
+    super(scope.shard());
+    this.scope = scope;
+    this.workspace = scope.workspace();
+    this.done = done;
+    this.deadline = shard.time().deadline();
+  }
+
+  void start(List<Item> items) {
+    for (Item item : items) {
+      peers.computeIfAbsent(item.node, Peer::new).waiting.add(item);
+    }
+    if (peers.size() > (peers.containsKey(shard.self()) ? 1 : 0)) {
+      shard.metrics().transactions.rounds.inc();
+    }
+    setTimer(shard.settings().replicaTimeoutNanos());
+    advance();
+  }
+
+  /** Asks for more, or ends; also to be called when the workspace has been aborted. */
+  void advance() {
+    int inFlight = 0;
+    for (Peer peer : peers.values()) {
+      while (workspace.aborted() == null && peer.inFlight < WINDOW && !peer.waiting.isEmpty()) {
+        new Request(peer).send();
+      }
+      inFlight += peer.inFlight;
+    }
+    if (!isEnded() && (inFlight == 0 || workspace.aborted() != null)) {
+      end();
+      shard.loop().execute(done);
+    }
+  }
+
+  private void giveUp() {
+    workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
+  }
+
+  @Override
+  protected void onTimer() {
+    for (Peer peer : peers.values()) {
+      boolean isBusy = peer.node.equals(shard.self()) || shard.time().isBusy(peer.node);
+      long patienceNanos =
+          isBusy ? shard.settings().attemptTimeoutNanos() : shard.settings().replicaTimeoutNanos();
+      if (peer.inFlight > 0 && shard.time().nanos() - peer.askedNanos >= patienceNanos) {
+        giveUp();
+      }
+    }
+    setTimer(shard.settings().replicaTimeoutNanos());
+    advance();
+  }
+
+  private static final class Peer {
+    private final NodeName node;
+    private final ArrayDeque<Item> waiting = new ArrayDeque<>();
+    private int inFlight;
+    private long askedNanos;
+
+    Peer(NodeName node) {
+      this.node = node;
+    }
+  }
+
+  private final class Request implements Calls.Answer {
+    private final Peer peer;
+    private final List<Item> items = new ArrayList<>();
+
+    Request(Peer peer) {
+      this.peer = peer;
+    }
+
+    void send() {
+      List<Claim> claims = new ArrayList<>();
+      for (long bytes = 0; bytes < BulkMessages.FULL_BYTES && !peer.waiting.isEmpty(); ) {
+        Item item = peer.waiting.remove();
+        Claim claim = claimOf(item);
+        scope.onAsking(item.key);
+        items.add(item);
+        claims.add(claim);
+        bytes += claim.sizeBytes();
+      }
+      peer.inFlight++;
+      peer.askedNanos = shard.time().nanos();
+      if (call(peer.node, this, id -> new LockAll(id, scope.attempt(), claims)) == 0) {
+        giveUp();
+      }
+    }
+
+    private Claim claimOf(Item item) {
+      KeyReplicas key = item.key.replicas();
+      Dot dot = peer.node.equals(shard.self()) ? item.key.unconfirmedDot() : null;
+      return new Claim(
+          key.partition(),
+          key.owners().epoch(),
+          item.key.key(),
+          key.keyspace().n(),
+          item.role,
+          dot);
+    }
+
+    @Override
+    public void onReply(NodeName from, Message.Reply reply) {
+      closeCall(reply.id());
+      peer.inFlight--;
+      if (reply instanceof LockedAll all && all.results().size() == items.size()) {
+        for (int i = 0; i < items.size(); i++) {
+          onResult(items.get(i), all.results().get(i));
+        }
+      } else {
+        giveUp();
+      }
+      advance();
+    }
+
+    private void onResult(Item item, ClaimResult result) {
+      switch (result.status()) {
+        case HELD -> onDigest(item, result.digest());
+        case WAITING -> onWaiting(item);
+        case CONFLICT -> workspace.abort(Abort.stale(item.key.key()));
+        case REFUSED -> giveUp();
+      }
+    }
+
+    private void onWaiting(Item item) {
+      if (deadline.restartAfterLock()) {
+        peer.waiting.addFirst(item);
+      } else {
+        workspace.abort(new Abort(Abort.Cause.LOCKED, item.key.key(), null, AttemptResult.LOCKED));
+      }
+    }
+
+    private void onDigest(Item item, long digest) {
+      if (!item.key.isLoaded()) {
+        item.key.expectDigest(digest);
+      } else if (digest != item.key.digest()) {
+        onDifferent(item);
+      }
+    }
+
+    private void onDifferent(Item item) {
+      if (item.role != Role.REPLICA || peer.node.equals(shard.self())) {
+        workspace.abort(Abort.stale(item.key.key()));
+      } else if (item.retries < LAGGING_RETRIES) {
+        peer.waiting.add(new Item(item.node, item.key, item.role, item.retries + 1));
+      } else {
+        giveUp();
+      }
+    }
+
+    @Override
+    public void onDisconnected(long id, NodeName lost) {
+      giveUp();
+      advance();
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.coordinate.transaction.commit.CommitRecord;
+import io.cartwheel.cluster.message.Attempt;
+
+/**
+ * What the rounds of one attempt share. On its shard's loop only.
+ *
+ * @param asked the shares in which it may hold locks. A wound ends these while another thread has
+ *     the workspace
+ */
+record LockScope(KeySources sources, Workspace workspace, CommitRecord.Builder asked) {
+  RequestShard shard() {
+    return sources.executor().shard();
+  }
+
+  Attempt attempt() {
+    return sources.attempt();
+  }
+
+  /** Before a request for the key's lock leaves. */
+  void onAsking(WorkspaceKey key) {
+    if (!key.mayBeLocked()) {
+      key.onLockAsked();
+      asked.add(key.replicas(), key.coordinator(), key.replicas().policy().write(0));
+    }
+  }
+}

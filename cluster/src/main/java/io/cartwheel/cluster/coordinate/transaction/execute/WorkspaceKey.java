@@ -1,0 +1,206 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.collection.KeyDigest;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.collection.RemoteKey;
+import io.cartwheel.cluster.collection.SharedSnapshot;
+import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
+import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Row;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One key of an attempt: where it is read from, and its working copy. A copy is dozens of objects,
+ * so an unchanged key without elements, such as an absent one, keeps none between commands. For one
+ * thread at a time.
+ */
+final class WorkspaceKey {
+  /** About what a key takes without a working copy, besides its name and head. */
+  private static final int HEAD_ONLY_BYTES = 480;
+
+  enum Source {
+    /** This node's replica, with this node's actor; to be validated. */
+    OWN_REPLICA,
+    /** The coordinator's replica, with its actor; to be validated. */
+    COORDINATOR,
+    /** The same after a read-check that has locked a quorum. */
+    QUORUM
+  }
+
+  private KeyReplicas replicas;
+  private NodeName coordinator;
+  private Source source;
+
+  // Once the key is loaded, at least one of these two is set.
+  private @Nullable Supplier<RemoteKey> original;
+  private @Nullable RemoteKey copy;
+
+  /** Of what was loaded, or else of what the coordinator holds if {@link #isDigestKnown}. */
+  private long digest;
+
+  private boolean isDigestKnown;
+  private @Nullable Dot unconfirmedDot;
+  private boolean mayBeLocked;
+  private boolean isUsed;
+  private long headBytes;
+  private long countedBytes;
+
+  WorkspaceKey(KeyReplicas replicas, NodeName coordinator, Source source) {
+    this.replicas = replicas;
+    this.coordinator = coordinator;
+    this.source = source;
+  }
+
+  Key key() {
+    return Key.of(replicas.entry());
+  }
+
+  /**
+   * Its keyspace is looked up once: the n names the share of the commit record that ends the locks.
+   */
+  KeyReplicas replicas() {
+    return replicas;
+  }
+
+  NodeName coordinator() {
+    return coordinator;
+  }
+
+  Source source() {
+    return source;
+  }
+
+  /** Before it is loaded. */
+  void lockFirst() {
+    source = Source.QUORUM;
+  }
+
+  /** Before it is loaded. */
+  void reroute(KeyReplicas now, NodeName chosen) {
+    replicas = now;
+    coordinator = chosen;
+  }
+
+  void onLockAsked() {
+    mayBeLocked = true;
+  }
+
+  boolean mayBeLocked() {
+    return mayBeLocked;
+  }
+
+  /**
+   * The coordinator has locked the key, so a copy with another digest would fail its validation.
+   */
+  void expectDigest(long ofCoordinator) {
+    digest = ofCoordinator;
+    isDigestKnown = true;
+  }
+
+  long digest() {
+    return digest;
+  }
+
+  /** Loads what was read without a lock; returns false if it is known to be stale. */
+  boolean load(Pack pack, Dot dot) {
+    if (!accept(KeyDigest.of(pack.head().row(), pack.digest()), pack.head().row())) {
+      return false;
+    }
+    original = () -> new RemoteKey(key(), pack, dot);
+    copy = pack.entries().isEmpty() ? null : original.get();
+    unconfirmedDot = dot;
+    return true;
+  }
+
+  /** The same for a snapshot. */
+  boolean load(Granted granted, @Nullable SharedSnapshot shared) {
+    if (source == Source.QUORUM && granted.head().elements().isEmpty()) {
+      headBytes = granted.head().sizeBytes();
+      original = () -> copyOf(granted);
+      return true;
+    }
+    RemoteKey first = copyOf(granted);
+    if (!accept(KeyDigest.of(granted.head(), first.elementsDigest()), granted.head())) {
+      return false;
+    }
+    first.readThrough(shared);
+    original = () -> copyOf(granted);
+    copy = first;
+    return true;
+  }
+
+  private boolean accept(long itsDigest, Row head) {
+    if (isDigestKnown && itsDigest != digest) {
+      return false;
+    }
+    digest = itsDigest;
+    headBytes = head.sizeBytes();
+    return true;
+  }
+
+  private RemoteKey copyOf(Granted granted) {
+    RemoteKey made =
+        new RemoteKey(key(), granted.head(), granted.dot(), granted.spent(), granted.index());
+    made.add(granted.excerpt());
+    return made;
+  }
+
+  boolean isLoaded() {
+    return original != null || copy != null;
+  }
+
+  /** The first dot of its writes, if that was chosen without a lock; else null. */
+  @Nullable Dot unconfirmedDot() {
+    return unconfirmedDot;
+  }
+
+  /** A command reads it; returns whether that is the first. */
+  boolean onUsed() {
+    boolean isFirst = !isUsed;
+    isUsed = true;
+    return isFirst;
+  }
+
+  /** The working copy, until the next {@link #recount}. */
+  RemoteKey copy() {
+    if (copy == null) {
+      copy = Objects.requireNonNull(original).get();
+    }
+    return copy;
+  }
+
+  /**
+   * Keeps either the original or the copy; returns by how many bytes it has grown since the last
+   * call.
+   */
+  long recount() {
+    long beforeBytes = countedBytes;
+    if (original != null && (copy == null || copy.isUnchangedHead())) {
+      copy = null;
+      countedBytes = HEAD_ONLY_BYTES + key().bytes().length + headBytes;
+    } else {
+      countedBytes = copy().sizeBytes();
+      original = null;
+    }
+    return countedBytes - beforeBytes;
+  }
+
+  /** As {@link RemoteKey#hasNewValue}. */
+  boolean hasNewValue() {
+    return copy != null && copy.hasNewValue();
+  }
+
+  /** As {@link RemoteKey#forEachChange}. */
+  void forEachChange(BiConsumer<EntryId, Row> action) {
+    if (copy != null) {
+      copy.forEachChange(action);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.coordinate.transaction.execute.LockRound.Item;
+import io.cartwheel.cluster.coordinate.transaction.execute.WorkspaceKey.Source;
+import io.cartwheel.cluster.message.BulkMessages.Role;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Owners;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the rounds that fill and validate a workspace. Each method runs its task when it has
+ * succeeded, or the workspace is aborted. On the attempt's loop only.
+ */
+final class WorkspaceLoader {
+  /** With no more declared keys, running in vain costs less than a round of locking. */
+  private static final int FEW_KEYS = 4;
+
+  private final LockScope scope;
+  private final Workspace workspace;
+
+  // The latest of each kind.
+  private @Nullable KeyRequests requests;
+  private @Nullable LockRound round;
+
+  WorkspaceLoader(LockScope scope) {
+    this.scope = scope;
+    this.workspace = scope.workspace();
+  }
+
+  /**
+   * Loads the declared keys. Unless they are few and free, they are first locked at their
+   * coordinators, so that executors take turns and do not run in vain.
+   */
+  void begin(Set<Key> declared, boolean isContended, Runnable then) {
+    boolean areFew = declared.size() <= FEW_KEYS;
+    boolean takesTurns = isContended || !areFew;
+    if (areFew && areSpread(declared)) {
+      declared.forEach(key -> workspace.entryOf(key).lockFirst());
+    }
+    List<Item> owned = new ArrayList<>(declared.size());
+    for (Key key : declared) {
+      WorkspaceKey entry = workspace.entryOf(key);
+      if (entry.source() == Source.OWN_REPLICA) {
+        owned.add(new Item(entry.coordinator(), entry, Role.COORDINATOR));
+        takesTurns = takesTurns || scope.sources().peek(entry) == null;
+      } else {
+
+        workspace.require(entry);
+      }
+    }
+    Runnable loadOwned =
+        () -> {
+          owned.forEach(item -> workspace.require(item.key()));
+          fetch(then);
+        };
+    if (takesTurns && !owned.isEmpty()) {
+      Runnable afterBoth = onSecondCall(loadOwned);
+      lock(owned, afterBoth);
+      fetch(afterBoth);
+    } else {
+      loadOwned.run();
+    }
+  }
+
+  /**
+   * Whether this node does not own the keys, or owns them all only by chance. Locking a few such
+   * keys first takes fewer rounds than reading and validating them, and keeps concurrent
+   * transactions in step, so that they share frames.
+   */
+  private boolean areSpread(Set<Key> keys) {
+    int partition = -1;
+    for (Key key : keys) {
+      WorkspaceKey entry = workspace.entryOf(key);
+      Owners owners = entry.replicas().owners();
+      if (entry.source() != Source.OWN_REPLICA
+          || (partition >= 0 && partition != owners.partition() && !owners.fallbacks().isEmpty())) {
+        return true;
+      }
+      partition = owners.partition();
+    }
+    return false;
+  }
+
+  private Runnable onSecondCall(Runnable task) {
+    AtomicBoolean isCalled = new AtomicBoolean();
+    return () -> {
+      if (isCalled.getAndSet(true)) {
+        task.run();
+      } else if (workspace.aborted() != null) {
+        onAborted();
+      }
+    };
+  }
+
+  /** Gets what the workspace misses; the task runs in a later turn. */
+  void fetch(Runnable then) {
+    requests = new KeyRequests(scope, then);
+    requests.start();
+  }
+
+  /**
+   * Locks all that has been read at a quorum, and aborts the workspace unless that holds the same.
+   */
+  void validate(Runnable then) {
+    if (workspace.isValidated()) {
+      then.run();
+      return;
+    }
+    List<List<Item>> rounds = Validation.plan(scope.shard().ring(), workspace.takeKeysToValidate());
+    if (rounds == null) {
+      workspace.abort(Abort.of(Abort.Cause.UNCONFIRMED));
+      then.run();
+    } else {
+      lockInOrder(rounds.iterator(), then);
+    }
+  }
+
+  private void lockInOrder(Iterator<List<Item>> rounds, Runnable then) {
+    while (rounds.hasNext() && workspace.aborted() == null) {
+      List<Item> next = rounds.next();
+      if (!next.isEmpty()) {
+        lock(next, () -> lockInOrder(rounds, then));
+        return;
+      }
+    }
+    then.run();
+  }
+
+  private void lock(List<Item> items, Runnable then) {
+    round = new LockRound(scope, then);
+    round.start(items);
+  }
+
+  /** Ends the rounds that are under way. */
+  void onAborted() {
+    if (requests != null) {
+      requests.advance();
+    }
+    if (round != null) {
+      round.advance();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.cartwheel.cluster.coordinate.transaction.lock;
+
+import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.ring.NodeName;
+
+/** A request for one key's lock, until that is set or refused. */
+abstract class LockRequest {
+  final NodeName from;
+  final Lock asked;
+
+  /** By the machine's clock. */
+  final long arrivalNanos;
+
+  LockRequest(RequestShard shard, NodeName from, Lock asked) {
+    this.from = from;
+    this.asked = asked;
+    this.arrivalNanos = shard.time().machineNanos();
+  }
+
+  /** The attempt holds the lock, from now on or since an earlier request. */
+  abstract void onLocked();
+
+  abstract void refuse(Message why);
+
+  /** Whether the key will be kept open, for a {@link Grant}. */
+  boolean pinsKey() {
+    return !asked.isForReplica();
+  }
+
+  /** Writes of the key are under way; returns whether the request has ended instead of waiting. */
+  boolean yieldToWrites() {
+    return false;
+  }
+}

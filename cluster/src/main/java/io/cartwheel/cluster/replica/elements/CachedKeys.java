@@ -1,0 +1,73 @@
+package io.cartwheel.cluster.replica.elements;
+
+import io.cartwheel.cluster.collection.Element;
+import io.cartwheel.cluster.collection.KeyDigest;
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.shard.OptimisticReads;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves optimistic reads from the row cache.
+ *
+ * @param mayHaveStaged whether a key may have elements that are not committed yet
+ * @param departureTime as {@link PinnedKey.Common#departureTime}
+ */
+record CachedKeys(
+    ElementPorts ports,
+    KeyStates states,
+    Predicate<Key> mayHaveStaged,
+    ToLongFunction<Key> departureTime)
+    implements OptimisticReads {
+  @Override
+  public @Nullable Pack peek(Key key) {
+    Pack pack = ports.rows().tryLocalReadWhole(key);
+    if (pack == null || !pack.isSifted() || needsHigherFloor(pack)) {
+      return null;
+    }
+    StoredRow head = withUsableMint(key, pack.head());
+    return head == pack.head() ? pack : new Pack(head, pack.entries());
+  }
+
+  /** Only an open key finds out how far its floor may rise. */
+  private static boolean needsHigherFloor(Pack pack) {
+    int dead = 0;
+    for (Pack.Entry entry : pack.entries()) {
+      dead += Element.isIn(entry.row().row()) ? 0 : 1;
+    }
+    return dead >= PeerDigests.LEAST_SPENT;
+  }
+
+  private StoredRow withUsableMint(Key key, StoredRow head) {
+    StoredRow.Mint mint = head.mint();
+    long lastTime = mint == null ? 0 : head.row().elements().written().timeOf(mint.actor());
+    return lastTime == 0 || lastTime > departureTime.applyAsLong(key)
+        ? head
+        : new StoredRow(head.row(), null);
+  }
+
+  @Override
+  public void readDigest(Key key, ObjLongConsumer<StoredRow> reader, Runnable onOverloaded) {
+    StoredRow plain = ports.rows().latestVersions(key);
+    if (plain != null
+        && plain.row().elements().isEmpty()
+        && !ports.indexes().mayHave(key)
+        && !mayHaveStaged.test(key)) {
+      tell(key, plain, 0, reader);
+    } else {
+      states.read(key, (head, state) -> tell(key, head, state.digest(), reader), onOverloaded);
+    }
+  }
+
+  private void tell(Key key, StoredRow head, long elements, ObjLongConsumer<StoredRow> reader) {
+    ports
+        .rows()
+        .whenCommitted(
+            key,
+            () -> reader.accept(withUsableMint(key, head), KeyDigest.of(head.row(), elements)));
+  }
+}

@@ -1,0 +1,77 @@
+package io.cartwheel.cluster.replica.elements;
+
+import io.cartwheel.cluster.message.ElementState;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a key's head and the digest of its elements, both of one moment. On the shard's loop only.
+ */
+final class KeyStates {
+  private final ElementPorts ports;
+  private final Function<Key, PinnedKey> keys;
+  private final Function<Key, @Nullable ClosedKey> closedKeys;
+
+  /**
+   * @param keys opens a key
+   * @param closedKeys gives null for a key that has to be open
+   */
+  KeyStates(
+      ElementPorts ports,
+      Function<Key, PinnedKey> keys,
+      Function<Key, @Nullable ClosedKey> closedKeys) {
+    this.ports = ports;
+    this.keys = keys;
+    this.closedKeys = closedKeys;
+  }
+
+  /** Calls one of the two, at once if the key is in memory. The head may lack its values. */
+  void read(Key key, BiConsumer<StoredRow, ElementState> reader, Runnable onOverloaded) {
+    ClosedKey closed = closedKeys.apply(key);
+    if (closed != null) {
+      StoredRow head = headOf(closed.layout);
+      ElementState state = closed.state();
+      if (head != null && state != null) {
+        reader.accept(head, state);
+        return;
+      }
+    }
+    readOpen(key, reader, onOverloaded);
+  }
+
+  /** Null if the head is not in memory, or if earlier merges are queued for it. */
+  private @Nullable StoredRow headOf(KeyLayout layout) {
+    Key key = layout.key();
+    StoredRow packed = ports.rows().isAwaited(key) ? null : layout.find(key);
+    return packed != null ? packed : ports.rows().latestVersions(key);
+  }
+
+  private void readOpen(
+      Key key, BiConsumer<StoredRow, ElementState> reader, Runnable onOverloaded) {
+    PinnedKey held = keys.apply(key);
+    held.open.hold();
+    // First, so that the head of a pack is not read by itself.
+    held.open.load();
+    Consumer<StoredRow> onHead =
+        head -> {
+          if (held.open.catchUp()) {
+            reader.accept(head, held.peers.state(held.open.index()));
+            held.release();
+          } else {
+            held.open.whenResident(
+                () -> {
+                  readOpen(key, reader, onOverloaded);
+                  held.release();
+                });
+          }
+        };
+    if (!ports.rows().tryReadVersions(key, onHead)) {
+      held.release();
+      onOverloaded.run();
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.cartwheel.cluster.shard;
+
+import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.StoredRow;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's keys, for transactions that read without a lock and validate later. A head from here
+ * has a mint only if this node still has all that it has written under that actor.
+ */
+public interface OptimisticReads {
+  /**
+   * All rows of an absent key, a string or a packed collection; from any thread. They may be stale.
+   *
+   * @return null if the key has to be opened on its shard's loop
+   */
+  @Nullable Pack peek(Key key);
+
+  /**
+   * Tells the key's head, perhaps without values, and its {@link
+   * io.cartwheel.cluster.collection.KeyDigest}, once these are committed. On the shard's loop.
+   */
+  void readDigest(Key key, ObjLongConsumer<StoredRow> reader, Runnable onOverloaded);
+}
