@@ -69,7 +69,7 @@ class ReleaseUpgradeTest {
     if (DataFormat.SUPPORTED.newest() > PreviousRelease.CLUSTER_VERSION) {
       TestNode node = cluster.node(0);
       node.stop();
-      assertEquals(1, node.withJars(release.jars()).start().awaitEnd());
+      assertEquals(1, node.without("site.").withJars(release.jars()).start().awaitEnd());
       assertTrue(node.log().contains("start a release that supports version"), node::log);
     }
   }

@@ -56,6 +56,12 @@ final class TestNode {
     return this;
   }
 
+  /** Drops the settings with this prefix from the next start on. */
+  TestNode without(String prefix) {
+    settings.removeIf(setting -> setting.startsWith(prefix));
+    return this;
+  }
+
   /** A further option of the JVM from the next start on. */
   TestNode withJvmOption(String option) {
     jvmOptions.add(option);

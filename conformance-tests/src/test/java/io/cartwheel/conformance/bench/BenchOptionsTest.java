@@ -47,7 +47,7 @@ class BenchOptionsTest {
             .results()
             .map(option -> option.group(1) + (option.group(2) == null ? "" : " 1"))
             .toList();
-    assertEquals(15, options.size());
+    assertEquals(19, options.size());
     for (String option : options) {
       // A number is wrong for some, but none is unknown.
       try {
