@@ -330,7 +330,7 @@ final class Settings {
     return shown;
   }
 
-  private void checkTogether() {
+  private void checkTogether() { if (keyspaces.hasLinearizable() && text("storage.engine").equals("memory")) { throw UserError.usage("setting cartwheel.storage.engine: " + Consistency.NOT_DURABLE); }
     if (Integer.bitCount(number("cluster.partitions")) != 1) {
       throw wrong("cluster.partitions", "a power of two from 1 to 16384");
     }

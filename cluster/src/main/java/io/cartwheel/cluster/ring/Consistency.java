@@ -20,6 +20,9 @@ public enum Consistency {
   public static final String TOO_FEW_MEMBERS =
       "consistency linearizable needs a ring of at least " + STRICT_COPIES + " members";
 
+  public static final String NOT_DURABLE =
+      "consistency linearizable needs a storage engine that outlasts a restart, which memory does not";
+
   /** Whether every write is a transaction, as it also is for linearizable keys. */
   public boolean isTransactional() {
     return this != EVENTUAL;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,19 +59,41 @@ class CommandSimulationTest {
 
   @Test
   void commandsUnderFaults_keepTheGuarantees() throws IOException {
+    runSeeds("commands", Setup::of, seed -> run(seed, SEEDS.length == 1));
+  }
+
+  @Test
+  @Tag("long")
+  void linearizableKeys_areStrictlySerializable() throws IOException {
+    runSeeds(
+        "linearizable",
+        Setup::strict,
+        seed ->
+            Simulation.runStrict(
+                Setup.strict(seed),
+                Files.createTempDirectory(directory, "seed"),
+                SEEDS.length == 1));
+  }
+
+  private interface SeedRun {
+    Simulation.Report run(long seed) throws IOException;
+  }
+
+  private static void runSeeds(String test, LongFunction<Setup> setups, SeedRun run)
+      throws IOException {
     Map<String, Long> counts = new TreeMap<>();
     List<AssertionError> failures = new ArrayList<>();
     for (long seed = Long.parseLong(SEEDS[0]);
         seed <= Long.parseLong(SEEDS[SEEDS.length - 1]);
         seed++) {
       try {
-        run(seed, SEEDS.length == 1)
-            .counts()
-            .forEach((name, count) -> counts.merge(name, count, Long::sum));
+        run.run(seed).counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
       } catch (AssertionError | RuntimeException failure) {
-        System.out.println(Setup.of(seed) + " fails: " + failure);
+        System.out.println(setups.apply(seed) + " fails: " + failure);
         String repeat =
-            "mvn -pl protocol-resp -am test -Dtest='CommandSimulationTest#commands*'"
+            "mvn -pl protocol-resp -am test -Dtest='CommandSimulationTest#"
+                + test
+                + "*'"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dcartwheel.seeds="
                 + seed
                 + " -Dcartwheel.workloads="

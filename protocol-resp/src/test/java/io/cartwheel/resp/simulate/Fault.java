@@ -19,5 +19,26 @@ enum Fault {
   /** A node's process is suspended. */
   PAUSE,
   /** A client's connection breaks. */
-  DISCONNECT
+  DISCONNECT,
+
+  // The rest is only for runs on linearizable keys.
+
+  /** All messages of one step of the transaction protocol to some nodes are lost. */
+  LOST_STEP,
+  /** Any number of nodes lose their power, and with it what they have not synced. */
+  POWER_LOSS,
+  /** A node restarts on an empty disk, once the last such loss has been made up for. */
+  LOST_DISK,
+  /** A node's disk is low on space. */
+  LOW_DISK,
+  /** Some nodes have to read all rows from their disks. */
+  COLD_DISK,
+  /** A node's clock jumps ahead, and back. */
+  CLOCK,
+  /** A node leaves the ring, or dies and is removed; then it joins again, empty. */
+  MOVE,
+  /** The level is lowered and raised. */
+  LEVEL,
+  /** One node fails for many seconds; the others must serve every key. Never with another fault. */
+  OUTAGE
 }

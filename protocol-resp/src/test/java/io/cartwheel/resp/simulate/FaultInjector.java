@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
 final class FaultInjector {
@@ -18,6 +19,18 @@ final class FaultInjector {
    * Also enough for a restarted node to connect, so that {@link Fault#KILL} misses one node only.
    */
   private static final long MIN_GAP_MILLIS = 300;
+
+  /** Patterns for the names of messages. */
+  private static final List<String> STEPS =
+      List.of(
+          "Lock.*",
+          "Granted",
+          "StoreRecord",
+          "Apply.*",
+          "Verdict",
+          "Inquire",
+          ".*Vote",
+          ".*Compare.*");
 
   private static final long MAX_GAP_MILLIS = 1_000;
   private static final long MAX_DELAY_NANOS = 500_000_000;
@@ -34,6 +47,7 @@ final class FaultInjector {
   private final int percent;
 
   private boolean stopped;
+  private BiPredicate<String, Message> isOfLostStep = (to, message) -> false;
 
   FaultInjector(Simulation simulation, VirtualNetwork network) {
     this.simulation = simulation;
@@ -74,8 +88,10 @@ final class FaultInjector {
             simulation.time.after(
                 fault == Fault.LATE ? MAX_DELAY_NANOS : 0, window::closeOnRecovery);
           });
-      simulation.time.afterMillis(
-          DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size())), () -> end(fault));
+      if (fault != Fault.OUTAGE) {
+        simulation.time.afterMillis(
+            DURATIONS_MILLIS.get(random.nextInt(DURATIONS_MILLIS.size())), () -> end(fault));
+      }
     }
   }
 
@@ -100,10 +116,65 @@ final class FaultInjector {
       case KILL -> kill(List.of(victim));
       case KILL_MANY -> kill(group);
       case PAUSE -> pause(victim);
+      case LOST_STEP -> loseStep(group);
+      case POWER_LOSS -> {
+        Runnable restart = kill(group);
+        group.forEach(node -> node.disk().losePower());
+        yield restart;
+      }
+      case LOST_DISK -> simulation.operator.mayLoseDisk() ? loseDisk(victim) : () -> {};
+      case LOW_DISK -> {
+        victim.isDiskLow = true;
+        yield () -> victim.isDiskLow = false;
+      }
+      case COLD_DISK -> {
+        group.forEach(node -> node.disk().isCold = true);
+        yield () -> group.forEach(node -> node.disk().isCold = false);
+      }
+      case CLOCK -> {
+        victim.clockAheadMillis = random.nextInt(-500, 500);
+        yield () -> victim.clockAheadMillis = 0;
+      }
+      case MOVE -> () -> simulation.operator.replace(victim, random.nextBoolean());
+      case LEVEL -> simulation.operator::changeLevel;
+      case OUTAGE -> outage(victim);
       case DISCONNECT -> {
         simulation.clients.resetSome();
         yield () -> {};
       }
+    };
+  }
+
+  private Runnable loseStep(List<SimulatedNode> group) {
+    String step = STEPS.get(random.nextInt(STEPS.size()));
+    simulation.log(() -> group + " get no " + step);
+    isOfLostStep =
+        (to, message) ->
+            isOfStep(message, step) && group.stream().anyMatch(node -> node.address.equals(to));
+    return () -> isOfLostStep = (to, message) -> false;
+  }
+
+  /** Whether the name of the message, or of one in a batch, matches a pattern. */
+  static boolean isOfStep(Message message, String step) {
+    return message instanceof Message.Batch batch
+        ? batch.messages().stream().anyMatch(part -> isOfStep(part, step))
+        : message.getClass().getSimpleName().matches(step);
+  }
+
+  private Runnable loseDisk(SimulatedNode victim) {
+    Runnable restart = kill(List.of(victim));
+    victim.disk().erase();
+    simulation.count("lost disks");
+    return restart;
+  }
+
+  private Runnable outage(SimulatedNode victim) {
+    simulation.failedNode = victim;
+    return switch (random.nextInt(4)) {
+      case 0 -> kill(List.of(victim));
+      case 1 -> loseDisk(victim);
+      case 2 -> pause(victim);
+      default -> cut(List.of(victim));
     };
   }
 
@@ -142,7 +213,7 @@ final class FaultInjector {
   }
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
-    if (hits(Fault.LOST)) {
+    if (isOfLostStep.test(to, message) || hits(Fault.LOST)) {
       return new VirtualNetwork.Passage(List.of(), false);
     } else if (hits(Fault.DOUBLED)) {
       // The copy must not hold up the messages behind it: that would be the next fault.

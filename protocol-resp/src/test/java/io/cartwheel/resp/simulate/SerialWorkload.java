@@ -98,10 +98,12 @@ final class SerialWorkload implements Workload {
     checkIsolation(lists);
   }
 
-  /** Plain appends are left out: a fault can make them concurrent. */
+  /**
+   * Plain appends are left out: a fault can make them concurrent, unless the keys are linearizable.
+   */
   private void checkIsolation(Map<String, List<Operation>> lists) {
     Set<Operation> judged = new LinkedHashSet<>(operations);
-    judged.removeIf(one -> one.isPlain() && !one.appends.isEmpty());
+    judged.removeIf(one -> one.isPlain() && !one.appends.isEmpty() && !simulation.isLinearizable());
     if (isolationAnomaly(lists, judged).isEmpty()) {
       return;
     }

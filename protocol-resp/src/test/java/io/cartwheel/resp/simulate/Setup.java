@@ -31,10 +31,27 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
     } else if (seed % 8 == 2) {
       faults.add(random.nextInt(3) == 0 ? Fault.KILL : Fault.PAUSE);
     } else if (seed % 4 != 0) {
-      List<Fault> all = List.of(Fault.values());
+      List<Fault> all = List.copyOf(EnumSet.range(Fault.LOST, Fault.DISCONNECT));
       random.ints(random.nextInt(1, 5), 0, all.size()).mapToObj(all::get).forEach(faults::add);
     }
     return new Setup(seed, nodes, random.nextInt(1, 3), faults, Long.bitCount(seed) % 2 == 1);
+  }
+
+  /**
+   * For linearizable keys. An eighth of the seeds has one long outage; the others combine up to six
+   * faults.
+   */
+  static Setup strict(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Fault> faults = EnumSet.noneOf(Fault.class);
+    if (seed % 8 == 0) {
+      faults.add(Fault.OUTAGE);
+    } else {
+      List<Fault> all = List.copyOf(EnumSet.range(Fault.LOST, Fault.LEVEL));
+      random.ints(random.nextInt(2, 7), 0, all.size()).mapToObj(all::get).forEach(faults::add);
+    }
+    int nodes = random.nextInt(faults.contains(Fault.MOVE) ? N + 1 : N, 6);
+    return new Setup(seed, nodes, random.nextInt(1, 3), faults, true);
   }
 
   /** The same cluster with other faults. */
@@ -64,6 +81,13 @@ record Setup(long seed, int nodes, int loops, Set<Fault> faults, boolean isAcros
 
   /** Whether a node can be missing, from the point of view of another. */
   boolean losesNodes() {
-    return losesContact() || hasAny(Fault.KILL);
+    return losesContact()
+        || hasAny(
+            Fault.KILL,
+            Fault.LOST_STEP,
+            Fault.POWER_LOSS,
+            Fault.LOST_DISK,
+            Fault.MOVE,
+            Fault.OUTAGE);
   }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.resp.simulate;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.DiskSpace;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.kit.FakeEventLoop;
@@ -9,6 +10,7 @@ import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.node.NodePorts;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.node.RingAdmin;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** A machine with its disk, on which a server process comes and goes. */
 final class SimulatedNode {
   private static final int PARTITIONS = 16;
+  private static final long PURGE_MILLIS = 6_000;
   private static final Keyspaces KEYSPACES =
       new Keyspaces(
           List.of(
@@ -56,10 +59,21 @@ final class SimulatedNode {
   /** Counts its work, from its next start on. */
   CostMeter meter = new CostMeter();
 
+  // These two take effect only after makeFallible.
+  boolean isDiskLow;
+  long clockAheadMillis;
+
+  /** While set, nothing starts it. */
+  boolean isRetired;
+
   private final Setup setup;
   private final SimulatedTime time;
   private final VirtualNetwork network;
-  private final StorageEngine disk;
+  private StorageEngine disk;
+  private NodeSettings.Repair repair = REPAIR;
+  private DiskSpace space = DiskSpace.AMPLE;
+  private Clock clock;
+  private MetricRegistry metrics = new MetricRegistry();
   private @Nullable ServerProcess process;
   private SimulatedThreads scriptThreads;
 
@@ -82,12 +96,55 @@ final class SimulatedNode {
     this.address = address(index);
     this.setup = setup;
     this.time = time;
+    this.clock = time;
     this.network = network;
     this.disk = StorageEngines.open("memory", directory.resolve(name), Node.TABLES, Map.of());
   }
 
   private static String address(int index) {
     return "10.0.0." + (index + 1) + ":16379";
+  }
+
+  /**
+   * Before the first start: lets its disk and clock fail, and has it purge tombstones within
+   * seconds.
+   */
+  void makeFallible() {
+    disk = new VolatileDisk(disk);
+    space = () -> new DiskSpace.Reading(isDiskLow ? 1 << 20 : 1L << 40, 1 << 30);
+    clock =
+        new Clock() {
+          @Override
+          public long wallMillis() {
+            return time.wallMillis() + clockAheadMillis;
+          }
+
+          @Override
+          public long monotonicNanos() {
+            return time.monotonicNanos();
+          }
+        };
+    repair =
+        new NodeSettings.Repair(
+            REPAIR.hintsMaxBytes(),
+            REPAIR.hintsMaxAgeMillis(),
+            REPAIR.antiEntropyIntervalMillis(),
+            PURGE_MILLIS);
+    nodeLimits = new NodeSettings.Limits(16 << 20, 2, 100, PURGE_MILLIS, 1_000, 64L << 20);
+  }
+
+  /** After {@link #makeFallible}. */
+  VolatileDisk disk() {
+    return (VolatileDisk) disk;
+  }
+
+  /** A metric of its latest process. */
+  long count(String metric) {
+    return metrics.counter(metric).getCount();
+  }
+
+  RingAdmin admin() {
+    return process().node.ring().admin();
   }
 
   boolean isRunning() {
@@ -111,7 +168,7 @@ final class SimulatedNode {
 
   /** Starts a process, unless one is running. */
   void start() {
-    if (process != null) {
+    if (process != null || isRetired) {
       return;
     }
     List<FakeEventLoop> loops = Stream.generate(time::newLoop).limit(setup.loops()).toList();
@@ -128,15 +185,15 @@ final class SimulatedNode {
                 });
     scriptThreads = new SimulatedThreads(time, meter);
     Commands.Catalogue commands = Commands.forNode(scriptThreads);
-    MetricRegistry metrics = new MetricRegistry();
+    metrics = new MetricRegistry();
     NodePorts ports =
         new NodePorts(
-            time,
+            clock,
             List.<EventLoop>copyOf(loops),
             control,
             network.forProcess(control, loops),
             meter.metered(disk),
-            DiskSpace.AMPLE,
+            space,
             io,
             io,
             time.newRandom());
@@ -158,7 +215,7 @@ final class SimulatedNode {
             0,
             "0".repeat(40),
             "",
-            "memory",
+            "simulated",
             "",
             loops.size(),
             "none",
@@ -198,7 +255,7 @@ final class SimulatedNode {
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         NodeSettings.Timeouts.DEFAULTS,
         nodeLimits,
-        REPAIR);
+        repair);
   }
 
   /** As {@code kill -9}: committed rows stay, and peers and clients see their connections end. */

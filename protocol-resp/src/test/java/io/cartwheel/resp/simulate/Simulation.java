@@ -49,6 +49,14 @@ final class Simulation {
   private static final long FAULTY_MILLIS = 5_000;
   private static final long HEALTHY_MILLIS = 600;
 
+  /** Long enough for moves and changes of level to end amid faults. */
+  private static final long STRICT_FAULTY_MILLIS = 10_000;
+
+  /** How long a command may wait for a node that was killed, and for one that is only silent. */
+  private static final long KILLED_WAIT_MILLIS = 2_000;
+
+  private static final long SILENT_WAIT_MILLIS = 4_000;
+
   /** Longer than a node takes to poll for a wake-up that was lost. */
   private static final long RECOVERY_MILLIS = 11_000;
 
@@ -66,6 +74,11 @@ final class Simulation {
   final VirtualNetwork network;
   final CostMeter meter = new CostMeter();
   final FaultTimeline timeline;
+  final Operator operator;
+
+  /** The victim of {@link Fault#OUTAGE}. */
+  @Nullable SimulatedNode failedNode;
+
   private final FaultInjector faults;
   private final boolean verbose;
   private final Map<String, Long> counts = new TreeMap<>();
@@ -89,6 +102,7 @@ final class Simulation {
       nodes.get(i).meter = meter;
     }
     this.clients = new Clients(this);
+    this.operator = new Operator(this);
     this.timeline = new FaultTimeline(time, this::hasRecovered);
     this.faults = new FaultInjector(this, network);
   }
@@ -124,18 +138,64 @@ final class Simulation {
     return simulation;
   }
 
+  /**
+   * Starts {@linkplain SimulatedNode#makeFallible fallible} nodes whose keys are all linearizable;
+   * the caller closes them.
+   */
+  static Simulation startStrict(Setup setup, Path directory, boolean verbose) {
+    Simulation simulation = new Simulation(setup, directory, verbose);
+    simulation.level = Consistency.LINEARIZABLE;
+    simulation.nodes.forEach(SimulatedNode::makeFallible);
+    simulation.startAtLevel();
+    simulation.operator.beginPeriod();
+    return simulation;
+  }
+
+  /** Runs a setup of {@link Setup#strict}, whose oracles accept no {@link Excuse}. */
+  static Report runStrict(Setup setup, Path directory, boolean verbose) {
+    Simulation simulation = startStrict(setup, directory, verbose);
+    try {
+      List<Workload> workloads = new ArrayList<>(List.of(new VersionWorkload(simulation)));
+      if (!setup.hasAny(Fault.LEVEL)) {
+        workloads.add(new SerialWorkload(simulation));
+      }
+      if (setup.hasAny(Fault.LOST_DISK, Fault.MOVE)) {
+        simulation.operator.keepUnblocking();
+      }
+      simulation.runWorkloads(workloads, STRICT_FAULTY_MILLIS);
+      simulation.counts.put(
+          "purged rows", simulation.nodes.stream().mapToLong(node -> node.count("reaped")).sum());
+      return new Report(simulation.time.trace(), simulation.counts);
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
+  boolean isLinearizable() {
+    return level == Consistency.LINEARIZABLE;
+  }
+
   private void runPhases(List<String> names) {
+    startAtLevel();
+    runWorkloads(
+        names.stream().map(name -> WORKLOADS.get(name).apply(this)).toList(), FAULTY_MILLIS);
+  }
+
+  private void startAtLevel() {
     nodes.forEach(SimulatedNode::start);
     awaitConvergence();
     if (level.isTransactional()) {
       setLevel("default", level);
     }
-    List<Workload> workloads = names.stream().map(name -> WORKLOADS.get(name).apply(this)).toList();
+  }
+
+  private void runWorkloads(List<Workload> workloads, long faultyMillis) {
 
     healthy = setup.faults().isEmpty();
     faults.start();
-    runLoad(FAULTY_MILLIS);
+    runLoad(faultyMillis);
     faults.stop();
+    await("end of the operator's changes", operator::isIdle);
     awaitConvergence();
     time.advanceMillis(healthy ? 0 : RECOVERY_MILLIS);
     healthy = true;
@@ -284,9 +344,18 @@ final class Simulation {
     log(() -> node + " " + call);
     count(call.outcome.name());
     boolean mayFail = !call.healthy && setup.losesNodes();
+    if (failedNode != null && node != failedNode) {
+      mayFail = false;
+      long limitMillis = failedNode.isRunning() ? SILENT_WAIT_MILLIS : KILLED_WAIT_MILLIS;
+      if (call.endedNanos - call.beganNanos > limitMillis * 1_000_000) {
+        throw new AssertionError(
+            failedNode + " has held up " + call + " until " + call.endedNanos / 1e9);
+      }
+    }
     for (String text : call.texts()) {
       boolean isAllowed =
           text.startsWith("-CONFLICT")
+              || (text.startsWith("-MISCONF") && !call.healthy && setup.hasAny(Fault.LOW_DISK))
               || (call.expectedError != null && text.startsWith(call.expectedError))
               || (mayFail && FAULT_ERRORS.stream().anyMatch(text::startsWith));
       if (text.matches("-[A-Z].*") && !isAllowed) {
@@ -295,7 +364,7 @@ final class Simulation {
     }
   }
 
-  private void count(String name) {
+  void count(String name) {
     counts.merge(name, 1L, Long::sum);
   }
 

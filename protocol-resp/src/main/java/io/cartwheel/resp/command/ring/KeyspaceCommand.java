@@ -3,6 +3,7 @@ package io.cartwheel.resp.command.ring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -55,7 +56,17 @@ public final class KeyspaceCommand {
           case "DEL" -> KeyspaceEdit.parse(call).asDelete();
           default -> throw new ReplyException(SYNTAX);
         };
-    return new Plan.Task(done -> admin.change(edit, replying(done)));
+    String engine = call.services().facts().storageEngine();
+    return new Plan.Task(
+        done ->
+            admin.change(present -> requireDurable(edit.apply(present), engine), replying(done)));
+  }
+
+  private static Keyspaces requireDurable(Keyspaces wanted, String engine) {
+    if (wanted.hasLinearizable() && engine.equals("memory")) {
+      throw new IllegalArgumentException(Consistency.NOT_DURABLE);
+    }
+    return wanted;
   }
 
   private static Consumer<@Nullable String> replying(Consumer<Reply> done) {

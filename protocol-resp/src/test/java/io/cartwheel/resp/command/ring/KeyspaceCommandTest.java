@@ -80,6 +80,7 @@ class KeyspaceCommandTest {
         "SET a CONSISTENCY transactional R 1|consistency transactional needs r + w > n",
         "SET a CONSISTENCY transactional W 3|consistency transactional needs r + w > n, with both below n",
         "SET a CONSISTENCY linearizable N 5|consistency linearizable needs n 3",
+        "SET a CONSISTENCY linearizable|consistency linearizable needs a storage engine",
         "SET a CONSISTENCY linearizable DURABLE-REPLICAS 1|consistency linearizable needs fsync always",
         "SET a ENGINE bdb|a keyspace's engine is set in",
         "DEL default|the default keyspace cannot be deleted",

@@ -1,0 +1,384 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Ownership;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * For each rule of linearizable keys, the faults that make it necessary. Each of six nodes has one
+ * role: the owners a, b and c of a list, of which the first two lock it; an executor; and its two
+ * witnesses.
+ */
+@Tag("long")
+@Tag("simulation")
+class LinearizableRulesTest {
+  private static final String APPLY = "Apply.*";
+  private static final String REPAIR = "Compare(Roots|Rows)|Merge";
+
+  /** Longer than any timeout of the protocol, except that of a command at a lock. */
+  private static final long LONG_MILLIS = 25_000;
+
+  private record Loss(String step, List<SimulatedNode> from, List<SimulatedNode> to) {}
+
+  private final List<Loss> losses = new ArrayList<>();
+  private final List<Message> sent = new ArrayList<>();
+  private Simulation simulation;
+  private String key;
+  private SimulatedNode a;
+  private SimulatedNode b;
+  private SimulatedNode c;
+  private SimulatedNode executor;
+  private SimulatedNode witness;
+  private SimulatedNode otherWitness;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    simulation = Simulation.startStrict(new Setup(1, 6, 1, Set.of(), true), directory, false);
+    Ownership ownership = simulation.nodes.get(0).process().node().ring().ownership();
+    // Witnesses follow their executor in the preference list of the first partition.
+    key =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "k" + i)
+            .filter(
+                name -> ownership.partitionOf(new Key(name.getBytes(StandardCharsets.UTF_8))) == 0)
+            .findFirst()
+            .orElseThrow();
+    Iterator<SimulatedNode> roles =
+        ownership.of(0).preferenceList().stream()
+            .map(name -> simulation.nodes.get(Integer.parseInt(name.value().substring(1))))
+            .iterator();
+    a = roles.next();
+    b = roles.next();
+    c = roles.next();
+    executor = roles.next();
+    witness = roles.next();
+    otherWitness = roles.next();
+    assertEquals("1", ask(executor, "RPUSH", key, "0"));
+    simulation.time.advanceMillis(1_000);
+    simulation.network.setWeather(this::passage);
+    losses.add(new Loss("Lock", List.of(a), List.of(c)));
+  }
+
+  @AfterEach
+  void stop() {
+    simulation.nodes.forEach(SimulatedNode::close);
+  }
+
+  @Test
+  void fallbacks_answerNoRead() {
+    kill(a, b, c);
+    assertTrue(ask(executor, "EXISTS", key).startsWith("-NOQUORUM"));
+  }
+
+  @Test
+  void fallbacks_acknowledgeNoWrite() {
+    Call push = begin(executor, "RPUSH", key, "x");
+    awaitSent("StoreRecord");
+    kill(b, c);
+    replyTo(push);
+    assertTrue(push.isUnknown(), push.toString());
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void lock_outlastsAPowerLoss() {
+    commitWithoutReaching(a, b, c);
+    kill(a);
+    losePower(b);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void record_outlastsAPowerLoss() {
+    commitWithoutReaching(a, b, c);
+    losePower(executor, witness, otherWitness);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void silence_breaksNoLock_norDoesTheOperator() {
+    commitWithoutReaching(a, b, c);
+    kill(executor, witness, otherWitness);
+    simulation.await("blocked key", () -> a.count("transaction.blocked-keys") == 1);
+    assertEquals("0", ask(a, "RING", "UNBLOCK"));
+    assertNextPushSeesIt();
+    assertEquals(0, a.count("transaction.blocked-keys"));
+  }
+
+  @Test
+  void oneDenial_breaksNoLock() {
+    lose("StoreRecord", otherWitness);
+    commitWithoutReaching(a, b, c);
+    kill(executor, witness);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void failedDelivery_breaksNoLock() {
+    commitWithoutReaching(a, b, c);
+    kill(executor);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void restartedExecutor_breaksNoLock() {
+    commitWithoutReaching(a, b, c);
+    kill(witness, otherWitness);
+    losePower(executor);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void executorInDoubt_neitherUnlocksNorRunsAgain() {
+    lose("Verdict", executor);
+    lose(APPLY, c);
+    Call push = begin(executor, "RPUSH", key, "x");
+    awaitSent("Verdict");
+    kill(witness, otherWitness);
+    replyTo(push);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void fullDisk_breaksNoLock() {
+    commitWithoutReaching(a, b, c);
+    List.of(a, b).forEach(owner -> owner.isDiskLow = true);
+    simulation.time.advanceMillis(1_500);
+    losses.clear();
+    lose(APPLY, c, witness, otherWitness);
+    simulation.time.advanceMillis(2_000);
+    kill(executor, witness, otherWitness);
+    List.of(a, b).forEach(owner -> owner.isDiskLow = false);
+    simulation.time.advanceMillis(2_000);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void ownerThatMissedTheDelivery_repairsBeforeItUnlocks() {
+    losses.add(new Loss(REPAIR, simulation.nodes, simulation.nodes));
+    assertEquals("2", replyTo(commitWithoutReaching(a)));
+    simulation.await("end of the lock", () -> a.count("transaction.broken-locks") == 1);
+    assertNull(NodeProbe.treeDifference(List.of(a.process().node(), b.process().node())));
+  }
+
+  @Test
+  void fence_outlastsAPowerLoss() {
+    lose("StoreRecord", witness, otherWitness);
+    begin(executor, "RPUSH", key, "x");
+    Message late = awaitSent("StoreRecord");
+    losePower(executor);
+    losses.clear();
+    assertEquals("2", ask(b, "RPUSH", key, "y"));
+    losePower(witness);
+    simulation.await("return of the witness", witness::reachesAll);
+    simulation.network.inject(executor.address, witness.address, late);
+    simulation.time.advanceMillis(3_000);
+    assertEquals("0 y", ask(b, "LRANGE", key, 0, -1));
+  }
+
+  @Test
+  void emptiedWitness_blocksTheKey_untilTheOperatorAcceptsTheLoss() {
+    lose("StoreRecord", otherWitness);
+    commitWithoutReaching(a, b, c);
+    kill(executor);
+    loseDisk(witness);
+    Call push = begin(b, "RPUSH", key, "y");
+    simulation.time.advanceMillis(5_000);
+    assertNull(push.reply);
+    assertEquals("1", ask(a, "RING", "UNBLOCK"));
+    assertEquals("1", ask(b, "RING", "UNBLOCK"));
+    assertEquals("2", replyTo(push));
+  }
+
+  @Test
+  void reads_waitForLocks() {
+    lose(APPLY, a, b);
+    begin(executor, "SET", key, "new");
+    awaitSent(APPLY);
+    Call read = begin(witness, "GET", key);
+    simulation.time.advanceMillis(500);
+    assertNull(read.reply);
+    losses.clear();
+    assertEquals("new", replyTo(read));
+  }
+
+  @Test
+  void query_isNotAnsweredFromACopyThatDiffers() {
+    pushWithout(a);
+    a.start();
+    simulation.await("return of the owner", a::reachesAll);
+    assertEquals("0 x", ask(a, "LRANGE", key, 0, -1));
+  }
+
+  @Test
+  void emptiedOwner_doesNotCount() {
+    pushWithout(c);
+    kill(a);
+    c.start();
+    loseDisk(b);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void refill_waitsForOlderLocks() {
+    commitWithoutReaching(a, b, c);
+    kill(executor, witness, otherWitness);
+    loseDisk(b);
+    simulation.time.advanceMillis(5_000);
+    kill(a);
+    assertNextPushSeesIt();
+  }
+
+  @Test
+  void taker_inheritsTheVote() {
+    losses.add(new Loss("CompareRoots", simulation.nodes, simulation.nodes));
+    assertEquals("OK", ask(b, "RING", "LEAVE", a));
+    assertEquals("OK", ask(b, "RING", "COMMIT"));
+    simulation.await("end of the moves", () -> b.process().node().ring().members().size() == 5);
+    simulation.time.advanceMillis(200);
+    kill(a, b);
+    assertEquals("2", ask(c, "RPUSH", key, "x"));
+  }
+
+  @Test
+  void removalOfTwoOwners_needsForce_andThreeMembersMustStay() {
+    kill(a, b);
+    simulation.time.advanceMillis(100);
+    List.of(a, b).forEach(dead -> assertEquals("OK", ask(c, "RING", "REMOVE", dead)));
+    assertTrue(ask(c, "RING", "COMMIT").contains("could lose linearizable writes"));
+    assertEquals("OK", ask(c, "RING", "COMMIT", "FORCE"));
+    simulation.await("refill", () -> ask(c, "LLEN", key).equals("1"));
+
+    List.of(witness, otherWitness)
+        .forEach(node -> assertEquals("OK", ask(c, "RING", "LEAVE", node)));
+    assertTrue(ask(c, "RING", "COMMIT", "FORCE").contains("at least 3 members"));
+  }
+
+  @Test
+  void raisingTheLevel_cannotBeForced() {
+    simulation.setLevel("default", Consistency.EVENTUAL);
+    kill(a);
+    assertEquals("OK", ask(b, "RING", "KEYSPACE", "SET", "default", "CONSISTENCY", "linearizable"));
+    assertTrue(ask(b, "RING", "KEYSPACE", "FORCE").contains("cannot be forced"));
+  }
+
+  /** Pushes x, up to the moment of its commit. */
+  private Call commitWithoutReaching(SimulatedNode... owners) {
+    lose(APPLY, owners);
+    // Fallbacks would bring the rows as hints.
+    lose("Merge", owners);
+    Call push = begin(executor, "RPUSH", key, "x");
+    awaitSent(APPLY);
+    return push;
+  }
+
+  /** Pushes x while an owner is down, and keeps repair from bringing it there. */
+  private void pushWithout(SimulatedNode owner) {
+    kill(owner);
+    losses.add(new Loss(REPAIR, simulation.nodes, simulation.nodes));
+    assertEquals("2", ask(executor, "RPUSH", key, "x"));
+  }
+
+  /** A push during the faults may wait or be refused, but must not miss x. */
+  private void assertNextPushSeesIt() {
+    Call push = begin(b.isRunning() ? b : a, "RPUSH", key, "y");
+    simulation.time.advanceMillis(LONG_MILLIS);
+    losses.clear();
+    simulation.nodes.forEach(SimulatedNode::start);
+    simulation.awaitConvergence();
+    String reply = replyTo(push);
+    assertEquals("3", push.isRefused() ? ask(b, "RPUSH", key, "y") : reply);
+    assertEquals("0 x y", ask(c, "LRANGE", key, 0, -1));
+  }
+
+  /** Loses what the executor and its witnesses send to these nodes. */
+  private void lose(String step, SimulatedNode... to) {
+    losses.add(new Loss(step, List.of(executor, witness, otherWitness), List.of(to)));
+  }
+
+  private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
+    sent.add(message);
+    boolean isLost =
+        losses.stream()
+            .anyMatch(
+                loss ->
+                    has(loss.from, from)
+                        && has(loss.to, to)
+                        && FaultInjector.isOfStep(message, loss.step));
+    return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+  }
+
+  private static boolean has(List<SimulatedNode> nodes, String address) {
+    return nodes.stream().anyMatch(node -> node.address.equals(address));
+  }
+
+  private Message awaitSent(String step) {
+    sent.clear();
+    simulation.time.runUntil(
+        () -> {
+          sent.removeIf(message -> !FaultInjector.isOfStep(message, step));
+          return !sent.isEmpty();
+        },
+        LONG_MILLIS);
+    assertFalse(sent.isEmpty(), "no " + step);
+    return sent.get(0);
+  }
+
+  private static void kill(SimulatedNode... nodes) {
+    List.of(nodes).forEach(SimulatedNode::kill);
+  }
+
+  private void losePower(SimulatedNode... nodes) {
+    restart(VolatileDisk::losePower, nodes);
+  }
+
+  private void loseDisk(SimulatedNode node) {
+    restart(VolatileDisk::erase, node);
+  }
+
+  private void restart(Consumer<VolatileDisk> damage, SimulatedNode... nodes) {
+    kill(nodes);
+    for (SimulatedNode node : nodes) {
+      damage.accept(node.disk());
+      node.start();
+    }
+    simulation.await("restart", () -> Stream.of(nodes).allMatch(SimulatedNode::isServing));
+  }
+
+  private Call begin(SimulatedNode node, Object... words) {
+    Call call = new Call(words).orError("");
+    new Connection(simulation, node).send(call, () -> {});
+    return call;
+  }
+
+  private String replyTo(Call call) {
+    simulation.await("reply to " + call, () -> call.reply != null);
+    return String.join(" ", call.texts());
+  }
+
+  private String ask(SimulatedNode node, Object... words) {
+    return replyTo(begin(node, words));
+  }
+}

@@ -1,0 +1,204 @@
+package io.cartwheel.resp.simulate;
+
+import io.cartwheel.cluster.node.NodeProbe;
+import io.cartwheel.cluster.node.RingAdmin;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.MemberState.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Changes the ring and the consistency level while faults go on, and repeats what they undo. */
+final class Operator {
+  private static final long POLL_MILLIS = 50;
+
+  /** A time in which the keys were linearizable. */
+  static final class Period {
+    private final long fromNanos;
+    private long untilNanos = Long.MAX_VALUE;
+
+    private Period(long fromNanos) {
+      this.fromNanos = fromNanos;
+    }
+
+    boolean contains(Call call) {
+      return fromNanos <= call.beganNanos && call.endedNanos < untilNanos;
+    }
+  }
+
+  final List<Period> periods = new ArrayList<>();
+  private final Simulation simulation;
+  private final List<SimulatedNode> nodes;
+  private boolean isReplacing;
+  private boolean isRemoving;
+  private boolean isChangingLevel;
+
+  Operator(Simulation simulation) {
+    this.simulation = simulation;
+    this.nodes = simulation.nodes;
+  }
+
+  boolean isIdle() {
+    return !isReplacing && !isChangingLevel;
+  }
+
+  /** The keys are linearizable from now on. */
+  void beginPeriod() {
+    periods.add(new Period(simulation.time.monotonicNanos()));
+  }
+
+  /** The manual promises nothing for a second lost disk before the first has been refilled. */
+  boolean mayLoseDisk() {
+    return !isRemoving
+        && !isChangingLevel
+        && nodes.stream()
+            .allMatch(node -> node.reachesAll() && node.count("ring.partitions.without-vote") == 0);
+  }
+
+  /** Takes a node out of the ring, and joins it again with an empty disk. */
+  void replace(SimulatedNode victim, boolean dies) {
+    if (isReplacing || victim == console()) {
+      return;
+    }
+    isReplacing = true;
+    isRemoving = dies && mayLoseDisk();
+    Status way = isRemoving ? Status.GONE : Status.LEAVING;
+    simulation.log(() -> victim + " is to be " + way);
+    if (isRemoving) {
+      retire(victim);
+    }
+    inTurn(
+        List.of(
+            () -> {
+              decide(victim, Status.MEMBER, way);
+              return isSettledAs(victim, Status.GONE);
+            },
+            () -> {
+              retire(victim);
+              victim.disk().erase();
+              victim.isRetired = false;
+              victim.start();
+              return true;
+            },
+            () -> {
+              decide(victim, Status.WAITING, Status.MEMBER);
+              return victim.isServing() && isSettledAs(victim, Status.MEMBER);
+            },
+            () -> {
+              simulation.count(isRemoving ? "removals" : "leaves");
+              isReplacing = false;
+              isRemoving = false;
+              return true;
+            }));
+  }
+
+  private static void retire(SimulatedNode node) {
+    node.isRetired = true;
+    node.kill();
+  }
+
+  /** Where the operator's commands go. */
+  private SimulatedNode console() {
+    return nodes.get(0);
+  }
+
+  private void decide(SimulatedNode victim, Status from, Status to) {
+    MemberState seat = seatAt(console(), victim);
+    if (seat != null && seat.status() == from) {
+      RingAdmin admin = console().admin();
+      admin.say(seat.plan(to, seat.plannedWeight()), () -> admin.commit(() -> {}));
+    }
+  }
+
+  private static @Nullable MemberState seatAt(SimulatedNode node, SimulatedNode of) {
+    return !node.isServing()
+        ? null
+        : node.admin().seats().stream()
+            .filter(seat -> seat.name().value().equals(of.name))
+            .findAny()
+            .orElse(null);
+  }
+
+  private boolean isSettledAs(SimulatedNode victim, Status status) {
+    return nodes.stream()
+        .filter(node -> node != victim)
+        .allMatch(
+            node -> {
+              MemberState seat = seatAt(node, victim);
+              return seat != null
+                  && (seat.status() == status
+                      || (status == Status.GONE && seat.status() == Status.WAITING))
+                  && node.process()
+                      .node()
+                      .ring()
+                      .ownership()
+                      .all()
+                      .allMatch(owners -> owners.committed().equals(owners.wanted()));
+            });
+  }
+
+  /** Lowers the level, and raises it again once that is done. */
+  void changeLevel() {
+    if (isChangingLevel) {
+      return;
+    }
+    isChangingLevel = true;
+    periods.get(periods.size() - 1).untilNanos = simulation.time.monotonicNanos();
+    Consistency lower = simulation.any(List.of(Consistency.EVENTUAL, Consistency.TRANSACTIONAL));
+    inTurn(
+        List.of(
+            () -> reach(lower),
+            () -> reach(Consistency.LINEARIZABLE),
+            () -> {
+              simulation.count("changes of level");
+              simulation.log(() -> "linearizable again");
+              beginPeriod();
+              isChangingLevel = false;
+              return true;
+            }));
+  }
+
+  private boolean reach(Consistency level) {
+    if (!console().isServing()) {
+      return false;
+    }
+    KeyspaceChange change = NodeProbe.keyspaceChange(console().process().node());
+    if (change.to().at(Database.ALL, "").consistency() == level) {
+      return !change.isUnderWay();
+    }
+    console()
+        .admin()
+        .keyspaces()
+        .change(all -> all.with(all.at(Database.ALL, "").atLevel(level)), refusal -> {});
+    return false;
+  }
+
+  /** From now on, frees the keys whose executor has died and whose witness has lost its disk. */
+  void keepUnblocking() {
+    for (SimulatedNode node : nodes) {
+      if (node.isServing() && node.count("transaction.blocked-keys") > 0) {
+        node.admin()
+            .unblock(
+                keys -> {
+                  if (keys > 0) {
+                    simulation.count("unblockings");
+                    simulation.log(() -> node + " is unblocked");
+                  }
+                });
+      }
+    }
+    simulation.time.afterMillis(10 * POLL_MILLIS, this::keepUnblocking);
+  }
+
+  /** Repeats each step until it returns true. */
+  private void inTurn(List<BooleanSupplier> steps) {
+    if (!steps.isEmpty()) {
+      List<BooleanSupplier> rest = steps.subList(steps.get(0).getAsBoolean() ? 1 : 0, steps.size());
+      simulation.time.afterMillis(POLL_MILLIS, () -> inTurn(rest));
+    }
+  }
+}
