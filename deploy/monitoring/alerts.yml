@@ -134,6 +134,13 @@ groups:
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.instance }} wait for repair"
           description: RING SYNC shows which comparison does not finish.
+      - alert: CartwheelKeysBlocked
+        expr: cartwheel_transaction_blocked_keys > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} linearizable keys are blocked at {{ $labels.instance }}"
+          description: Bring the missing nodes back. If they are lost for good, remove them and send RING UNBLOCK.
       - alert: CartwheelHintsDropped
         expr: increase(cartwheel_hints_dropped_total[10m]) > 0
         labels: {severity: warning}

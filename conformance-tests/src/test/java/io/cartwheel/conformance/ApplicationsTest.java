@@ -50,6 +50,11 @@ class ApplicationsTest {
     return scenarios(TestCluster.start(5));
   }
 
+  @TestFactory
+  Stream<DynamicTest> onTransactionalKeys_runUnchanged() {
+    return scenarios(TestCluster.start(3).atLevel("transactional"));
+  }
+
   private Stream<DynamicTest> scenarios(TestCluster cluster) {
     String selected = ".*(" + System.getProperty("cartwheel.apps", "") + ").*";
     return SCRIPTS.stream()

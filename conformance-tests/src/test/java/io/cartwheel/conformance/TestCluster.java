@@ -121,4 +121,28 @@ final class TestCluster implements AutoCloseable {
   static List<Integer> freePorts(int count) {
     return FreePorts.row(count);
   }
+
+  /** Sets the consistency level of all keys, and waits until it holds. */
+  TestCluster atLevel(String level) {
+    Await.quietly(
+        "the change of level begins",
+        60_000,
+        () ->
+            node(0)
+                .ask(
+                    "RING",
+                    "KEYSPACE",
+                    "SET",
+                    "default",
+                    "CONSISTENCY",
+                    level,
+                    "CONFLICTS",
+                    "newest")
+                .equals("+OK"));
+    Await.until(
+        "the keys are " + level,
+        180_000,
+        () -> node(0).ask("RING", "KEYSPACE", "STATUS").matches("(?s).*change=\\d+ step=done.*"));
+    return this;
+  }
 }

@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -330,7 +331,10 @@ final class Settings {
     return shown;
   }
 
-  private void checkTogether() { if (keyspaces.hasLinearizable() && text("storage.engine").equals("memory")) { throw UserError.usage("setting cartwheel.storage.engine: " + Consistency.NOT_DURABLE); }
+  private void checkTogether() {
+    if (keyspaces.hasLinearizable() && text("storage.engine").equals("memory")) {
+      throw UserError.usage("setting cartwheel.storage.engine: " + Consistency.NOT_DURABLE);
+    }
     if (Integer.bitCount(number("cluster.partitions")) != 1) {
       throw wrong("cluster.partitions", "a power of two from 1 to 16384");
     }

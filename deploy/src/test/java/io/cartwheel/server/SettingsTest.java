@@ -178,6 +178,9 @@ class SettingsTest {
         assertThrows(UserError.class, () -> overrides(level, "keyspaces.lock.fsync=no"))
             .getMessage();
     assertTrue(refusal.contains("linearizable needs fsync always"), refusal);
+    refusal =
+        assertThrows(UserError.class, () -> overrides(level, "storage.engine=memory")).getMessage();
+    assertTrue(refusal.contains("outlasts a restart"), refusal);
   }
 
   private static Keyspace.Fsync fsync(Settings settings, String key) {

@@ -35,6 +35,14 @@ class VectorLimitTest {
   }
 
   @Test
+  void serialRow_keepsTheEntryThatWasOverwrittenWithinTheGrace() {
+    Row row = rowAgedMillis(9_000, 5_000, 5);
+    VectorLimit.Cut cut = new VectorLimit(1, GRACE_MILLIS).cutSerial(row, row.latestTime());
+    assertEquals(1, cut.entries());
+    assertTrue(cut.row().context().covers(dot(2, 1)));
+  }
+
+  @Test
   void entriesYoungerThanTheGrace_stay() {
     VectorLimit.Cut cut = cut(1, rowAgedMillis(999, 1_000, 5));
     assertEquals(1, cut.entries());

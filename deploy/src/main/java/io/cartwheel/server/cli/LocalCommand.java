@@ -162,7 +162,7 @@ final class LocalCommand implements Callable<Integer> {
       started.add(node);
     }
     for (LocalNode node : started) {
-      node.awaitServing();
+      node.awaitServing(level());
     }
     if (sites > 1) {
       new LocalSites(first, sites, nodes).link();

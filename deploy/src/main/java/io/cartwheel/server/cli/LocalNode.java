@@ -1,6 +1,7 @@
 package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.ServerUrl;
@@ -112,10 +113,12 @@ final class LocalNode {
     }
   }
 
-  /** Returns once the node serves; fails if it ends, or takes longer than a minute. */
-  void awaitServing() {
+  /**
+   * Returns once the node serves at this level; fails if it ends, or takes longer than a minute.
+   */
+  void awaitServing(Consistency level) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS);
-    while (!isServing()) {
+    while (!isServing(level)) {
       if (!process.isAlive()) {
         throw new UserError(
             UserError.OTHER, "node " + number + " ended at its start: " + lastLogLine());
@@ -174,9 +177,10 @@ final class LocalNode {
     return !flag.startsWith("-Xm") && !flag.startsWith("-XX:Tiered");
   }
 
-  private boolean isServing() {
+  private boolean isServing(Consistency level) {
     try (NodeClient client = NodeClient.connect(url)) {
-      return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals);
+      return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals)
+          && (!level.isTransactional() || hasAppliedItsFile(client));
     } catch (ErrorReplyException e) {
       return isLockedOut(e);
     } catch (IOException e) {
@@ -196,5 +200,18 @@ final class LocalNode {
     } catch (IOException e) {
       return "no log: " + e;
     }
+  }
+
+  /**
+   * A level takes effect by a change of the keyspaces, unless commands have taken the file's place.
+   */
+  private static boolean hasAppliedItsFile(NodeClient client) throws IOException {
+    return client
+        .text("RING", "KEYSPACE", "STATUS")
+        .lines()
+        .anyMatch(
+            line ->
+                line.contains("step=done")
+                    && (line.contains("own-file=same") || line.contains("source=commands")));
   }
 }
