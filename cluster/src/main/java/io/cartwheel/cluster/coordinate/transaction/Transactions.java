@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.transaction.commit.Fences;
 import io.cartwheel.cluster.coordinate.transaction.commit.StoredRecord;
 import io.cartwheel.cluster.coordinate.transaction.commit.Witness;
 import io.cartwheel.cluster.coordinate.transaction.execute.BatchScheduler;
+import io.cartwheel.cluster.coordinate.transaction.execute.Contention;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorMemory;
 import io.cartwheel.cluster.coordinate.transaction.execute.ExecutorShard;
 import io.cartwheel.cluster.coordinate.transaction.execute.OwnReplica;
@@ -86,6 +87,7 @@ public final class Transactions implements TransactionRoute {
             ports.stream()
                 .map(of -> new OwnReplica.Part(of.shard.locks(), of.storage.reads()))
                 .toList());
+    Contention contention = new Contention();
     for (Ports of : ports) {
       Promises promises = new Promises(of.shard.ring(), of.storage, of.shard.rows());
       Fences fences = new Fences(promises, shards.size());
@@ -95,6 +97,7 @@ public final class Transactions implements TransactionRoute {
                   of.shard,
                   of.ids,
                   replica,
+                  contention,
                   memory,
                   workers,
                   new LinkedHashMap<>(),

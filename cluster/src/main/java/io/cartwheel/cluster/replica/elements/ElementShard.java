@@ -49,6 +49,12 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
    */
   private static final int YOUNG_KEYS = 256;
 
+  /**
+   * A sweep of a busy queue passes over all that the engine has not compacted yet, so it waits for
+   * so many more.
+   */
+  private static final int MAX_DEAD_AT_REST = 8_192;
+
   private static final int BUSY_USES = 16;
 
   private final ElementPorts ports;
@@ -249,8 +255,9 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     boolean isQueued =
         held.sifter.isSifted(index)
             && index.needsSweep()
-            && (dead >= worthASweep(held, index)
-                || (isEager && ports.shard().nanos() >= held.restsUntilNanos))
+            && (ports.shard().nanos() >= held.restsUntilNanos
+                ? isEager || dead >= worthASweep(held, index)
+                : dead >= worthASweep(held, index) + MAX_DEAD_AT_REST)
             && sweeps.offer(held, dead);
     held.open.read(ElementIndex::nextExpiryMillis, millis -> onNextExpiry(held.key(), millis));
     return isQueued ? dead : 0;

@@ -22,7 +22,7 @@ final class Sweeps {
   private static final int MIN_WEIGHT = 128;
 
   /** The floor of a queue rises all the time: it rests so many times as long as its sweep took. */
-  private static final int REST_FACTOR = 10;
+  private static final int REST_FACTOR = 50;
 
   private final ElementPorts ports;
 

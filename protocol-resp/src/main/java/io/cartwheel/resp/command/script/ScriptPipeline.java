@@ -3,7 +3,6 @@ package io.cartwheel.resp.command.script;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.plan.Fanout;
-import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.command.update.UpdateResult;
 import java.util.ArrayDeque;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts of one connection, in order. Each tries the short path, if it can, and otherwise runs
@@ -29,6 +29,9 @@ final class ScriptPipeline {
   private final Deque<Evaluation> waiting = new ArrayDeque<>(2);
 
   private boolean isBusy;
+
+  /** The transaction under way, if there is one. */
+  private @Nullable Group running;
 
   /**
    * @param onIdle run when all scripts have been answered
@@ -48,6 +51,8 @@ final class ScriptPipeline {
     }
     if (!isBusy) {
       next();
+    } else if (running != null) {
+      running.takeWaiting();
     }
   }
 
@@ -61,7 +66,7 @@ final class ScriptPipeline {
     } else if (first.isShort) {
       runShort(first);
     } else {
-      runGroup(takeGroup(first));
+      new Group(first).start();
     }
   }
 
@@ -98,24 +103,47 @@ final class ScriptPipeline {
     }
   }
 
-  private List<Evaluation> takeGroup(Evaluation first) {
-    List<Evaluation> group = new ArrayList<>(List.of(first));
-    Set<Key> keys = new HashSet<>(first.write.keys());
-    while (!first.runsAlone && group.size() < MAX_GROUP_SCRIPTS && !waiting.isEmpty()) {
-      List<Key> itsKeys = waiting.getFirst().write.keys();
-      if (waiting.getFirst().isShort || itsKeys.stream().noneMatch(keys::contains)) {
-        break;
-      }
-      keys.addAll(itsKeys);
-      group.add(waiting.removeFirst());
-    }
-    return group;
-  }
+  /** Scripts that share a transaction. More can join while that waits for its turn on the keys. */
+  private final class Group {
+    private final List<Evaluation> scripts = new ArrayList<>();
+    private final Set<Key> keys = new HashSet<>();
+    private final ScriptTransaction transaction;
 
-  private void runGroup(List<Evaluation> group) {
-    List<Plan.Write> steps = group.stream().map(script -> script.write).toList();
-    ScriptTransaction transaction = new ScriptTransaction(resources, group.get(0).call, steps);
-    transaction.start(0, outcome -> onGroupOutcome(group, outcome, transaction.stoppedStep()));
+    Group(Evaluation first) {
+      add(first);
+      transaction = new ScriptTransaction(resources, first.call, List.of(first.write));
+    }
+
+    private void add(Evaluation script) {
+      scripts.add(script);
+      keys.addAll(script.write.keys());
+    }
+
+    void start() {
+      running = this;
+      takeWaiting();
+      transaction.start(
+          0,
+          outcome -> {
+            running = null;
+            onGroupOutcome(scripts, outcome, transaction.stoppedStep());
+          });
+    }
+
+    void takeWaiting() {
+      while (!waiting.isEmpty()
+          && admits(waiting.getFirst())
+          && transaction.tryAppend(waiting.getFirst().write)) {
+        add(waiting.removeFirst());
+      }
+    }
+
+    private boolean admits(Evaluation next) {
+      return !scripts.get(0).runsAlone
+          && scripts.size() < MAX_GROUP_SCRIPTS
+          && !next.isShort
+          && !Collections.disjoint(keys, next.write.keys());
+    }
   }
 
   private void onGroupOutcome(List<Evaluation> group, UpdateResult outcome, int stoppedStep) {

@@ -33,8 +33,13 @@ final class ScriptTransaction {
 
   private final ScriptResources resources;
   private final Call call;
+
+  /** Grows until the first run, under this object's monitor. */
   private final List<Plan.Write> steps;
-  private final List<Key> firstKeys;
+
+  private boolean hasRun;
+
+  private List<Key> firstKeys = List.of();
   private final long limitBytes;
   private final @Nullable Tracker noLoopTracker;
 
@@ -49,8 +54,8 @@ final class ScriptTransaction {
   ScriptTransaction(ScriptResources resources, Call call, List<Plan.Write> steps) {
     this.resources = resources;
     this.call = call;
-    this.steps = steps;
-    this.firstKeys = declaredKeys();
+    this.steps = new ArrayList<>(steps);
+
     this.limitBytes = call.services().config().transactionMaxBytes();
     Tracker tracker = call.client().tracker();
     this.noLoopTracker = tracker.isNoLoop() ? tracker : null;
@@ -61,10 +66,16 @@ final class ScriptTransaction {
    * @param done called on the connection's loop
    */
   void start(int w, Consumer<UpdateResult> done) {
+    firstKeys = declaredKeys();
     TransactionRequest<UpdateResult> request = new TransactionRequest<>(firstKeys, w, this::onRun);
     Coordinator cluster = call.services().coordinator();
     resources.threadPermits.acquire(
         () -> cluster.transact(request, result -> onResult(result, done)));
+  }
+
+  /** Appends a step unless a run has begun, whose time would lie before the step's arrival. */
+  synchronized boolean tryAppend(Plan.Write step) {
+    return !hasRun && steps.add(step);
   }
 
   private List<Key> declaredKeys() {
@@ -91,6 +102,9 @@ final class ScriptTransaction {
   }
 
   private void onRun(TransactionRun<UpdateResult> run) {
+    synchronized (this) {
+      hasRun = true;
+    }
     if (noLoopTracker != null) {
       noLoopTracker.onOwnWrite(run.id());
     }

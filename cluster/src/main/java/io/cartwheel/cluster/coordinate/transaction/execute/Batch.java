@@ -122,7 +122,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
       case RERUN, AWAITS_MEMORY -> {
         faultNanos = NO_FAULT;
-        members.forEach(member -> contended.addAll(member.request().keys()));
+        onConflict();
       }
     }
     members.removeIf(Member::isAnswered);
@@ -148,7 +148,14 @@ final class Batch extends Operation implements BatchAttempt.Listener {
     } else {
       optimisticAttempts--;
       contended.add(stale);
+      onConflict();
     }
+  }
+
+  private void onConflict() {
+    long now = shard.time().machineNanos();
+    executor.contention().onConflict(contended, now);
+    members.forEach(member -> executor.contention().onConflict(member.request().keys(), now));
   }
 
   private void onFault(Abort why, @Nullable Member<?> running) {

@@ -121,7 +121,10 @@ final class BatchAttempt implements Run.Host {
     executor.active().put(attempt.id(), this::onWound);
     Set<Key> declared = new LinkedHashSet<>(plan.contended);
     members.forEach(member -> declared.addAll(member.request().keys()));
-    loader.begin(declared, !plan.contended.isEmpty(), this::runMembers);
+    loader.begin(
+        declared,
+        executor.contention().isAnyContended(declared, shard.time().machineNanos()),
+        this::runMembers);
   }
 
   private void onWound() {

@@ -17,6 +17,7 @@ public record ExecutorShard(
     RequestShard shard,
     Supplier<RequestId> ids,
     OwnReplica replica,
+    Contention contention,
     ExecutorMemory memory,
     Executor workers,
     Map<RequestId, Runnable> active,

@@ -64,16 +64,12 @@ record KeySources(
     return any != null ? any : owners.first();
   }
 
-  /** Null unless the key can be read from this node's memory at once. */
-  @Nullable Pack peek(WorkspaceKey key) {
-    return key.source() == Source.OWN_REPLICA
-        ? executor.replica().peek(key.replicas(), attempt)
-        : null;
-  }
-
-  /** Loads the key if that is so. */
+  /** Loads the key if it can be read from this node's memory at once. */
   boolean tryLoad(WorkspaceKey key) {
-    Pack pack = peek(key);
+    Pack pack =
+        key.source() == Source.OWN_REPLICA
+            ? executor.replica().peek(key.replicas(), attempt)
+            : null;
     if (pack == null) {
       return false;
     }

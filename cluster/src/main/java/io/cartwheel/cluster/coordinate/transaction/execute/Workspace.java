@@ -38,6 +38,9 @@ final class Workspace {
   /** A command on a key costs about as much as so many elements. */
   private static final int KEY_WORK = 8;
 
+  /** Beyond so many keys, memory counts for more than the time to copy a key again. */
+  private static final int MANY_KEYS = 256;
+
   private static final int EVENT_BYTES = 32;
 
   private final KeySources sources;
@@ -79,6 +82,10 @@ final class Workspace {
   /** Null while it may commit. */
   @Nullable Abort aborted() {
     return aborted.get();
+  }
+
+  private void recount(WorkspaceKey key) {
+    count(key.recount(keys.size() > MANY_KEYS));
   }
 
   private void count(long bytes) {
@@ -130,7 +137,7 @@ final class Workspace {
       toLoad.add(key);
       return false;
     }
-    count(key.recount());
+    recount(key);
     return true;
   }
 
@@ -161,7 +168,7 @@ final class Workspace {
   boolean onGranted(WorkspaceKey key, TransactionMessages.Granted grant) {
     boolean isLoaded = key.load(grant, sources.snapshotOf(key));
     if (isLoaded) {
-      count(key.recount());
+      recount(key);
     }
     return isLoaded;
   }
@@ -172,7 +179,7 @@ final class Workspace {
 
   void onFetched(WorkspaceKey key, Excerpt excerpt) {
     key.copy().add(excerpt);
-    count(key.recount());
+    recount(key);
   }
 
   /** Whether it has kept its loop busy for long enough. */
@@ -225,7 +232,7 @@ final class Workspace {
       throw miss;
     } finally {
       work += context.work() + (long) KEY_WORK * used.size();
-      used.forEach(key -> count(key.recount()));
+      used.forEach(key -> recount(key));
     }
   }
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One key of an attempt: where it is read from, and its working copy. A copy is dozens of objects,
- * so an unchanged key without elements, such as an absent one, keeps none between commands. For one
- * thread at a time.
+ * so an unchanged key without elements, such as an absent one, keeps none between the commands of a
+ * large attempt. For one thread at a time.
  */
 final class WorkspaceKey {
   /** About what a key takes without a working copy, besides its name and head. */
@@ -180,9 +180,9 @@ final class WorkspaceKey {
    * Keeps either the original or the copy; returns by how many bytes it has grown since the last
    * call.
    */
-  long recount() {
+  long recount(boolean savesMemory) {
     long beforeBytes = countedBytes;
-    if (original != null && (copy == null || copy.isUnchangedHead())) {
+    if (original != null && (copy == null || (savesMemory && copy.isUnchangedHead()))) {
       copy = null;
       countedBytes = HEAD_ONLY_BYTES + key().bytes().length + headBytes;
     } else {

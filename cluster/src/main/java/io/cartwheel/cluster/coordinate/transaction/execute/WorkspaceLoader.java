@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * succeeded, or the workspace is aborted. On the attempt's loop only.
  */
 final class WorkspaceLoader {
-  /** With no more declared keys, running in vain costs less than a round of locking. */
+  /** A batch with no more declared keys locks them first if they {@link #areSpread}. */
   private static final int FEW_KEYS = 4;
 
   private final LockScope scope;
@@ -33,13 +33,12 @@ final class WorkspaceLoader {
   }
 
   /**
-   * Loads the declared keys. Unless they are few and free, they are first locked at their
-   * coordinators, so that executors take turns and do not run in vain.
+   * Loads the declared keys. If they are contended, they are first locked at their coordinators, so
+   * that executors take turns and do not run in vain.
    */
   void begin(Set<Key> declared, boolean isContended, Runnable then) {
-    boolean areFew = declared.size() <= FEW_KEYS;
-    boolean takesTurns = isContended || !areFew;
-    if (areFew && areSpread(declared)) {
+
+    if (declared.size() <= FEW_KEYS && areSpread(declared)) {
       declared.forEach(key -> workspace.entryOf(key).lockFirst());
     }
     List<Item> owned = new ArrayList<>(declared.size());
@@ -47,7 +46,7 @@ final class WorkspaceLoader {
       WorkspaceKey entry = workspace.entryOf(key);
       if (entry.source() == Source.OWN_REPLICA) {
         owned.add(new Item(entry.coordinator(), entry, Role.COORDINATOR));
-        takesTurns = takesTurns || scope.sources().peek(entry) == null;
+
       } else {
 
         workspace.require(entry);
@@ -58,7 +57,7 @@ final class WorkspaceLoader {
           owned.forEach(item -> workspace.require(item.key()));
           fetch(then);
         };
-    if (takesTurns && !owned.isEmpty()) {
+    if (isContended && !owned.isEmpty()) {
       Runnable afterBoth = onSecondCall(loadOwned);
       lock(owned, afterBoth);
       fetch(afterBoth);

@@ -237,7 +237,11 @@ final class Holders {
 
   /** The attempt's locks in a partition on keys with so many copies. */
   private List<Held> share(RequestId attempt, int partition, int copies) {
-    List<Held> share = new ArrayList<>(heldIn(attempt, partition).values());
+    Map<Key, Held> all = heldIn(attempt, partition);
+    if (all.isEmpty()) {
+      return List.of();
+    }
+    List<Held> share = new ArrayList<>(all.values());
     share.removeIf(held -> held.copies != copies);
     return share;
   }

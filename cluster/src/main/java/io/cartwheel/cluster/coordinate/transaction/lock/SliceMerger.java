@@ -94,17 +94,20 @@ final class SliceMerger {
         return ours;
       }
       boolean isSynced = false;
+      ActorLoan loan = null;
       for (int i = 0; i < ours.size(); i++) {
         KeyedRow theirs = slice.rows().get(i);
-        ActorLoan loan =
-            holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
+        // A key's rows follow each other, its head first.
+        if (i == 0 || theirs.entry() instanceof Key) {
+          loan = holders.findLoan(asked.attemptId(), asked.partition(), Key.of(theirs.entry()));
+          isSynced |= shard.ring().keyspaces().of(theirs.entry()).fsync() == Keyspace.Fsync.ONE;
+        }
         if (loan != null) {
           merged.set(i, loan.adopt(theirs, merged.get(i)));
         }
         if (asked.hintFor() != null) {
           shard.rows().keepFor(asked.hintFor(), theirs.entry(), theirs.row());
         }
-        isSynced |= shard.ring().keyspaces().of(theirs.entry()).fsync() == Keyspace.Fsync.ONE;
       }
       if (isSynced) {
         // The record is on one disk, and is deleted once the owners have answered.

@@ -1,0 +1,41 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.ring.Key;
+import java.util.Arrays;
+import java.util.Collection;
+
+/**
+ * The keys on which this node's attempts have lately run in vain. Batches lock such keys before
+ * they run. It only saves time, so keys may share an entry. Safe for use by all threads.
+ */
+public final class Contention {
+  private static final int ENTRIES = 4_096;
+
+  /** Lasting contention costs one wasted attempt in this time. */
+  private static final long MEMORY_NANOS = 2_000_000_000;
+
+  private final long[] untilNanos = new long[ENTRIES];
+
+  public Contention() {
+    Arrays.fill(untilNanos, Long.MIN_VALUE);
+  }
+
+  synchronized void onConflict(Collection<Key> keys, long nowNanos) {
+    for (Key key : keys) {
+      untilNanos[entryOf(key)] = nowNanos + MEMORY_NANOS;
+    }
+  }
+
+  synchronized boolean isAnyContended(Collection<Key> keys, long nowNanos) {
+    for (Key key : keys) {
+      if (nowNanos < untilNanos[entryOf(key)]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static int entryOf(Key key) {
+    return Math.floorMod(key.hashCode(), ENTRIES);
+  }
+}
