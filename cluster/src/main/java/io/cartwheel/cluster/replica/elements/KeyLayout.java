@@ -103,6 +103,9 @@ final class KeyLayout {
     }
     state = State.COLD;
     byte[] warm = ports.disk().recordIfWarm(key);
+    if (warm == null && cachesRead) {
+      records.cacheAbsent(key);
+    }
     if (warm != StorageEngine.COLD) {
       onRead(ifPack(warm));
     }

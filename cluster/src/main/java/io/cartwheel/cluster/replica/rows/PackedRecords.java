@@ -50,6 +50,15 @@ public final class PackedRecords {
     table.keep(key, pack);
   }
 
+  /**
+   * The engine has just said that the key has no record, which a read of its head would ask again.
+   */
+  public void cacheAbsent(Key key) {
+    if (table.findStaged(key) == null) {
+      table.keep(key, StoredRow.ABSENT);
+    }
+  }
+
   /** Stores all rows of a key as its one record. */
   public void write(Key key, Pack pack) {
     table.write(key, pack);
