@@ -11,6 +11,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Follows the rows of one shard: counts their bytes, and hands the keys to the home shard for their
@@ -28,6 +29,7 @@ final class CacheWatcher implements RowStore.Listener {
 
   private final Shard shard;
   private final RowSurvey survey;
+  private final Consumer<Key> onDead;
   private final int partitions;
   private final Home home;
   private List<Found> written = new ArrayList<>();
@@ -35,6 +37,7 @@ final class CacheWatcher implements RowStore.Listener {
   CacheWatcher(EvictionPorts ports, int partitions, Home home) {
     this.shard = ports.shard();
     this.survey = ports.survey();
+    this.onDead = ports.onDead();
     this.partitions = partitions;
     this.home = home;
   }
@@ -56,6 +59,8 @@ final class CacheWatcher implements RowStore.Listener {
           shard.loop().atTurnEnd(EventLoop.Phase.FLUSH, this::handOver);
         }
         written.add(new Found(cache, QueuedKey.of(key, after.row())));
+      } else if (bytesAfter == 0 && !after.row().isEmpty()) {
+        onDead.accept(key);
       }
     }
   }
@@ -78,6 +83,7 @@ final class CacheWatcher implements RowStore.Listener {
   private final class Survey implements RowSurvey.Surveyor, RowSurvey.Summary {
     private final List<Cache> caches;
     private final List<Found> slice = new ArrayList<>();
+    private final List<Key> dead = new ArrayList<>();
 
     Survey(List<Cache> caches) {
       this.caches = caches;
@@ -101,16 +107,23 @@ final class CacheWatcher implements RowStore.Listener {
     public void add(EntryId id, Row row) {
       Cache cache = home.caches.of(id);
       long bytes = QueuedKey.bytesOf(id, row);
-      if (cache != null && bytes > 0 && caches.contains(cache)) {
+      if (cache == null || !caches.contains(cache)) {
+        return;
+      }
+      if (bytes > 0) {
         cache.size.onChanged(id, 0, bytes);
         if (id instanceof Key key) {
           slice.add(new Found(cache, QueuedKey.of(key, row)));
         }
+      } else if (id instanceof Key key) {
+        dead.add(key);
       }
     }
 
     @Override
     public void afterSlice(Runnable next) {
+      dead.forEach(onDead);
+      dead.clear();
       if (slice.isEmpty()) {
         next.run();
         return;

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.VersionReader;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
  *
  * @param reader used by nobody else
  * @param coordinator evicts a key
+ * @param onDead told of each key of a cache that has a row without a value
  */
 public record EvictionPorts(
     Shard shard,
@@ -21,4 +23,5 @@ public record EvictionPorts(
     RowSurvey survey,
     VersionReader reader,
     ElementShard elements,
-    BiConsumer<Victim, Consumer<Victim.Fate>> coordinator) {}
+    BiConsumer<Victim, Consumer<Victim.Fate>> coordinator,
+    Consumer<Key> onDead) {}

@@ -297,7 +297,7 @@ public final class Node {
               inspector,
               checkpoints.part()));
     }
-    Evictor evictor = assembly.evictor(coordinators, disk);
+    Evictor evictor = assembly.evictor(coordinators, reapers, disk);
     // The first shard gets the messages that name no partition.
     parts.set(0, Stream.concat(parts.get(0).stream(), Stream.of(system, evictor)).toList());
     for (int i = 0; sites != null && i < all.size(); i++) {

@@ -230,7 +230,7 @@ record ShardAssembly(
         });
   }
 
-  Evictor evictor(List<CoordinatorShard> coordinators, Disk disk) {
+  Evictor evictor(List<CoordinatorShard> coordinators, List<ReapShard> reapers, Disk disk) {
     List<EvictionPorts> ports =
         each(
             shard -> {
@@ -241,7 +241,8 @@ record ShardAssembly(
                   replica.survey(i),
                   new VersionReader(replica.rows(i), disk, shard.loop()),
                   replica.elements(i),
-                  coordinators.get(i).evictions()::evict);
+                  coordinators.get(i).evictions()::evict,
+                  reapers.get(i)::onDeadInCache);
             });
     long referenceBytes = settings.limits().rowCacheBytes() / 16;
     return new Evictor(ports, settings.partitions(), disk, referenceBytes, metrics);

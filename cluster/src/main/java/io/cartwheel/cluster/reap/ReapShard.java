@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.reap;
 
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
 
@@ -9,11 +10,18 @@ import io.cartwheel.cluster.shard.ShardService;
  */
 public final class ReapShard implements ShardService {
   private final Sweeper sweeper;
+  private final CacheSweeper cacheSweeper;
   private final Reaper reaper;
 
   public ReapShard(DeadRows deadRows, ReapPorts ports, ReapMetrics metrics) {
     this.reaper = new Reaper(deadRows, ports, metrics);
     this.sweeper = new Sweeper(deadRows, ports, reaper, metrics);
+    this.cacheSweeper = new CacheSweeper(deadRows, ports, reaper, sweeper);
+  }
+
+  /** A key of a cache has a row without a value. On the shard's loop. */
+  public void onDeadInCache(Key key) {
+    cacheSweeper.onDead(key);
   }
 
   @Override

@@ -122,9 +122,10 @@ final class Reaper {
     return asking >= MAX_ASKING;
   }
 
-  /** Whether rows of the partition are on their way out. */
+  /** Whether rows from a walk of the partition are on their way out. */
   boolean isReaping(int partition) {
-    return underWay.stream().anyMatch(reaping -> reaping.partition == partition);
+    return underWay.stream()
+        .anyMatch(reaping -> reaping.partition == partition && !reaping.isScattered);
   }
 
   /**
@@ -132,9 +133,10 @@ final class Reaper {
    *
    * @param copies how many of the partition's owners keep these rows; this node is one of them
    * @param rows dead rows, without the bytes of any value; in storage order
+   * @param areScattered as {@link Reaping#isScattered}
    * @return whether it has begun
    */
-  boolean reap(int partition, int copies, ReapableRows rows) {
+  boolean reap(int partition, int copies, ReapableRows rows, boolean areScattered) {
     Owners owners = shard.ring().owners(partition, copies);
     List<NodeName> others = new ArrayList<>(owners.committed());
     others.remove(shard.self());
@@ -143,7 +145,8 @@ final class Reaper {
       return false;
     }
     others.addAll(sites);
-    Reaping reaping = new Reaping(partition, owners.epoch(), List.copyOf(others), rows);
+    Reaping reaping =
+        new Reaping(partition, owners.epoch(), List.copyOf(others), rows, areScattered);
     if (waitingBytes >= MAX_WAITING_BYTES || !isSettled(reaping)) {
       return false;
     }
@@ -213,7 +216,7 @@ final class Reaper {
       end(reaping);
       return;
     }
-    reaping.confirmed = new ConfirmedRows(reaping.rows.keyed());
+    reaping.confirmed = new ConfirmedRows(reaping.rows.keyed(), reaping.isScattered);
     reaping.rows = new ReapableRows();
     waitingBytes += reaping.confirmed.sizeBytes();
     enter(reaping, Reaping.State.WAITING);

@@ -27,6 +27,9 @@ final class Reaping {
   final int partition;
   final long epoch;
 
+  /** Whether the rows were found by their positions, and not by a walk. */
+  final boolean isScattered;
+
   /** All owners but this node, and one node of each other site. */
   final List<NodeName> others;
 
@@ -47,9 +50,11 @@ final class Reaping {
 
   private long sinceMillis;
 
-  Reaping(int partition, long epoch, List<NodeName> others, ReapableRows rows) {
+  Reaping(
+      int partition, long epoch, List<NodeName> others, ReapableRows rows, boolean isScattered) {
     this.partition = partition;
     this.epoch = epoch;
+    this.isScattered = isScattered;
     this.others = others;
     this.rows = rows;
     this.silent = new LinkedHashSet<>(others);

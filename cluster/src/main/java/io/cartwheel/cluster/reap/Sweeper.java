@@ -77,6 +77,7 @@ final class Sweeper implements RowStore.Listener {
 
   private boolean reapsPartition;
   private long passBegunNanos;
+  private long endedPassBegunNanos;
   private long sliceBegunNanos;
   private int partition;
   private @Nullable StorageKey from;
@@ -109,6 +110,7 @@ final class Sweeper implements RowStore.Listener {
   void start() {
     rows.listen(this);
     passBegunNanos = shard.clock().monotonicNanos();
+    endedPassBegunNanos = passBegunNanos;
     shard.loop().schedule(deadRows.passMillis(), this::beginPass);
   }
 
@@ -166,7 +168,13 @@ final class Sweeper implements RowStore.Listener {
     return deadRows.isDead(row, nowMillis) || deadRows.of(row, nowMillis) != DeadRows.Fate.KEEP;
   }
 
+  /** Whether a whole pass has begun and ended after this time. */
+  boolean hasWalkedAllSince(long nanos) {
+    return endedPassBegunNanos - nanos > 0;
+  }
+
   private void endPass() {
+    endedPassBegunNanos = passBegunNanos;
     metrics.tombstones.inc(deadThisPass - deadLastPass);
     deadLastPass = deadThisPass;
     long tookMillis =
@@ -222,7 +230,7 @@ final class Sweeper implements RowStore.Listener {
 
   private void reap(int copies, ReapableRows reapable) {
     int count = reapable.size();
-    garbage += reaper.reap(partition, copies, reapable) ? count : 0;
+    garbage += reaper.reap(partition, copies, reapable, false) ? count : 0;
   }
 
   private void onTended(long leaving) {

@@ -48,13 +48,14 @@ class CacheClusterTest {
   private SimulatedCluster cluster;
   private int written;
   private long peakBytes;
+  private long floorMillis = 2_000;
 
   private void start(int nodes) {
     cluster = new SimulatedCluster(directory, 1, nodes, 2);
     cluster.decoder = CacheWrite.besides(new TestUpdates());
     // Most rows are in memory without their values.
     cluster.limits = new NodeSettings.Limits(1 << 20, 10, 100, 86_400_000, 500, 128 << 10);
-    cluster.repair = new NodeSettings.Repair(64 << 20, 60_000, 2_000, 2_000);
+    cluster.repair = new NodeSettings.Repair(64 << 20, 60_000, 2_000, floorMillis);
     cluster.startAll();
     cluster.time.advanceMillis(1_000);
     limit("c:", LIMIT);
@@ -228,6 +229,26 @@ class CacheClusterTest {
     assertEquals(0, sum(old, NodeStore.PAGES, (key, page) -> 1));
     cluster.awaitLasting(() -> size(old) == size(cluster.machine(0)), "refill");
     assertEquals(0, live(0, KEYS));
+  }
+
+  @Test
+  void tombstones_goWithinFloors_amongRowsThatTakeLongToWalk_alsoAfterARestart() {
+    floorMillis = 80;
+    start(1);
+    // The walk pauses for 50 ms after each of these.
+    for (int i = 0; i < 120; i++) {
+      write("durable" + i, new CacheWrite(0, 512 << 10));
+    }
+    Machine node = cluster.machine(0);
+    for (boolean restarts : List.of(false, true)) {
+      fill(3 * KEYS);
+      if (restarts) {
+        node.kill();
+        node.start();
+      }
+      cluster.time.advanceMillis(10 * floorMillis);
+      assertEquals(120 + live(0, written), node.storedKeys().size());
+    }
   }
 
   @Test

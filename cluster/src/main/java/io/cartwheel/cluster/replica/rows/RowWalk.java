@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * step that does. On the shard's loop only.
  */
 public final class RowWalk {
+  /** {@link #seek} stops once it has picked this much. */
+  private static final int MAX_SOUGHT_BYTES = 512 << 10;
+
   private final RowStore rows;
   private final Disk disk;
   private final EventLoop loop;
@@ -112,6 +115,39 @@ public final class RowWalk {
       Consumer<Slice> then) {
     rows.atBoundary(
         () -> disk.walk(from, to, range -> walk(range, from, limits, wanted), loop, then));
+  }
+
+  /**
+   * What {@link #seek} has picked.
+   *
+   * @param rest the positions that it has not come to
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Sought(List<Found> found, long[] rest) {}
+
+  /** Looks only at the own row of the first key at each position. */
+  public void seek(long[] positions, Predicate<StoredRow> wanted, Consumer<Sought> then) {
+    rows.atBoundary(() -> disk.onIo(() -> seek(positions, wanted), loop, then));
+  }
+
+  private Sought seek(long[] positions, Predicate<StoredRow> wanted) {
+    List<Found> found = new ArrayList<>();
+    int next = 0;
+    for (long bytes = 0; next < positions.length && bytes < MAX_SOUGHT_BYTES; next++) {
+      // This range begins at no element, so it is one iterator, which any thread may create.
+      try (StorageIterator at =
+          disk.snapshot(
+              StorageKey.startOf(positions[next]), StorageKey.endOf(positions[next] + 1))) {
+        if (at.next() && Disk.entryAt(at.key()) instanceof Key key) {
+          StoredRow stored = Disk.decode(at.value());
+          if (wanted.test(stored)) {
+            found.add(new Found(key, stored));
+            bytes += key.bytes().length + stored.row().sizeBytes();
+          }
+        }
+      }
+    }
+    return new Sought(found, Arrays.copyOfRange(positions, next, positions.length));
   }
 
   private static Slice walk(

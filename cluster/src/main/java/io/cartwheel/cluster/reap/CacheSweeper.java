@@ -1,0 +1,179 @@
+package io.cartwheel.cluster.reap;
+
+import io.cartwheel.cluster.replica.rows.RowWalk;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.shard.Shard;
+import io.cartwheel.cluster.version.Row;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes the tombstones of caches to the {@link Reaper} where the {@link Sweeper} would come too
+ * late: among many durable rows. A key's first owner notes its position, and looks there when the
+ * tombstone is due, and again until it is gone. So the work follows the number of evictions, not
+ * the size of the store. What is not noted is left to the sweeper. On the shard's loop only.
+ */
+final class CacheSweeper {
+  /** For about two million positions, as many rows as the reaper keeps. */
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** Positions are collected for one floor, and their tombstones wait for another. */
+  private static final int FLOORS_UNTIL_DUE = 2;
+
+  private static final int LOOKS_PER_FLOOR = 8;
+  private static final long BUSY_MILLIS = 5;
+
+  /** Positions in one partition, which are read and confirmed together. */
+  private static final class Batch {
+    static final int MAX_POSITIONS = 1_024;
+    static final int OVERHEAD_BYTES = 128;
+
+    final int partition;
+    final long begunNanos;
+    long[] positions = new long[8];
+    int count;
+
+    Batch(int partition, long begunNanos) {
+      this.partition = partition;
+      this.begunNanos = begunNanos;
+    }
+
+    void add(long position) {
+      if (count == positions.length) {
+        positions = Arrays.copyOf(positions, 2 * count);
+      }
+      positions[count++] = position;
+    }
+
+    long sizeBytes() {
+      return count == 0 ? 0 : OVERHEAD_BYTES + (long) Long.BYTES * positions.length;
+    }
+  }
+
+  private final Shard shard;
+  private final DeadRows rules;
+  private final RowWalk walk;
+  private final Reaper reaper;
+  private final Sweeper sweeper;
+  private final long floorNanos;
+
+  /** The oldest first. */
+  private final Queue<Batch> batches = new ArrayDeque<>();
+
+  /** The latest of them for each partition. Never iterated over. */
+  private final Map<Integer, Batch> latest = new HashMap<>();
+
+  private long bytes;
+  private boolean isRunning;
+
+  CacheSweeper(DeadRows deadRows, ReapPorts ports, Reaper reaper, Sweeper sweeper) {
+    this.shard = ports.shard();
+    this.rules = deadRows.inCache();
+    this.walk = ports.walk();
+    this.reaper = reaper;
+    this.sweeper = sweeper;
+    this.floorNanos = TimeUnit.MILLISECONDS.toNanos(deadRows.floorMillis());
+  }
+
+  void onDead(Key key) {
+    if (shard.ring().table() != null) {
+      Owners owners = shard.ring().ownersOf(key);
+      if (owners.ownPlace() == 0) {
+        note(owners.partition(), key.position());
+      }
+    }
+  }
+
+  private void note(int partition, long position) {
+    if (bytes >= MAX_BYTES) {
+      return;
+    }
+    Batch batch = latest.get(partition);
+    if (batch == null
+        || batch.count == Batch.MAX_POSITIONS
+        || shard.nanos() - batch.begunNanos >= floorNanos) {
+      batch = new Batch(partition, shard.nanos());
+      latest.put(partition, batch);
+      batches.add(batch);
+    }
+    bytes -= batch.sizeBytes();
+    batch.add(position);
+    bytes += batch.sizeBytes();
+    if (!isRunning) {
+      isRunning = true;
+      stepLater();
+    }
+  }
+
+  private void stepLater() {
+    shard.loop().schedule(Math.max(1, rules.floorMillis() / LOOKS_PER_FLOOR), this::step);
+  }
+
+  private void step() {
+    Batch batch = batches.peek();
+    if (batch == null) {
+      isRunning = false;
+    } else if (shard.nanos() - batch.begunNanos < FLOORS_UNTIL_DUE * floorNanos
+        || !shard.ring().isWhole()) {
+      stepLater();
+    } else if (reaper.isBusy()) {
+      shard.loop().schedule(BUSY_MILLIS, this::step);
+    } else {
+      batches.remove();
+      latest.remove(batch.partition, batch);
+      bytes -= batch.sizeBytes();
+      visit(batch);
+    }
+  }
+
+  private void visit(Batch batch) {
+    if (sweeper.hasWalkedAllSince(shard.nanos() - FLOORS_UNTIL_DUE * floorNanos)) {
+      // Its passes are that short, and a walk costs less for each row than a seek.
+      shard.loop().execute(this::step);
+    } else {
+      readFrom(
+          batch.partition,
+          Arrays.stream(batch.positions, 0, batch.count).sorted().distinct().toArray());
+    }
+  }
+
+  private void readFrom(int partition, long[] positions) {
+    walk.seek(
+        positions,
+        stored -> ReapableRows.isBare(stored.row()),
+        sought -> {
+          reap(partition, sought.found());
+          if (sought.rest().length > 0) {
+            readFrom(partition, sought.rest());
+          } else {
+            step();
+          }
+        });
+  }
+
+  private void reap(int partition, List<RowWalk.Found> dead) {
+    long nowMillis = shard.hybrid().expiry().nowMillis();
+    Map<Integer, ReapableRows> byCopies = new TreeMap<>();
+    for (RowWalk.Found found : dead) {
+      Owners owners = shard.ring().ownersOf(found.id());
+      if (owners.ownPlace() >= 0 && shard.ring().isCached(found.id())) {
+        // A reaping can be given up at any step.
+        note(partition, found.id().position());
+        Row row = found.row().row();
+        if (rules.of(row, nowMillis) == DeadRows.Fate.REAP) {
+          byCopies
+              .computeIfAbsent(owners.copies(), copies -> new ReapableRows())
+              .put(found.id(), row);
+        }
+      }
+    }
+    byCopies.forEach((copies, rows) -> reaper.reap(partition, copies, rows, true));
+  }
+}
