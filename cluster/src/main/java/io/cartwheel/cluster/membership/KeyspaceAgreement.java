@@ -79,6 +79,24 @@ public final class KeyspaceAgreement {
   }
 
   /**
+   * The keyspaces that an administrator's change starts from. They include the options that a new
+   * cluster has yet to take from its files, because after that change the files are ignored.
+   */
+  public Keyspaces intended() {
+    boolean areOptionsPending =
+        latest().epoch() == 0
+            && latest().to().clusterWideFingerprint()
+                == configured.withoutOptions().clusterWideFingerprint()
+            && host.view().members().stream()
+                .map(member -> reportOf(member.name()))
+                .allMatch(
+                    report ->
+                        report == null
+                            || report.configured() == configured.clusterWideFingerprint());
+    return areOptionsPending ? configured : latest().target(configured);
+  }
+
+  /**
    * Begins an administrator's change. Needs a table, and a {@linkplain KeyspaceChange#isReplaceable
    * replaceable} latest change.
    *

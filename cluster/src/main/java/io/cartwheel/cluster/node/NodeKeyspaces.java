@@ -58,7 +58,7 @@ record NodeKeyspaces(Membership membership, EventLoop control, Keyspaces configu
       done.accept("this node is not in a ring" + (notReady == null ? "" : ": " + notReady));
       return;
     }
-    Keyspaces present = agreement.latest().target(configured);
+    Keyspaces present = agreement.intended();
     Keyspaces wanted;
     try {
       wanted = edit.apply(present);

@@ -74,4 +74,20 @@ class KeyspaceOptionsTest {
       assertFalse(stored.from().at(Database.ALL, "c:").isCache());
     }
   }
+
+  @Test
+  void commandRightAfterTheFirstStart_keepsTheOptionsOfTheFiles(@TempDir Path directory) {
+    try (SimulatedCluster cluster = new SimulatedCluster(directory, 1, 3, 1, PLAIN.with(CACHE))) {
+      cluster.startAll();
+      RingAdmin admin = cluster.machine(0).node.ring().admin();
+      cluster.await(() -> admin.upgrade().active() >= KeyspaceOptions.SINCE, "version");
+      assertEquals(0, admin.keyspaces().status().change().epoch());
+      Keyspace added = keyspace("jobs:", 3, 2, 2);
+      assertNull(
+          cluster.<String>call(
+              done -> admin.keyspaces().change(all -> all.with(added), done), "change"));
+      assertEquals(
+          PLAIN.with(CACHE).with(added), NodeProbe.keyspaceChange(cluster.machine(2).node).to());
+    }
+  }
 }
