@@ -235,4 +235,16 @@ class LiveImportTest extends MigrationFixture {
       assertEquals(planted.size(), Files.readAllLines(file).size());
     }
   }
+
+  @Test
+  void documents_areScannedFromKvrocks() throws Exception {
+    String document = "{\"id\":9223372036854775807,\"tags\":[\"a\",null,1.5]}";
+    try (RealRedis source = RealRedis.kvrocks(directory)) {
+      ask(source.port(), "JSON.SET doc $ " + document, "EXPIRE doc 3600", "SET plain 1");
+      cartwheel("import --mode scan " + url(source)).expect(0);
+      assertEquals("$" + document.length() + " " + document, here("JSON.GET doc"));
+      assertEquals(ask(source.port(), "PEXPIRETIME doc"), here("PEXPIRETIME doc"));
+      cartwheel("import verify --rate 0").expect(0);
+    }
+  }
 }

@@ -89,6 +89,13 @@ public final class ServerInfo {
     return value == null ? null : Replies.text(value);
   }
 
+  /** The classes of keyspace notifications that it sends; null if the server does not tell. */
+  public @Nullable String keyspaceEvents() throws IOException {
+    String flags = setting("notify-keyspace-events");
+    // Kvrocks does not hide the setting: it has no notifications.
+    return flags == null && fields.containsKey("kvrocks_version") ? "" : flags;
+  }
+
   /** The longest string or element that the server stores. */
   public int maxValueBytes() throws IOException {
     return isCartwheel()

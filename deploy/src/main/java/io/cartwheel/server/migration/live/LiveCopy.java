@@ -160,7 +160,7 @@ public final class LiveCopy {
     List<Follower> all = new ArrayList<>();
     for (Shard shard : options.follows ? shards : List.<Shard>of()) {
       boolean isCartwheel = shard.traits().isCartwheel();
-      String flags = shard.info().setting("notify-keyspace-events");
+      String flags = shard.info().keyspaceEvents();
       if (!isCartwheel && flags != null && !ChangeFeed.isComplete(flags)) {
         report.warn(
             "the source does not announce all changes, so writes during and after the scan are not"
