@@ -62,16 +62,26 @@ final class DistantSite implements AutoCloseable {
     return new RawClient(cluster.node(node).port());
   }
 
-  /** Returns once this site is filled. */
-  void join(DistantSite other) {
+  void beginJoin(DistantSite other) {
     String id = ask("RING", "SITE", "STATUS").replaceFirst("(?s).*? id=(\\w+).*", "$1");
     assertEquals("+OK", other.ask("RING", "SITE", "ADD", name, id, seed()));
     assertEquals("+OK", ask("RING", "SITE", "JOIN", other.seed()));
+  }
+
+  /** Returns once this site is filled. */
+  void join(DistantSite other) {
+    beginJoin(other);
     for (TestNode node : cluster.nodes()) {
-      Await.until(
-          name + " is filled",
-          120_000,
-          () -> node.ask("RING", "SITE", "STATUS").contains("state=active local=yes"));
+      try {
+        Await.until(
+            name + " is filled",
+            120_000,
+            () -> node.ask("RING", "SITE", "STATUS").contains("state=active local=yes"));
+      } catch (AssertionError late) {
+        throw new AssertionError(
+            node.ask("RING", "SITE", "STATUS") + other.ask("RING", "SITE", "STATUS") + node.log(),
+            late);
+      }
     }
   }
 

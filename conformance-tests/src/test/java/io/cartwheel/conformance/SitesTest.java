@@ -61,6 +61,21 @@ class SitesTest {
     }
   }
 
+  @Test
+  void siteWithAnotherSecret_isRefused() {
+    try (DistantSite east = new DistantSite("east", node -> {});
+        DistantSite west = new DistantSite("west", node -> node.with("site.secret=mistyped"))) {
+      assertEquals("+OK", east.ask("SET", "k", "v"));
+      west.beginJoin(east);
+      Await.until(
+          "the status names the secret",
+          30_000,
+          () -> west.ask("RING", "SITE", "STATUS").contains("site.secret"));
+      assertEquals(":0", east.ask("RING", "SITE", "WAIT", "1", "1000"));
+      assertEquals(":0", west.ask("DBSIZE"));
+    }
+  }
+
   private static void checkHome(DistantSite east, DistantSite west) throws IOException {
     assertEquals("+OK", east.ask("RING", "KEYSPACE", "SET", "queue:", "W", "2"));
     Await.until(
@@ -123,14 +138,22 @@ class SitesTest {
   private static long shopThroughACut(DistantSite east, DistantSite west) {
     List<DistantSite> both = List.of(east, west);
     east.ask("SET", "login", "alice", "EX", "3600");
+    east.ask("JSON.SET", "profile", "$", "7");
     east.awaitShipped();
     List<Shopper> shoppers = List.of(new Shopper(east, "east"), new Shopper(west, "west"));
     both.forEach(site -> site.setFlow(LinkProxy.Flow.LOST));
-    assertEquals(":1", east.ask("DEL", "login"));
+    assertEquals(":2", east.ask("DEL", "login", "profile"));
+    assertEquals(
+        ":1", west.ask("EVAL", "return redis.call('EXPIRE', KEYS[1], 7200)", "1", "profile"));
+    assertEquals("$1 7", west.ask("JSON.GET", "profile"));
     assertEquals(":1", west.ask("EXPIRE", "login", "7200"));
     east.ask("INCR", "limit");
     east.ask("EXPIRE", "limit", "3600");
     west.ask("INCR", "limit");
+    for (DistantSite site : both) {
+      site.ask("PFADD", "seen", "common", site.seed());
+      site.ask("EXPIRE", "seen", "3600");
+    }
     Await.until(
         "the lag shows the cut", 2_000L * CUT_SECONDS, () -> lagSeconds(east) >= CUT_SECONDS);
     both.forEach(site -> site.setFlow(LinkProxy.Flow.PASSES));
@@ -140,8 +163,10 @@ class SitesTest {
     both.forEach(DistantSite::awaitShipped);
     for (DistantSite site : both) {
       assertHolds(site, rounds);
-      assertEquals(":0", site.ask("EXISTS", "login"));
+      assertEquals(":0", site.ask("EXISTS", "login", "profile"));
       assertEquals("$1 2", site.ask("GET", "limit"));
+      assertEquals(":1", site.ask("EXPIRE", "seen", "7200"));
+      assertEquals(":3", site.ask("PFCOUNT", "seen"));
       assertNotEquals(":-1", site.ask("TTL", "limit"));
     }
     for (int i = 0; i < CARTS; i++) {

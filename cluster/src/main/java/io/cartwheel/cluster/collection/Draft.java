@@ -95,7 +95,7 @@ public final class Draft {
       throw new CacheMiss();
     }
     this.before = found;
-    Row row = Deadlines.imposedOn(found.row(), execution.nowMillis());
+    Row row = Deadlines.imposedOn(found.row().withoutEmptiedHeads(), execution.nowMillis());
     execution.onRead(0, row.sizeBytes());
     this.known = row.elements().join(index.context());
     this.edits = new Edits(stored, execution, this::stamp);
@@ -286,7 +286,7 @@ public final class Draft {
   public void increment(byte[] sum, long sumExpiryMillis) {
     Sibling shown = reading().single();
     boolean wasReplaced = isReplaced;
-    set(sum, Sibling.STRING, sumExpiryMillis);
+    set(sum, shown == null ? Sibling.STRING : shown.type(), sumExpiryMillis);
     isReplaced = wasReplaced;
     if (!strings.isEmpty()) {
       Sibling fresh = strings.get(0);

@@ -140,8 +140,9 @@ public interface Update<R> {
      * Overwrites the key; or, with the value and type of its collection, changes only the expiry.
      *
      * @param expiryMillis absolute, {@link io.cartwheel.cluster.version.Sibling#NO_EXPIRY} for none
-     * @param isIncrement whether the value is the string that was read plus some amount, perhaps
-     *     none; if they are numbers, concurrent amounts add up. Only for a read-modify-write.
+     * @param isIncrement whether the value is the string or document that was read plus some
+     *     amount, perhaps none; if they are numbers, concurrent amounts add up. Only for a
+     *     read-modify-write.
      */
     record Put(byte[] value, byte type, long expiryMillis, boolean isIncrement) implements Change {
       /** Sets a value. */
@@ -151,8 +152,7 @@ public interface Update<R> {
 
       /** Keeps what was read, with another expiry. */
       public static Put expiring(Sibling current, long expiryMillis) {
-        return new Put(
-            current.value(), current.type(), expiryMillis, current.type() == Sibling.STRING);
+        return new Put(current.value(), current.type(), expiryMillis, !current.isCollection());
       }
     }
 

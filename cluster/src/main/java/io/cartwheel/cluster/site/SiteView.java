@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LinkedSites;
@@ -59,13 +60,27 @@ public final class SiteView implements LinkedSites {
     return reports;
   }
 
-  /** The databases and prefixes of the keyspaces that evict keys. */
+  /**
+   * The databases and prefixes of the keyspaces that evict keys; and, marked, of those within them
+   * that do not.
+   */
   List<String> caches() {
-    return keyspaces.get().all().stream()
-        .filter(keyspace -> keyspace.options().maxSizeBytes() > 0)
-        .map(keyspace -> keyspace.database() + "/" + keyspace.prefix())
+    List<Keyspace> all = keyspaces.get().all();
+    List<Keyspace> caches = all.stream().filter(Keyspace::isCache).toList();
+    return all.stream()
+        .filter(keyspace -> caches.stream().anyMatch(cache -> isWithin(keyspace, cache)))
+        .map(
+            keyspace ->
+                (keyspace.isCache() ? "" : "!") + keyspace.database() + "/" + keyspace.prefix())
         .sorted()
         .toList();
+  }
+
+  private static boolean isWithin(Keyspace inner, Keyspace outer) {
+    return inner.prefix().startsWith(outer.prefix())
+        && (inner.database() == outer.database()
+            || inner.database() == Database.ALL
+            || outer.database() == Database.ALL);
   }
 
   /** If not, one site's evictions would delete what the other has promised to keep. */

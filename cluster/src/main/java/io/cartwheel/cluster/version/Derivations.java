@@ -46,7 +46,9 @@ public final class Derivations {
 
   /** A renewal counts as written when its value was. Of two for one value, the longer stands. */
   private static boolean supersedes(Sibling other, Sibling renewal) {
-    if (other.type() != Sibling.STRING || StringCounters.addUp(other, renewal)) {
+    if (other.isCollection()
+        || other.type() == Sibling.EMPTIED
+        || StringCounters.addUp(other, renewal)) {
       return false;
     }
     Derivation theirs = other.impliedDerivation();

@@ -65,7 +65,15 @@ public record Reading(VersionVector context, List<Sibling> live, List<Sibling> h
    *     is dead
    */
   public static Reading of(Row merged, boolean newest, long nowMillis) {
-    Row row = Derivations.resolved(merged);
+    Reading reading =
+        ofResolved(Derivations.resolved(merged.withoutEmptiedHeads()), newest, nowMillis);
+    return newest && merged.count() > 1 && reading.exists()
+        ? new Reading(
+            reading.context, List.of(HyperLogLogs.united(reading.live.get(0), merged, nowMillis)))
+        : reading;
+  }
+
+  private static Reading ofResolved(Row row, boolean newest, long nowMillis) {
     Sibling collection =
         row.count() > 1 ? collectionOf(Deadlines.imposedOn(row, nowMillis), nowMillis) : null;
     if (collection != null) {

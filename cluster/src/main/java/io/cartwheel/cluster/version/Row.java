@@ -255,6 +255,18 @@ public final class Row {
   }
 
   /**
+   * The row as it is to be judged, not stored: without the heads of a collection whose elements a
+   * concurrent write has all deleted. Such a head has only changed the expiry, or removed elements.
+   */
+  public Row withoutEmptiedHeads() {
+    return count() > 1
+            && !elements.written().isEmpty()
+            && elements.floor().covers(elements.written())
+        ? without(Sibling::isCollection)
+        : this;
+  }
+
+  /**
    * What is left of an element's row above a floor; this very object if that is all. A row without
    * siblings stays while it hides a write that the floor does not.
    */

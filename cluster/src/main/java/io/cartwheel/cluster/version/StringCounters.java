@@ -20,6 +20,9 @@ public final class StringCounters {
    * @param seen the context that it overwrites
    */
   public static Sibling counted(Sibling fresh, @Nullable Sibling shown, VersionVector seen) {
+    if (fresh.type() != Sibling.STRING) {
+      return fresh;
+    }
     Count before = shown == null ? null : Count.of(shown, shown.value());
     Tally.Writer writer = new Tally.Writer(fresh.actor(), fresh.time(), seen.timeOf(fresh.actor()));
     return fresh.with(Count.incremented(before, fresh.value(), Notation.DECIMAL, writer));

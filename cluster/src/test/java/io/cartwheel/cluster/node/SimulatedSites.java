@@ -50,6 +50,9 @@ final class SimulatedSites implements AutoCloseable {
 
   Predicate<Message> isDoubled = message -> false;
 
+  /** Which messages within a site are lost, with the rest of their batch. */
+  Predicate<Message> isLostLocally = message -> false;
+
   /** Sees what is sent between sites. */
   Consumer<Message> onCrossing = message -> {};
 
@@ -105,7 +108,10 @@ final class SimulatedSites implements AutoCloseable {
 
   private VirtualNetwork.Passage passage(String from, String to, Message message, long fairNanos) {
     if (from.endsWith(":16379")) {
-      return new VirtualNetwork.Passage(List.of(fairNanos), false);
+      List<Message> parts =
+          message instanceof Message.Batch batch ? batch.messages() : List.of(message);
+      return new VirtualNetwork.Passage(
+          parts.stream().anyMatch(isLostLocally) ? List.of() : List.of(fairNanos), false);
     }
     onCrossing.accept(message);
     long nanos = fairNanos + oneWayMillis * 1_000_000;
@@ -173,6 +179,7 @@ final class SimulatedSites implements AutoCloseable {
   void heal() {
     all.get(0).network.heal();
     all.get(0).network.setWeather(this::passage);
+    isLostLocally = message -> false;
     isLost = message -> false;
     isDoubled = message -> false;
   }

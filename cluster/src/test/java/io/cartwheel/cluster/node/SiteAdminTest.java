@@ -210,12 +210,28 @@ class SiteAdminTest extends TwoSites {
     assertEverywhere("queue:n", "2");
   }
 
+  @Test
+  void durableKeyspaceWithinACache_mustBeAtAllSites() {
+    link(1);
+    sites.all.forEach(site -> setOption(site, KeyspaceOptions.MAX_SIZE, "1gb"));
+    setOption(east, "queue:kept:", KeyspaceOptions.MAX_SIZE, "0");
+    east.set(0, "queue:kept:a", "v");
+    assertEquals(0, await(east, 1, 2_000), "the west could evict it");
+    setOption(west, "queue:kept:", KeyspaceOptions.MAX_SIZE, "0");
+    sites.sync();
+    assertEverywhere("queue:kept:a", "v");
+  }
+
   private void setOption(SimulatedCluster site, String name, String value) {
+    setOption(site, "queue:", name, value);
+  }
+
+  private void setOption(SimulatedCluster site, String prefix, String name, String value) {
     KeyspaceAdmin admin = site.machine(0).node.ring().admin().keyspaces();
     UnaryOperator<Keyspaces> edit =
         all ->
             all.with(
-                all.at(Database.ALL, "queue:")
+                all.at(Database.ALL, prefix)
                     .with(KeyspaceOptions.DEFAULTS.with(Map.of(name, value))));
     assertNull(site.<String>call(done -> admin.change(edit, done), "KEYSPACE"));
     pass(5_000);

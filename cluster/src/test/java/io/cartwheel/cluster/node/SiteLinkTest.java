@@ -15,7 +15,9 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.List;
@@ -52,6 +54,33 @@ class SiteLinkTest extends TwoSites {
 
     reunite();
     assertEverywhere("k", "v");
+  }
+
+  @Test
+  void leaderThatHasMissedAWrite_vouchesForNothing() {
+    link(3);
+    List<Machine> owners = east.preferenceList("k");
+    sites.isLost = message -> message instanceof SiteMessages.Ship;
+    owners.get(0).kill();
+    assertNull(east.set(owners.get(1).index, "k", "v").failure());
+    sites.isLostLocally = message -> message instanceof Message.Request;
+    owners.get(0).start();
+    east.awaitLasting(east::allSeeEachOther, "return");
+    assertEquals(0, await(east, 1, 8_000));
+    reunite();
+    assertEverywhere("k", "v");
+  }
+
+  @Test
+  void watermark_staysBehindATransactionWhoseRowsAreOnTheirWay() {
+    link(3);
+    sites.isLostLocally = message -> message instanceof TransactionMessages.Apply;
+    List<String> keys = List.of("a", "b", "c", "d");
+    sites.begin(east.machine(0), keys, SimulatedSites.increment(1), result -> {});
+    pass(800);
+    assertTrue(admin(east).status().links().get(0).lagMillis() >= 700);
+    reunite();
+    keys.forEach(key -> assertEverywhere(key, "1"));
   }
 
   @Test

@@ -2,17 +2,22 @@ package io.cartwheel.cluster.node;
 
 import static io.cartwheel.cluster.node.SimulatedSites.cut;
 import static io.cartwheel.cluster.node.SimulatedSites.increment;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.kit.TestUpdate;
+import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.version.HyperLogLogs;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,12 +90,39 @@ class SiteRenewalsTest extends TwoSites {
     pass(5);
     keys.forEach(
         key -> sites.write(west, key, hash -> hash.expireAt(west.time.wallMillis() + 60_000)));
+    sites.heal();
+    west.awaitLasting(
+        () -> keys.stream().allMatch(key -> west.machine(0).row(key).count() == 2), "both heads");
+    assertEquals(List.of(), west.values(0, "deleted"));
+    assertEquals(List.of("v"), west.values(0, "replaced"));
     reunite();
 
     assertEquals(Draft.NONE, sites.show(west, "deleted", Draft::type));
     pass(2_000);
     assertEverywhere("deleted");
     assertEverywhere("replaced", "v");
+  }
+
+  @Test
+  void sessionInADocument_staysDeletedOrReplaced() {
+    link(1);
+    sites.write(east, "k", document("1"));
+    sites.sync();
+    cut(east, west);
+    sites.write(east, "k", document("2"));
+    expire(west, 60_000);
+    reunite();
+    assertEverywhere("k", "2");
+
+    cut(east, west);
+    sites.write(east, "k", Draft::delete);
+    expire(west, 60_000);
+    reunite();
+    assertEverywhere("k");
+  }
+
+  private static Consumer<Draft> document(String text) {
+    return key -> key.set(TestUpdates.bytes(text), Sibling.JSON, Sibling.NO_EXPIRY);
   }
 
   @Test
@@ -164,5 +196,27 @@ class SiteRenewalsTest extends TwoSites {
     assertNull(east.machine(0).row("k").sibling(0).derivation());
     expire(east, 1_000);
     assertNull(east.machine(0).row("k").sibling(0).derivation());
+  }
+
+  @Test
+  void hyperLogLogs_areUnited_andARenewalKeepsTheUnion() {
+    link(1);
+    cut(east, west);
+    byte[] header = Arrays.copyOf(TestUpdates.bytes("HYLL"), HyperLogLogs.HEADER_BYTES);
+    for (int i = 0; i < 2; i++) {
+      byte[] ranks = new byte[HyperLogLogs.REGISTERS];
+      ranks[i] = 7;
+      ranks[2] = (byte) (50 - i);
+      sites.write(
+          sites.all.get(i),
+          "k",
+          key -> key.set(HyperLogLogs.dense(header, ranks), Sibling.STRING, Sibling.NO_EXPIRY));
+      expire(sites.all.get(i), 60_000);
+    }
+    reunite();
+    expire(west, 90_000);
+    sites.sync();
+    byte[] ranks = HyperLogLogs.ranks(east.get(0, "k", 0).value().single().value());
+    assertArrayEquals(new byte[] {7, 7, 50, 0}, Arrays.copyOf(ranks, 4));
   }
 }

@@ -94,7 +94,7 @@ final class KeyAssembler {
 
     OpenKey(Key key, Row stored) {
       this.key = key;
-      this.head = Deadlines.imposedOn(stored, nowMillis);
+      this.head = Deadlines.imposedOn(stored.withoutEmptiedHeads(), nowMillis);
       List<Sibling> live = shown(head);
       this.collection = !live.isEmpty() && live.get(0).isCollection() ? live.get(0) : null;
       this.hasExpiredElements =
@@ -156,11 +156,19 @@ final class KeyAssembler {
         return true;
       }
       Row strings = head.without(Sibling::isCollection);
-      if (shown(strings).isEmpty()) {
+      List<Sibling> shown = shown(strings);
+      if (shown.isEmpty()) {
         return false;
       }
       // All of them, also where only the newest is shown. That is restored last, and stays newest.
       List<Sibling> values = Reading.of(strings, false, nowMillis).liveAndHidden();
+      // It may be a union of HyperLogLogs, which a restore would not form again.
+      Sibling first = shown.get(0);
+      values.replaceAll(
+          one ->
+              shown.size() == 1 && one.time() == first.time() && one.isOfRequestOf(first)
+                  ? first
+                  : one);
       values.sort(Comparator.comparingLong(Sibling::time).thenComparing(Sibling::compareDots));
       for (int i = 0; i < values.size(); i++) {
         Sibling one = values.get(i);

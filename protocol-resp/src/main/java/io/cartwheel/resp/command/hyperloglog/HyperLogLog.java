@@ -1,16 +1,19 @@
 package io.cartwheel.resp.command.hyperloglog;
 
-import static io.cartwheel.resp.command.hyperloglog.Layout.HEADER_BYTES;
-import static io.cartwheel.resp.command.hyperloglog.Layout.REGISTERS;
+import static io.cartwheel.cluster.version.HyperLogLogs.DENSE;
+import static io.cartwheel.cluster.version.HyperLogLogs.ENCODING_AT;
+import static io.cartwheel.cluster.version.HyperLogLogs.HEADER_BYTES;
+import static io.cartwheel.cluster.version.HyperLogLogs.REGISTER_BITS;
+import static io.cartwheel.cluster.version.HyperLogLogs.SPARSE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cartwheel.cluster.version.HyperLogLogs;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.strings.StringValue;
 import io.cartwheel.resp.command.update.KeyUpdate;
 import io.cartwheel.resp.protocol.Reply;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +32,7 @@ final class HyperLogLog {
       new Reply.Error("WRONGTYPE Key is not a valid HyperLogLog string value.");
 
   private static final byte[] MAGIC = "HYLL".getBytes(US_ASCII);
-  private static final int ENCODING_AT = 4;
-  private static final int DENSE = 0;
-  private static final int SPARSE = 1;
   private static final int ESTIMATE_AT = 8;
-  private static final int REGISTER_BITS = 6;
-  private static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / 8;
 
   private byte[] bytes;
 
@@ -99,12 +97,7 @@ final class HyperLogLog {
       throw new ReplyException(wrongType);
     }
     byte[] value = sibling.value();
-    boolean valid =
-        value.length >= HEADER_BYTES
-            && Arrays.equals(value, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
-            && (value[ENCODING_AT] == SPARSE
-                || (value[ENCODING_AT] == DENSE && value.length == DENSE_BYTES));
-    if (!valid) {
+    if (!HyperLogLogs.hasHeader(value)) {
       throw new ReplyException(INVALID);
     }
     return new HyperLogLog(value.clone());
@@ -153,14 +146,8 @@ final class HyperLogLog {
    * @throws ReplyException if the registers are corrupted
    */
   private void makeDense() throws ReplyException {
-    if (isDense()) {
-      return;
-    }
-    byte[] ranks = ranks();
-    bytes = Arrays.copyOf(Arrays.copyOf(bytes, HEADER_BYTES), DENSE_BYTES);
-    bytes[ENCODING_AT] = DENSE;
-    for (int register = 0; register < REGISTERS; register++) {
-      setDenseRank(register, ranks[register]);
+    if (!isDense()) {
+      bytes = HyperLogLogs.dense(bytes, ranks());
     }
   }
 
@@ -170,17 +157,9 @@ final class HyperLogLog {
    * @throws ReplyException if the registers are corrupted
    */
   byte[] ranks() throws ReplyException {
-    if (!isDense()) {
-      return SparseRegisters.ranks(bytes);
-    }
-    byte[] ranks = new byte[REGISTERS];
-    int at = HEADER_BYTES;
-    // Four registers are three bytes.
-    for (int register = 0; register < REGISTERS; register += 4, at += 3) {
-      int four = (bytes[at] & 0xff) | (bytes[at + 1] & 0xff) << 8 | (bytes[at + 2] & 0xff) << 16;
-      for (int i = 0; i < 4; i++) {
-        ranks[register + i] = (byte) ((four >>> (i * REGISTER_BITS)) & 0x3f);
-      }
+    byte[] ranks = HyperLogLogs.ranks(bytes);
+    if (ranks == null) {
+      throw new ReplyException(SparseRegisters.CORRUPTED);
     }
     return ranks;
   }
@@ -220,7 +199,7 @@ final class HyperLogLog {
 
   /** The string to store, after changes: its estimate is marked as out of date. */
   byte[] toChangedBytes() {
-    bytes[HEADER_BYTES - 1] |= (byte) 0x80;
+    HyperLogLogs.invalidateEstimate(bytes);
     return bytes;
   }
 }

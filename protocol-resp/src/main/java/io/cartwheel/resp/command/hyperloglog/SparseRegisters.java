@@ -1,7 +1,7 @@
 package io.cartwheel.resp.command.hyperloglog;
 
-import static io.cartwheel.resp.command.hyperloglog.Layout.HEADER_BYTES;
-import static io.cartwheel.resp.command.hyperloglog.Layout.REGISTERS;
+import static io.cartwheel.cluster.version.HyperLogLogs.HEADER_BYTES;
+import static io.cartwheel.cluster.version.HyperLogLogs.REGISTERS;
 
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
@@ -31,8 +31,7 @@ final class SparseRegisters {
   /** Around a register that was raised, so many runs are looked at to join them. */
   private static final int RUNS_TO_JOIN = 5;
 
-  private static final Reply.Error CORRUPTED =
-      new Reply.Error("INVALIDOBJ Corrupted HLL object detected");
+  static final Reply.Error CORRUPTED = new Reply.Error("INVALIDOBJ Corrupted HLL object detected");
 
   private SparseRegisters() {}
 
@@ -41,26 +40,6 @@ final class SparseRegisters {
     byte[] sparse = new byte[HEADER_BYTES + 2];
     writeNothing(sparse, HEADER_BYTES, REGISTERS);
     return sparse;
-  }
-
-  /**
-   * @throws ReplyException if they are corrupted
-   */
-  static byte[] ranks(byte[] sparse) throws ReplyException {
-    byte[] ranks = new byte[REGISTERS];
-    int register = 0;
-    for (int at = HEADER_BYTES; at < sparse.length; at += size(sparse, at)) {
-      int end = register + run(sparse, at);
-      if (end > REGISTERS || end == register) {
-        throw new ReplyException(CORRUPTED);
-      }
-      Arrays.fill(ranks, register, end, (byte) rank(sparse, at));
-      register = end;
-    }
-    if (register != REGISTERS) {
-      throw new ReplyException(CORRUPTED);
-    }
-    return ranks;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.hyperloglog;
 
+import io.cartwheel.cluster.version.HyperLogLogs;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.resp.command.plan.ReplyException;
 
@@ -8,7 +9,7 @@ import io.cartwheel.resp.command.plan.ReplyException;
  * time.
  */
 final class Union {
-  private final byte[] ranks = new byte[Layout.REGISTERS];
+  private final byte[] ranks = new byte[HyperLogLogs.REGISTERS];
   private boolean anyDense;
 
   /**
