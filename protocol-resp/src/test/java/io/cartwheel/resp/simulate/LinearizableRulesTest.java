@@ -158,6 +158,7 @@ class LinearizableRulesTest {
     awaitSent("Verdict");
     kill(witness, otherWitness);
     replyTo(push);
+    assertTrue(push.isUnknown(), push.toString());
     assertNextPushSeesIt();
   }
 
