@@ -1,5 +1,7 @@
 package io.cartwheel.conformance;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -122,5 +125,70 @@ class BusyMachineTest {
             Until.seconds(SECONDS));
     assertNoErrors(result);
     System.out.println(result.replies() + " SETs of one connection, 200 at a time");
+  }
+
+  @Test
+  void hotLargeString_takesEveryEdit_andGetsNoSibling() throws IOException {
+    int bytes = 12_000_000;
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      client.call("SETBIT", "busy:bitmap", "" + (8L * bytes - 1), "1");
+
+      Result result =
+          ClosedLoop.run(
+              new Shape(ports(), 90, 7),
+              (connection, number, out) -> {
+                if (connection % 2 == 0) {
+                  out.command("APPEND", "busy:bitmap", "x");
+                } else {
+                  out.command(
+                      "SETBIT", "busy:bitmap", "" + (connection * 1_000_000L + number), "1");
+                }
+              },
+              Until.seconds(SECONDS));
+
+      assertNoErrors(result);
+      long appended = IntStream.range(0, 45).mapToLong(i -> result.sent().get(2 * i)).sum();
+      assertEquals("" + (bytes + appended), RawClient.text(client.call("STRLEN", "busy:bitmap")));
+      client.call("DEL", "busy:bitmap");
+    }
+  }
+
+  @Test
+  void pipelinedExpiresOfLargeStrings_nothingFails() throws IOException {
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      for (int i = 0; i < 100; i++) {
+        client.call("SETRANGE", "busy:large:" + i, "1000000", "v");
+      }
+    }
+
+    assertNoErrors(
+        ClosedLoop.run(
+            new Shape(ports().subList(0, 1), 1, 100),
+            (connection, number, out) -> out.command("EXPIRE", "busy:large:" + number % 100, "60"),
+            Until.seconds(1)));
+  }
+
+  @Test
+  void pipelinedRestoresOfCollections_nothingFails() throws IOException {
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      client.call(
+          "EVAL",
+          "for i = 1, 5000 do redis.call('ZADD', KEYS[1], i, 'member' .. i) end",
+          "1",
+          "busy:zset");
+      byte[] payload = RawClient.text(client.call("DUMP", "busy:zset")).getBytes(ISO_8859_1);
+
+      for (int i = 0; i < 2 * SECONDS; i++) {
+        client.send(
+            "RESTORE".getBytes(UTF_8),
+            ("busy:zset:" + i).getBytes(UTF_8),
+            new byte[] {'0'},
+            payload);
+      }
+
+      for (int i = 0; i < 2 * SECONDS; i++) {
+        assertEquals("OK", RawClient.text(client.read()));
+      }
+    }
   }
 }

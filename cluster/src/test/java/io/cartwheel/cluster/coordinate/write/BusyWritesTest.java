@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.Message.Forward;
 import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.ReadRow;
+import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.Reading;
@@ -158,5 +159,24 @@ class BusyWritesTest {
     assertEquals("1", cluster.awaitReply(cluster.incr(2, "k")));
     assertEquals("2", cluster.awaitReply(cluster.incr(3, "k")));
     assertEquals(List.of("2"), cluster.read(1, "k"));
+  }
+
+  @Test
+  void rewritesOfLargeStrings_waitInLineForLongerThanAnyTimeout() {
+    cluster.nodes.values().forEach(node -> node.isWhole = true);
+    String value = "v".repeat(4 << 20);
+    List<Later<Result<byte[]>>> all = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      cluster.awaitReply(cluster.set(1, "k" + i, value));
+    }
+    cluster.extraMillis = message -> message instanceof Merge ? 1_500 : 0;
+
+    for (int i = 0; i < 8; i++) {
+      all.add(cluster.write(2, "k" + i, Kind.READ_MODIFY_WRITE, "APPEND x"));
+    }
+
+    assertTrue(cluster.time.runUntil(() -> all.stream().allMatch(Later::isDone), 60_000));
+    all.forEach(cluster::awaitReply);
+    assertEquals(value.length() + 1, cluster.read(3, "k7").get(0).length());
   }
 }

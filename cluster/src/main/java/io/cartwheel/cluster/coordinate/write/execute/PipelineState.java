@@ -16,7 +16,7 @@ final class PipelineState {
    */
   private static final long REWRITE_BYTES = 8 << 20;
 
-  private record Waiter(long bytes, Runnable resume) {}
+  private record Waiter(long bytes, long sinceMachineNanos, Runnable resume, Runnable sendBack) {}
 
   final KeyQueues<PendingWrite> queues;
   private final RequestShard shard;
@@ -42,11 +42,12 @@ final class PipelineState {
   }
 
   /**
-   * Returns false if the caller must wait; {@code resume} then runs once the bytes are reserved.
+   * Returns false if the caller must wait; {@code resume} then runs once the bytes are reserved, or
+   * else {@code sendBack}.
    */
-  boolean reserveRewrite(long bytes, Runnable resume) {
+  boolean reserveRewrite(long bytes, Runnable resume, Runnable sendBack) {
     if (!waiters.isEmpty() || !fits(bytes)) {
-      waiters.add(new Waiter(bytes, resume));
+      waiters.add(new Waiter(bytes, shard.time().machineNanos(), resume, sendBack));
       return false;
     }
     rewriteBytes += bytes;
@@ -59,6 +60,13 @@ final class PipelineState {
       Waiter next = waiters.remove();
       rewriteBytes += next.bytes;
       shard.loop().execute(next.resume);
+    }
+    // A line that moves is back-pressure, not a fault: like a lock, it must not use up a timeout.
+    while (bytes > 0
+        && !waiters.isEmpty()
+        && shard.ring().isHealthy()
+        && shard.time().isOutOfPatience(waiters.element().sinceMachineNanos, 1)) {
+      shard.loop().execute(waiters.remove().sendBack);
     }
   }
 

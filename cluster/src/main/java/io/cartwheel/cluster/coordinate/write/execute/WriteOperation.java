@@ -105,7 +105,13 @@ final class WriteOperation {
       return true;
     }
     reservedBytes = bytes;
-    return pipeline.reserveRewrite(bytes, resume);
+    return pipeline.reserveRewrite(
+        bytes,
+        resume,
+        () -> {
+          reservedBytes = 0;
+          refuseAll(AttemptResult.LOCKED);
+        });
   }
 
   /**
