@@ -122,7 +122,7 @@ class LiveImportTest extends MigrationFixture {
 
       assertEquals("$1 1", here("GET a"));
       assertTrue(run.err().contains("does not announce all changes"), run.err());
-      assertTrue(run.err().contains("set default-ttl"), run.err());
+      assertTrue(run.err().contains("MAX-SIZE"), run.err());
       assertTrue(
           cartwheel("import stop --wait").expect(1).err().contains("did not follow its source"));
       String shown =

@@ -404,12 +404,20 @@ public final class Membership {
   }
 
   private void formIfPossible() {
-    if (gossip.change(bootstrap::form)) {
+    if (gossip.change(this::form)) {
       log.onFormed(bootstrap.identity(), settings.partitions(), bootstrap.members());
       versions.onFounded();
     } else if (bootstrap.table() == null) {
       publish();
     }
+  }
+
+  private boolean form() {
+    boolean isFormed = bootstrap.form();
+    if (isFormed) {
+      versions.onFounding();
+    }
+    return isFormed;
   }
 
   private void closeRing() {

@@ -109,6 +109,11 @@ public final class VersionAgreement {
     return own.stored().active() < foundedAt && foundedAt <= newestOfAll();
   }
 
+  /** Before the new ring is published, or the node would be ready for a moment. */
+  void onFounding() {
+    foundedAt = bootstrap.identity().restoredFrom() == 0 ? own.supported().newest() : 0;
+  }
+
   /** Begins to raise the cluster to the newest version that all members support. */
   public void raise() {
     require(newestOfAll());

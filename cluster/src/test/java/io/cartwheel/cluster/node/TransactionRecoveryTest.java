@@ -382,4 +382,21 @@ class TransactionRecoveryTest extends TransactionCluster {
   private static boolean isDelivery(Message message) {
     return message instanceof Apply || message instanceof BulkMessages.ApplyAll;
   }
+
+  @Test
+  void witnessThatStopsUnderLoad_keepsNoRecord() {
+    start(3);
+    Machine witness = cluster.machine(2);
+    List<List<Result<List<String>>>> answers = new ArrayList<>();
+    List<Boolean> hadRecord = new ArrayList<>();
+
+    witness.node.stop(() -> hadRecord.add(hasRecord(witness)));
+    for (int i = 0; hadRecord.isEmpty(); i++) {
+      answers.add(begin(i % 2, multi(push("list" + i, "t"))));
+      cluster.time.advanceMillis(i % 2);
+    }
+
+    assertEquals(List.of(false), hadRecord);
+    answers.forEach(this::valueOf);
+  }
 }

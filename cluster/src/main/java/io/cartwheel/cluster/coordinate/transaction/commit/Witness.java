@@ -74,7 +74,9 @@ public final class Witness {
     } else if (asked.count() == 0) {
       shard.send(from, new Verdict(asked.id(), true));
     } else if (asked.index() == have
-        && (shard.rows().isStalled() || !memory.take(asked.chunk().length))) {
+        && (shard.rows().isStalled()
+            || (kept == null && leavesToOthers(asked.attempt()))
+            || !memory.take(asked.chunk().length))) {
       shard.send(from, new Message.Overloaded(asked.id()));
     } else {
       Kept taken = asked.index() == have ? add(kept, asked, memory) : Objects.requireNonNull(kept);
@@ -87,6 +89,13 @@ public final class Witness {
                 shard.send(from, new Verdict(asked.id(), true));
               });
     }
+  }
+
+  /**
+   * A clean stop leaves no record on the disk: after a rollback, 1.0.0 can fail to start with one.
+   */
+  private boolean leavesToOthers(Attempt attempt) {
+    return shard.isStopped() && attempt.witnesses().size() > 1;
   }
 
   private Kept add(
