@@ -97,17 +97,13 @@ class MigrationTest {
   @Test
   void collectionsOfEachEncoding_arrive_areRenamed_andGoBackUnchanged(TestCluster cluster)
       throws IOException {
-    assumeTrue(RealRedis.isInstalled(), "redis-server is not installed");
     List<String> integers =
         List.of("0", "127", "-4096", "4096", "-8388608", "8388608", "-9223372036854775808");
     List<String> borders =
         IntStream.of(0, 63, 64, 125, 126, 4095, 4096, 16_377, 16_378, 16_379)
             .mapToObj("x"::repeat)
             .toList();
-    try (RealRedis server = RealRedis.start(directory, "--enable-debug-command", "yes");
-        RawClient redis = new RawClient(server.port());
-        RawClient node = new RawClient(cluster.node(1).port())) {
-      for (String adding : List.of("RPUSH", "SADD", "HSET", "ZADD")) {
+    try (RealRedis server = RealRedis.reference(directory, "--enable-debug-command", "yes"); RawClient redis = new RawClient(server.port()); RawClient node = new RawClient(cluster.node(1).port())) { for (String adding : List.of("RPUSH", "SADD", "HSET", "ZADD")) {
         for (List<String> names :
             List.of(integers, borders, numbers(adding.equals("HSET") ? MANY : 600))) {
           redis.call("DEL", "{moved}");
