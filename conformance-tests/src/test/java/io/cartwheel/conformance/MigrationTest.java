@@ -103,7 +103,10 @@ class MigrationTest {
         IntStream.of(0, 63, 64, 125, 126, 4095, 4096, 16_377, 16_378, 16_379)
             .mapToObj("x"::repeat)
             .toList();
-    try (RealRedis server = RealRedis.reference(directory, "--enable-debug-command", "yes"); RawClient redis = new RawClient(server.port()); RawClient node = new RawClient(cluster.node(1).port())) { for (String adding : List.of("RPUSH", "SADD", "HSET", "ZADD")) {
+    try (RealRedis server = RealRedis.reference(directory, "--enable-debug-command", "yes");
+        RawClient redis = new RawClient(server.port());
+        RawClient node = new RawClient(cluster.node(1).port())) {
+      for (String adding : List.of("RPUSH", "SADD", "HSET", "ZADD")) {
         for (List<String> names :
             List.of(integers, borders, numbers(adding.equals("HSET") ? MANY : 600))) {
           redis.call("DEL", "{moved}");

@@ -252,12 +252,14 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
    */
   private long look(PinnedKey held, ElementIndex index, boolean isEager) {
     long dead = index.dead();
+    long nowNanos = ports.shard().nanos();
     boolean isQueued =
         held.sifter.isSifted(index)
             && index.needsSweep()
-            && (ports.shard().nanos() >= held.restsUntilNanos
-                ? isEager || dead >= worthASweep(held, index)
-                : dead >= worthASweep(held, index) + MAX_DEAD_AT_REST)
+            && (dead
+                    >= worthASweep(held, index)
+                        + (nowNanos < held.justSweptUntilNanos ? MAX_DEAD_AT_REST : 0)
+                || (isEager && nowNanos >= held.restsUntilNanos))
             && sweeps.offer(held, dead);
     held.open.read(ElementIndex::nextExpiryMillis, millis -> onNextExpiry(held.key(), millis));
     return isQueued ? dead : 0;

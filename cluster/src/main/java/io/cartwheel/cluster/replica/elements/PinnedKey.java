@@ -67,6 +67,9 @@ final class PinnedKey implements LocalElements.Held {
   /** Until then no sweep begins for a few dead rows. */
   long restsUntilNanos = Long.MIN_VALUE;
 
+  /** Until then none begins for a few thousand either, unless it is eager. */
+  long justSweptUntilNanos = Long.MIN_VALUE;
+
   PinnedKey(
       ElementPorts ports,
       ClosedKey closed,

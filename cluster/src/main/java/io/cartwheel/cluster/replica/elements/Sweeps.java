@@ -22,7 +22,9 @@ final class Sweeps {
   private static final int MIN_WEIGHT = 128;
 
   /** The floor of a queue rises all the time: it rests so many times as long as its sweep took. */
-  private static final int REST_FACTOR = 50;
+  private static final int REST_FACTOR = 10;
+
+  private static final long JUST_SWEPT_NANOS = 5_000_000_000L;
 
   private final ElementPorts ports;
 
@@ -75,6 +77,7 @@ final class Sweeps {
               held.sweptDead = deadLeft;
               long nowNanos = ports.shard().nanos();
               held.restsUntilNanos = nowNanos + REST_FACTOR * (nowNanos - begunNanos);
+              held.justSweptUntilNanos = nowNanos + JUST_SWEPT_NANOS;
               running.remove(held);
               runningWeight -= weight;
               held.open.leave();
