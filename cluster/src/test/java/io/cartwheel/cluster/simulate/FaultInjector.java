@@ -378,6 +378,16 @@ final class FaultInjector {
         && machines.stream().noneMatch(other -> other != machine && other.isMember());
   }
 
+  /** As the manual says: seeds that are all empty would found another cluster. */
+  private void pointAtSurvivors() {
+    List<Machine> founders = machines.subList(0, plan.nodes());
+    if (founders.stream().noneMatch(Machine::isMember)) {
+      machines.stream()
+          .filter(Machine::isMember)
+          .forEach(member -> founders.forEach(founder -> founder.addSeed(member.address())));
+    }
+  }
+
   private boolean isAnyPaused() {
     return machines.stream().anyMatch(Machine::isFrozen);
   }
@@ -435,6 +445,7 @@ final class FaultInjector {
       case LOST_DISK -> {
         machine.kill();
         machine.loseDisk();
+        pointAtSurvivors();
       }
       default -> {
         if (machine.copy == null || random.nextBoolean()) {

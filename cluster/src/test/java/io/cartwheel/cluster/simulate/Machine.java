@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A machine with its disk and its clock; processes on it come and go. */
 final class Machine {
@@ -485,5 +486,10 @@ final class Machine {
   /** 0 if the process has no such gauge. */
   long gauge(String name) {
     return metrics.getMetrics().get(name) instanceof Gauge<?> gauge ? (Long) gauge.getValue() : 0;
+  }
+
+  /** For its next start. */
+  void addSeed(String address) {
+    seeds = Stream.concat(seeds.stream(), Stream.of(address)).distinct().toList();
   }
 }
