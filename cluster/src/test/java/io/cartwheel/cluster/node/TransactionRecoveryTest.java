@@ -151,9 +151,8 @@ class TransactionRecoveryTest extends TransactionCluster {
     start(3);
     Machine executor = owner("a", 2);
     List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
-    cluster.network.cut(executor.address(), owner("a", 1).address());
+    cluster.network.cut(executor.address(), owner("a", 0).address());
     cluster.time.advanceMillis(5_000);
-
     runs.get(0).commit(List.of());
 
     valueOf(answer);
@@ -203,12 +202,14 @@ class TransactionRecoveryTest extends TransactionCluster {
                         run,
                         steps.subList(0, 1),
                         new ArrayList<>(),
-                        first -> {
-                          goOn.add(() -> TestLists.execute(run, steps, first, run::commit));
-                          if (goOn.size() > 1) {
-                            goOn.get(goOn.size() - 1).run();
-                          }
-                        })));
+                        first ->
+                            run.validate(
+                                () -> {
+                                  goOn.add(() -> TestLists.execute(run, steps, first, run::commit));
+                                  if (goOn.size() > 1) {
+                                    goOn.get(goOn.size() - 1).run();
+                                  }
+                                }))));
     cluster.await(() -> !goOn.isEmpty(), "first read");
     cluster.silence(executor.index);
     run(owner("a", 0).index, push("a", "t"), push(other, "t"));
@@ -225,12 +226,21 @@ class TransactionRecoveryTest extends TransactionCluster {
     start(3);
     Machine executor = owner("a", 2);
     List<Result<List<String>>> answer = beginAndHold(executor.index, runs, push("a", "t"));
-    lose((from, to, message) -> message instanceof Verdict && to == executor);
+    List<Message> unlocks = new ArrayList<>();
+    lose(
+        (from, to, message) -> {
+          if (from == executor && isDelivery(message)) {
+            unlocks.add(message);
+          }
+          return message instanceof Verdict && to == executor;
+        });
 
     runs.get(0).commit(List.of());
     cluster.time.advanceMillis(1_500);
     assertTrue(owner("a", 0).node.handoff().isHandingOn(partitionOf("a")));
     Failure.NoQuorum failure = assertInstanceOf(Failure.NoQuorum.class, await(answer).failure());
+    cluster.time.advanceMillis(1);
+    assertEquals(List.of(), unlocks);
     cluster.network.heal();
 
     assertTrue(failure.mayTakeEffect());
