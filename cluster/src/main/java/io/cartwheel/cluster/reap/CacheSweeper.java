@@ -7,7 +7,7 @@ import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Row;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -68,7 +68,7 @@ final class CacheSweeper {
   private final Queue<Batch> batches = new ArrayDeque<>();
 
   /** The latest of them for each partition. Never iterated over. */
-  private final Map<Integer, Batch> latest = new HashMap<>();
+  private final Map<Integer, Batch> latest = new LinkedHashMap<>();
 
   private long bytes;
   private boolean isRunning;

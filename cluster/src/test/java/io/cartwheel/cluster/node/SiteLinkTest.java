@@ -15,6 +15,7 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.BulkMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
@@ -74,7 +75,10 @@ class SiteLinkTest extends TwoSites {
   @Test
   void watermark_staysBehindATransactionWhoseRowsAreOnTheirWay() {
     link(3);
-    sites.isLostLocally = message -> message instanceof TransactionMessages.Apply;
+    sites.isLostLocally =
+        message ->
+            message instanceof TransactionMessages.Apply
+                || message instanceof BulkMessages.ApplyAll;
     List<String> keys = List.of("a", "b", "c", "d");
     sites.begin(east.machine(0), keys, SimulatedSites.increment(1), result -> {});
     pass(800);
