@@ -10,4 +10,9 @@ public interface Clock {
    * this process.
    */
   long monotonicNanos();
+
+  /** How many threads run or wait to run right now, per core of the machine; 0 if unknown. */
+  default double runnableThreadsPerCore() {
+    return 0;
+  }
 }

@@ -286,7 +286,7 @@ public final class Membership {
 
   /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
   long silentNanos(NodeName peer) {
-    return links == null ? Long.MAX_VALUE : links.silentNanos(peer);
+    return links == null ? Long.MAX_VALUE : reachability.health().discount(links.silentNanos(peer));
   }
 
   /** A peer tells or asks something. */
@@ -492,6 +492,7 @@ public final class Membership {
   private void tick() {
     long now = clock.monotonicNanos();
     clocks.onTick();
+    reachability.health().onSample(clock.runnableThreadsPerCore());
     SortedSet<NodeName> connected = reachability.connected();
     sendHeartbeats(connected);
     for (NodeName peer : connected) {

@@ -40,6 +40,7 @@ final class Reachability {
   private final long timeoutNanos;
   private final long pauseNanos;
   private final SortedMap<NodeName, Peer> peers = new TreeMap<>();
+  private final LocalHealth health = new LocalHealth();
   private boolean ticked;
   private long lastTickNanos;
 
@@ -52,6 +53,10 @@ final class Reachability {
     // A gap this long beyond the interval may have cost heartbeats; a shorter one cannot, together
     // with two intervals of waiting, reach the timeout.
     this.pauseNanos = intervalNanos + (timeoutNanos - intervalNanos) / 4;
+  }
+
+  LocalHealth health() {
+    return health;
   }
 
   List<Change> onConnected(NodeName name, long nowNanos) {
@@ -111,7 +116,7 @@ final class Reachability {
           }
           if (wasPaused) {
             peer.heardNanos = nowNanos;
-          } else if (nowNanos - peer.heardNanos > timeoutNanos) {
+          } else if (health.discount(nowNanos - peer.heardNanos) > timeoutNanos) {
             peer.reachable = false;
             peer.losses++;
             changes.add(new Change(name, false, false));
@@ -136,7 +141,7 @@ final class Reachability {
         (name, peer) -> {
           if (peer.connected
               && !peer.reachable
-              && nowNanos - peer.heardNanos > DEAF_TIMEOUTS * timeoutNanos) {
+              && health.discount(nowNanos - peer.heardNanos) > DEAF_TIMEOUTS * timeoutNanos) {
             peer.heardNanos = nowNanos;
             names.add(name);
           }

@@ -66,7 +66,7 @@ public interface Ring {
 
   /**
    * For how long nothing has come from a peer, not even a heartbeat; {@link Long#MAX_VALUE} without
-   * a connection.
+   * a connection. It counts for less while this machine is short of processors.
    */
   default long silentNanos(NodeName peer) {
     return Long.MAX_VALUE;

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReachabilityTest {
   private static final long MILLI = 1_000_000;
@@ -171,5 +173,22 @@ class ReachabilityTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1200", "4, 1200", "10.1, 4200", "1000, 6200"})
+  void machineThatIsShortOfProcessors_waitsLongerForASilentPeer_butNotForEver(
+      double threadsPerCore, long lostMillis) {
+    for (int i = 0; i < 50; i++) {
+      reachability.health().onSample(threadsPerCore);
+    }
+    reachability.onConnected(B, 0);
+
+    for (long now = INTERVAL; now < lostMillis * MILLI; now += INTERVAL) {
+      assertEquals(List.of(), reachability.onTick(now));
+    }
+
+    assertEquals(
+        List.of(new Reachability.Change(B, false, false)), reachability.onTick(lostMillis * MILLI));
   }
 }

@@ -41,4 +41,9 @@ public interface Handler {
      */
     Reply answer(Call call) throws ReplyException;
   }
+
+  /** About how many times its own size a call moves through the cluster, for admission control. */
+  default int amplification(byte[][] argv) {
+    return 1;
+  }
 }

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
+import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.argument.Arguments;
 import io.cartwheel.resp.command.argument.Expiry;
 import io.cartwheel.resp.command.collection.CollectionCommand;
@@ -41,12 +42,10 @@ public final class DumpCommands {
                 new CollectionCommand(argv -> step -> dump(step.key(0)), true)),
         restoring("restore", "generic", "2.6.0")
             .flags("write", "denyoom")
-            .build(
-                "Makes a key of what DUMP has returned, here or at a Redis.",
-                DumpCommands::restore),
+            .build("Makes a key of what DUMP has returned, here or at a Redis.", new Restore()),
         restoring("restore-asking", "server", "3.0.0")
             .flags("write", "denyoom", "asking")
-            .build("The same as RESTORE.", DumpCommands::restore));
+            .build("The same as RESTORE.", new Restore()));
   }
 
   /** The opcodes of the updates that they make. */
@@ -70,6 +69,21 @@ public final class DumpCommands {
       case Sibling.JSON -> Reply.bulk(Payload.encodeJson(key.reading().live().get(0).value()));
       default -> DUMPED.of(key.key(), key.reading());
     };
+  }
+
+  private static final class Restore implements Handler {
+    /** An element of some twenty bytes becomes a row and index items of some hundreds. */
+    private static final int ELEMENT_AMPLIFICATION = 16;
+
+    @Override
+    public Plan plan(Call call) throws ReplyException {
+      return restore(call);
+    }
+
+    @Override
+    public int amplification(byte[][] argv) {
+      return Payload.isOfCollection(argv[3]) ? ELEMENT_AMPLIFICATION : 1;
+    }
   }
 
   private static Plan restore(Call call) throws ReplyException {

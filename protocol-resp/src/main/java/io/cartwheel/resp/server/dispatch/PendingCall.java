@@ -6,6 +6,7 @@ import io.cartwheel.resp.acl.Permissions;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
+import io.cartwheel.resp.command.Handler;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.collection.KeyPipelines;
 import io.cartwheel.resp.command.plan.Plan;
@@ -145,7 +146,8 @@ public final class PendingCall extends CommandOrder.Ticket
     this.item = item;
     this.block = null;
     this.bytes = sizeOf(argv) + (long) KEY_OVERHEAD_BYTES * keys().size();
-    this.movedBytes = bytes;
+    Handler handler = spec == null || !spec.fits(argv.length) ? null : spec.handler();
+    this.movedBytes = handler == null ? bytes : bytes * handler.amplification(argv);
     this.answersValues = spec != null && spec.answersValues(argv.length);
   }
 
