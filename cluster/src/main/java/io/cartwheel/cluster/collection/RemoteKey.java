@@ -49,6 +49,12 @@ public final class RemoteKey implements StoredKey {
    */
   private static final int ITEMS_PER_FETCH = 64;
 
+  /**
+   * Pages are sent as they are stored, so a round trip costs as much as the pages of this many
+   * items.
+   */
+  private static final int PAGE_ITEMS_PER_FETCH = 2_048;
+
   private static final int MAX_WANTED = 2_048;
   private static final int MAX_WANTED_BYTES = 256 << 10;
 
@@ -259,6 +265,9 @@ public final class RemoteKey implements StoredKey {
    * @param mayReadAhead whether there is memory for more than that
    */
   public Excerpt.Request wanted(boolean mayReadAhead) {
+    if (mayReadAhead && shared == null) {
+      readAhead();
+    }
     List<byte[]> elements = new ArrayList<>();
     long bytes = 0;
     for (EntryId id : wantedRows) {
@@ -274,6 +283,20 @@ public final class RemoteKey implements StoredKey {
         wantedPages.stream().limit(MAX_WANTED).toList(),
         elements,
         readsAhead ? nextRank : Excerpt.NO_RANGE);
+  }
+
+  private void readAhead() {
+    if (!wantedPages.isEmpty() && (fetches - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
+      index.tree().findPages();
+    }
+    if (wantedRows.size() == 1) {
+      for (byte[] element : ElementReadAhead.near(wantedRows.iterator().next().element(), index)) {
+        EntryId id = ElementId.of(key, element);
+        if (!rows.containsKey(id)) {
+          wantedRows.add(id);
+        }
+      }
+    }
   }
 
   /** Takes in a part of the snapshot. What the transaction has changed stays as it is. */

@@ -188,6 +188,11 @@ public final class CountedTree {
     return keyBytesBefore(root, to) - keyBytesBefore(root, from);
   }
 
+  /** Has those pages fetched that are missing and whose parents are not. */
+  public void findPages() {
+    collect(root, 0, size(), new ArrayList<>());
+  }
+
   private long keyBytesBefore(Page page, long rank) {
     int at = 0;
     long left = rank;

@@ -9,10 +9,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
@@ -42,7 +40,7 @@ final class KeyReadAhead {
 
   private static final int MIN_LIST_ITEMS = 8;
   private static final int MAX_LISTS = 4;
-  private static final int MAX_PATTERNS = 32;
+  private static final int MAX_LOOPS = 32;
   private static final int MAX_KEY_BYTES = 512;
 
   /** Locks count against the memory of the transaction, so few may be taken in vain. */
@@ -57,24 +55,46 @@ final class KeyReadAhead {
     }
   }
 
-  /** How far the keys of one pattern have been asked for. */
-  private static final class Progress {
-    long index;
-    int window = 2;
-
-    /** {@link #scriptsLeft} at its latest key. */
-    int scriptsLeft;
-  }
+  /**
+   * How far one loop has asked for the keys of one pattern. Several loops may share a pattern: a
+   * script may finish one job, start another, and remove a third.
+   *
+   * @param scriptsLeft at its latest key
+   */
+  private record Progress(KeyPattern pattern, long index, int window, int scriptsLeft) {}
 
   /** What a loop may go over: the items of a reply, or the positive numbers. */
   private static final class Sequence {
     /** Null beyond its ends. */
     final LongFunction<@Nullable String> item;
 
-    final Map<KeyPattern, Progress> patterns = new LinkedHashMap<>();
+    /** The most recent last. */
+    final List<Progress> loops = new ArrayList<>();
 
     Sequence(LongFunction<@Nullable String> item) {
       this.item = item;
+    }
+
+    /** Removes and returns the loop from which this key is the shortest step, if that is short. */
+    @Nullable Progress takeLoopOf(KeyPattern pattern, long index) {
+      Progress nearest = null;
+      long shortest = MAX_STRIDE;
+      for (Progress loop : loops) {
+        long step = Math.abs(index - loop.index);
+        if (step > 0 && step <= shortest && loop.pattern.equals(pattern)) {
+          nearest = loop;
+          shortest = step;
+        }
+      }
+      loops.remove(nearest);
+      return nearest;
+    }
+
+    void add(Progress loop) {
+      loops.add(loop);
+      if (loops.size() > MAX_LOOPS) {
+        loops.remove(0);
+      }
     }
   }
 
@@ -177,7 +197,7 @@ final class KeyReadAhead {
   /** Returns whether the name continues a loop over the list. */
   private boolean followList(Sequence list, int database, String name, List<Key> guesses) {
     Set<Long> candidates = new LinkedHashSet<>();
-    for (Progress progress : list.patterns.values()) {
+    for (Progress progress : list.loops) {
       LongStream.rangeClosed(1, MAX_STRIDE).forEach(step -> candidates.add(progress.index + step));
     }
     LongStream.range(0, MAX_STRIDE).forEach(candidates::add);
@@ -197,34 +217,30 @@ final class KeyReadAhead {
     return new KeyPattern(database, name.substring(0, from), name.substring(to));
   }
 
-  /** Returns whether the index is a short step from the pattern's last; then it adds guesses. */
+  /** Returns whether the index is a short step from a loop's last; then it adds guesses. */
   private boolean advance(Sequence sequence, KeyPattern pattern, long index, List<Key> guesses) {
-    Progress before = sequence.patterns.remove(pattern);
-    Progress now = new Progress();
-    now.index = index;
-    now.scriptsLeft = scriptsLeft;
-    sequence.patterns.put(pattern, now);
-    if (sequence.patterns.size() > MAX_PATTERNS) {
-      sequence.patterns.remove(sequence.patterns.keySet().iterator().next());
-    }
-    long stride = before == null ? 0 : index - before.index;
-    if (before == null || stride == 0 || Math.abs(stride) > MAX_STRIDE) {
+    Progress before = sequence.takeLoopOf(pattern, index);
+    if (before == null) {
+      sequence.add(new Progress(pattern, index, 2, scriptsLeft));
       return false;
     }
-    now.window = Math.min(2 * before.window, MAX_WINDOW);
-    int count = before.scriptsLeft == scriptsLeft ? now.window : Math.min(scriptsLeft, MAX_WINDOW);
+    long stride = index - before.index;
+    long last = index;
+    int window = Math.min(2 * before.window, MAX_WINDOW);
+    int count = before.scriptsLeft == scriptsLeft ? window : Math.min(scriptsLeft, MAX_WINDOW);
     for (int i = 0; i < count && unusedGuesses.size() < MAX_UNUSED_GUESSES; i++) {
-      String item = sequence.item.apply(now.index + stride);
+      String item = sequence.item.apply(last + stride);
       if (item == null) {
         break;
       }
-      now.index += stride;
+      last += stride;
       Key guess = pattern.with(item);
       if (requested.add(guess)) {
         unusedGuesses.add(guess);
         guesses.add(guess);
       }
     }
+    sequence.add(new Progress(pattern, last, window, scriptsLeft));
     return true;
   }
 }

@@ -63,6 +63,18 @@ class KeyReadAheadTest {
   }
 
   @Test
+  void loopsThatShareAPattern_areFollowedSeparately() {
+    for (int left = 19; left >= 0; left--) {
+      readAhead.onScript(List.of(), left);
+      use("job:" + (100 - left));
+      use("job:" + (900 - left));
+    }
+
+    assertEquals(4, rounds);
+    assertEquals(used, locked);
+  }
+
+  @Test
   void unrelatedKeys_causeNoGuesses() {
     readAhead.onReply(new Reply.Array(Collections.nCopies(10, Reply.bulk("a"))));
 
