@@ -85,11 +85,14 @@ public final class Ranking {
   }
 
   private List<Element> elementsOfRange(List<Item> items, long from, long to) {
-    boolean wantsNeighbours = (from <= 0 || to >= size()) && items.size() < NEIGHBOURS;
+    boolean isAtEnd = (from <= 0 || to >= size()) && items.size() < NEIGHBOURS;
     try {
-      return elements(items, (wantsNeighbours ? size() : items.size()) >= LEAST_RANGE);
+      return elements(items, (isAtEnd ? size() : items.size()) >= LEAST_RANGE);
     } catch (CacheMiss missing) {
-      if (wantsNeighbours && keyBytes(from - NEIGHBOURS, from + NEIGHBOURS) <= NEIGHBOUR_BYTES) {
+      // A capped stream looks at one entry after the other, until it trims them all.
+      boolean isToBeTrimmed = kind == ElementKind.ENTRY && to <= NEIGHBOURS;
+      if ((isAtEnd || isToBeTrimmed)
+          && keyBytes(from - NEIGHBOURS, from + NEIGHBOURS) <= NEIGHBOUR_BYTES) {
         items(from - NEIGHBOURS, from + NEIGHBOURS).stream()
             .filter(item -> Items.sizeBytes(item) <= NEIGHBOUR_BYTES)
             .forEach(item -> edits.find(item.key(), Use.READ_IN_RANGE));

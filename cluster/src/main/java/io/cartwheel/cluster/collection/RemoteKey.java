@@ -290,7 +290,7 @@ public final class RemoteKey implements StoredKey {
       index.tree().findPages();
     }
     if (wantedRows.size() == 1) {
-      for (byte[] element : ElementReadAhead.near(wantedRows.iterator().next().element(), index)) {
+      for (byte[] element : MemberReadAhead.near(wantedRows.iterator().next().element(), index)) {
         EntryId id = ElementId.of(key, element);
         if (!rows.containsKey(id)) {
           wantedRows.add(id);
