@@ -99,7 +99,9 @@ final class IdFilter {
       parts = Stream.concat(parts.stream(), Stream.of(new long[(int) next])).toList();
       words += next;
     }
-    left = parts.get(parts.size() - 1).length * IDS_PER_WORD;
+    // A small part adds as many mistakes as a large one. Half full, it adds a tenth of them.
+    boolean isSmall = words * GROWTH * GROWTH <= maxWords;
+    left = parts.get(parts.size() - 1).length * (isSmall ? IDS_PER_WORD / 2 : IDS_PER_WORD);
   }
 
   /** The finalizer of MurmurHash3: positions in one partition begin alike. */
