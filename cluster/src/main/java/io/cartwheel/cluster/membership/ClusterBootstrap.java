@@ -142,10 +142,15 @@ final class ClusterBootstrap {
     MemberState before = ring.get(peer.name());
     MemberState now =
         before == null ? MemberState.of(peer, MemberState.Status.WAITING) : before.meet(peer);
-    if (before != null
-        && before.status() == MemberState.Status.GONE
-        && before.member().dataId() != peer.dataId()) {
-      now = now.become(MemberState.Status.WAITING);
+    if (before != null && before.member().dataId() != peer.dataId()) {
+      // A crash may have made this node forget the end of a leave, after which the peer was
+      // emptied.
+      if (hasGivenAllAway(now)) {
+        now = now.become(MemberState.Status.GONE);
+      }
+      if (now.status() == MemberState.Status.GONE) {
+        now = now.become(MemberState.Status.WAITING);
+      }
     }
     ring.put(peer.name(), now);
     return !now.equals(before);
@@ -282,14 +287,16 @@ final class ClusterBootstrap {
    */
   boolean leaveIfEmpty(boolean isAllHandedOn) {
     MemberState own = ring == null ? null : ring.get(self.name());
-    if (own == null
-        || table == null
-        || own.status() != MemberState.Status.LEAVING
-        || !isAllHandedOn
-        || table.entries().stream().anyMatch(entry -> entry.names(self.name()))) {
-      return false;
-    }
-    return onWord(own.become(MemberState.Status.GONE)) == Told.RING_CHANGED;
+    return own != null
+        && isAllHandedOn
+        && hasGivenAllAway(own)
+        && onWord(own.become(MemberState.Status.GONE)) == Told.RING_CHANGED;
+  }
+
+  private boolean hasGivenAllAway(MemberState seat) {
+    return seat.status() == MemberState.Status.LEAVING
+        && table != null
+        && table.entries().stream().noneMatch(entry -> entry.names(seat.name()));
   }
 
   /** All nodes that are known, in order of their names. */

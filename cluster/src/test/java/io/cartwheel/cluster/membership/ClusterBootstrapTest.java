@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.ArrayList;
@@ -355,5 +357,24 @@ class ClusterBootstrapTest {
     time.advanceMillis(500);
     assertEquals(List.of("b", "c"), a.reachable());
     assertEquals(4, a.events.size(), a.events.toString());
+  }
+
+  @Test
+  void emptiedNode_whoseLeaveHasEndedUnnoticed_waitsToJoin() {
+    Member self = member(0, 1);
+    ClusterBootstrap bootstrap =
+        new ClusterBootstrap(self, List.of(), 16, SimulatedMember.KEYSPACES);
+    assertTrue(bootstrap.form());
+    MemberState leaving = MemberState.of(member(1, 2), MemberState.Status.LEAVING);
+    bootstrap.onWord(leaving);
+
+    bootstrap.onConnected(member(1, 3));
+    bootstrap.onWord(leaving.become(MemberState.Status.GONE));
+
+    assertEquals(MemberState.Status.WAITING, bootstrap.seats().get(1).status());
+  }
+
+  private static Member member(int i, long dataId) {
+    return new Member(new NodeName(name(i)), dataId, address(i), address(i), address(i), "", 1);
   }
 }

@@ -11,6 +11,8 @@ import java.util.function.BiPredicate;
 
 /** Turns each fault of a run on and off at random times, independently of the others. */
 final class FaultInjector {
+  static final int MAX_CLOCK_ERROR_MILLIS = 500;
+
   /** Shorter and longer than each of the timeouts. */
   private static final List<Integer> DURATIONS_MILLIS =
       List.of(5, 100, 250, 400, 800, 1_500, 2_500);
@@ -132,7 +134,7 @@ final class FaultInjector {
         yield () -> group.forEach(node -> node.disk().isCold = false);
       }
       case CLOCK -> {
-        victim.clockAheadMillis = random.nextInt(-500, 500);
+        victim.clockAheadMillis = random.nextInt(-MAX_CLOCK_ERROR_MILLIS, MAX_CLOCK_ERROR_MILLIS);
         yield () -> victim.clockAheadMillis = 0;
       }
       case MOVE -> () -> simulation.operator.replace(victim, random.nextBoolean());

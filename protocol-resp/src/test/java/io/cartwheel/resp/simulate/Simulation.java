@@ -155,7 +155,8 @@ final class Simulation {
   static Report runStrict(Setup setup, Path directory, boolean verbose) {
     Simulation simulation = startStrict(setup, directory, verbose);
     try {
-      List<Workload> workloads = new ArrayList<>(List.of(new VersionWorkload(simulation)));
+      List<Workload> workloads =
+          new ArrayList<>(List.of(new VersionWorkload(simulation), new LeaseWorkload(simulation)));
       if (!setup.hasAny(Fault.LEVEL)) {
         workloads.add(new SerialWorkload(simulation));
       }
