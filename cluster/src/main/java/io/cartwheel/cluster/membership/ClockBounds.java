@@ -36,6 +36,14 @@ record ClockBounds(long leastMillis, long mostMillis, long atNanos) {
     return least > most ? later : new ClockBounds(least, most, later.atNanos);
   }
 
+  /**
+   * The guess that is nearest to another clock. Bounds are wide after a start or a slow message,
+   * and their middle would put a skew between clocks that have none.
+   */
+  long nearest(long otherMillis) {
+    return Math.max(leastMillis, Math.min(mostMillis, otherMillis));
+  }
+
   /** The best guess. */
   long middleMillis() {
     return leastMillis + (mostMillis - leastMillis) / 2;

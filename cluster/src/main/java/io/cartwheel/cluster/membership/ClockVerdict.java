@@ -41,7 +41,7 @@ record ClockVerdict(
       ClockBounds own,
       long toleranceMillis,
       ClockVerdict before) {
-    Long median = clocks.size() < LEAST_CLOCKS ? null : median(clocks);
+    Long median = clocks.size() < LEAST_CLOCKS ? null : median(clocks, own);
     long reference = median == null ? own.middleMillis() : median;
     SortedMap<NodeName, Long> ahead = new TreeMap<>();
     SortedSet<NodeName> wrong = new TreeSet<>();
@@ -67,9 +67,9 @@ record ClockVerdict(
    * Of an even number, the earlier of the middle two: what expires too early is lost, what expires
    * too late is not.
    */
-  private static long median(SortedMap<NodeName, ClockBounds> clocks) {
+  private static long median(SortedMap<NodeName, ClockBounds> clocks, ClockBounds own) {
     List<Long> sorted = new ArrayList<>();
-    clocks.values().forEach(clock -> sorted.add(clock.middleMillis()));
+    clocks.values().forEach(clock -> sorted.add(clock.nearest(own.middleMillis())));
     Collections.sort(sorted);
     return sorted.get((sorted.size() - 1) / 2);
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.version.ExpiryClock;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,8 @@ class MemberClocksTest {
         }
       };
 
-  private final MemberClocks clocks =
-      new MemberClocks(SELF, clock, new HybridClock(clock).expiry(), 5_000, 1_000);
+  private final ExpiryClock expiry = new HybridClock(clock).expiry();
+  private final MemberClocks clocks = new MemberClocks(SELF, clock, expiry, 5_000, 1_000);
 
   /** Its clock says that it held our heartbeat for longer than the whole round trip took here. */
   @Test
@@ -43,5 +44,16 @@ class MemberClocksTest {
     clocks.onReading(
         PEER, new ClockReading(clock.wallMillis() + 20_000, 8, sentNanos, 204 * MILLI));
     assertEquals(20_000, clocks.aheadMillis(PEER), 5);
+  }
+
+  @Test
+  void firstHeartbeatsOfEqualClocks_leaveTheTimeOfExpiryAsItIs() {
+    NodeName other = new NodeName("other");
+    clocks.onRing(Set.of(SELF, PEER, other));
+
+    clocks.onReading(PEER, new ClockReading(clock.wallMillis(), 7, 0, 0));
+    clocks.onReading(other, new ClockReading(clock.wallMillis(), 7, 0, 0));
+
+    assertEquals(clock.wallMillis(), expiry.nowMillis());
   }
 }
