@@ -57,7 +57,8 @@ record Connector(
                         return;
                       }
                       channels.add(dialled.channel());
-                      frames.settleWithin(settings.handshakeTimeoutMillis(), () -> {});
+                      frames.settleWithin(
+                          settings.handshakeTimeoutMillis(), shake::awaitsVerdict, () -> {});
                       shake.begin(call.link(), call.lane(), call.lanes());
                     }));
   }

@@ -135,7 +135,7 @@ final class NettyTransport implements Network.Links {
             random.nextLong(),
             machine);
     this.table =
-        new LinkTable(loops, listener, gate, metrics, machine, settings.handshakeTimeoutMillis());
+        new LinkTable(loops, listener, gate, metrics, machine, settings.formingTimeoutMillis());
     this.dialer =
         new Dialer(
             loops, handshake, table, listener, new DialledSockets(), warnings, settings, random);
@@ -331,7 +331,9 @@ final class NettyTransport implements Network.Links {
     channels.add(channel);
     channel.pipeline().addLast(frames);
     frames.settleWithin(
-        settings.handshakeTimeoutMillis(), () -> shake.onGarbage("too little, too slowly"));
+        settings.handshakeTimeoutMillis(),
+        () -> false,
+        () -> shake.onGarbage("too little, too slowly"));
   }
 
   /** A handshake with somebody who has dialled; see {@link AcceptorHandshake.Host}. */

@@ -76,4 +76,12 @@ public record TransportSettings(
         1_000,
         10_000);
   }
+
+  /**
+   * For all lanes of a link: the first one's verdict, and then the others' dials, handshakes and
+   * verdicts.
+   */
+  int formingTimeoutMillis() {
+    return connectTimeoutMillis + 4 * handshakeTimeoutMillis;
+  }
 }

@@ -23,6 +23,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -267,6 +270,28 @@ class HandshakeRefusalTest {
   void silentStranger_isHungUpOn() throws Exception {
     SocketNode a = nodes.start(new SocketNode.Builder("a").handshakeTimeoutMillis(100));
     assertHungUp(a, new byte[] {0, 0});
+  }
+
+  @Test
+  void peerThatIsSlowToAccept_isLinkedAtTheFirstAttempt() {
+    SocketNode a = nodes.start(new SocketNode.Builder("a").handshakeTimeoutMillis(2_000));
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    SocketNode b =
+        nodes.start(
+            new SocketNode.Builder("b")
+                .handshakeTimeoutMillis(60_000)
+                .refuse(
+                    peer -> {
+                      if (isFirst.getAndSet(false)) {
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_100));
+                      }
+                      return null;
+                    }));
+
+    a.links.dial(b.config.address());
+
+    SocketNode.awaitLinked(a, b);
+    assertEquals(1, a.events.stream().filter(event -> event.startsWith("answered")).count());
   }
 
   @Test

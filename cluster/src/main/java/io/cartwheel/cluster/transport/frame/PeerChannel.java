@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -120,13 +121,21 @@ public final class PeerChannel extends ByteToMessageDecoder {
     maxFrameBytes = Frames.MAX_FRAME_BYTES;
   }
 
-  /** Closes the connection if the handshake is not done within this time. */
-  public void settleWithin(long timeoutMillis, Runnable onTimeout) {
+  /**
+   * Closes the connection if the handshake is not done within this time, which may be granted once
+   * more.
+   */
+  public void settleWithin(long timeoutMillis, BooleanSupplier getsMoreTime, Runnable onTimeout) {
     context
         .executor()
         .schedule(
             () -> {
-              if (!settled && context.channel().isOpen()) {
+              if (settled || !context.channel().isOpen()) {
+                return;
+              }
+              if (getsMoreTime.getAsBoolean()) {
+                settleWithin(timeoutMillis, () -> false, onTimeout);
+              } else {
                 onTimeout.run();
                 close();
               }

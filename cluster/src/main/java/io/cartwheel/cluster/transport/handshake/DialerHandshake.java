@@ -84,6 +84,13 @@ public final class DialerHandshake implements PeerChannel.Conversation {
     }
   }
 
+  /**
+   * Whether the peer may have accepted the connection already: hanging up would fail its requests.
+   */
+  public boolean awaitsVerdict() {
+    return state == State.AWAITS_VERDICT;
+  }
+
   private void sayHello() {
     channel.send(Frames.HELLO, clock.now(), helloBytes);
   }
