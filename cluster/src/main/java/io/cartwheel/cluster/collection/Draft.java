@@ -95,9 +95,12 @@ public final class Draft {
       throw new CacheMiss();
     }
     this.before = found;
-    Row row = Deadlines.imposedOn(found.row().withoutEmptiedHeads(), execution.nowMillis());
+    this.known = found.row().elements().join(index.context());
+    // An element can arrive before its head, and then the other heads are not emptied.
+    Row heads =
+        found.row().count() > 1 ? found.row().knowing(known).withoutEmptiedHeads() : found.row();
+    Row row = Deadlines.imposedOn(heads, execution.nowMillis());
     execution.onRead(0, row.sizeBytes());
-    this.known = row.elements().join(index.context());
     this.edits = new Edits(stored, execution, this::stamp);
     this.original = shown(row);
     this.strings = original.live();
