@@ -137,11 +137,14 @@ class SecurityRotationTest {
         assertTrue(
             tls.text("RING", "NODES").contains("resp=127.0.0.1:" + (node.port() + TLS_OFFSET)));
       }
-      String master = "127.0.0.1\n" + (asked.port() + TLS_OFFSET);
+      // The first node is not the master if it was the last to serve.
+      List<String> tlsPorts =
+          cluster.nodes().stream().map(node -> "127.0.0.1\n" + (node.port() + TLS_OFFSET)).toList();
       Await.until(
           "Sentinel names a TLS port",
           30_000,
-          () -> sentinel.text("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").equals(master));
+          () ->
+              tlsPorts.contains(sentinel.text("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")));
     }
   }
 

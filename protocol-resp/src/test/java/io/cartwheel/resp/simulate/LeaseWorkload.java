@@ -18,7 +18,7 @@ final class LeaseWorkload implements Workload {
     this.simulation = simulation;
     // Expiry is stored in whole milliseconds.
     long skewMillis =
-        1 + (simulation.setup.hasAny(Fault.CLOCK) ? 2 * FaultInjector.MAX_CLOCK_ERROR_MILLIS : 0);
+        1 + (simulation.setup.hasAny(Fault.CLOCK) ? 2L * FaultInjector.MAX_CLOCK_ERROR_MILLIS : 0);
     simulation.clients.add(
         2,
         (connection, done) -> {
