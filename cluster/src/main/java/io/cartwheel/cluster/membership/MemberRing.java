@@ -109,6 +109,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isConverged() {
+    return membership.isConverged();
+  }
+
+  @Override
   public boolean isHealthy() {
     MembershipView view = membership.view();
     if (view.isWhole()) {

@@ -79,6 +79,7 @@ public final class Membership {
   private final Clock clock;
   private final MemberClocks clocks;
   private final Heartbeats heartbeats;
+  private final Convergence convergence;
   private final Members members;
   private final Restore restore;
   private final PeerGate gate;
@@ -134,6 +135,7 @@ public final class Membership {
             settings.clockToleranceMillis(),
             settings.heartbeatTimeoutMillis());
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow, clocks);
+    this.convergence = new Convergence(self.name(), heartbeats);
     PersistedRingState persisted = RingNotes.read(memory);
     List<String> seeds =
         persisted != null && restore.isCopy()
@@ -286,7 +288,16 @@ public final class Membership {
 
   /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
   long silentNanos(NodeName peer) {
-    return links == null ? Long.MAX_VALUE : reachability.health().discount(links.silentNanos(peer));
+    return links == null ? Long.MAX_VALUE : discount(links.silentNanos(peer));
+  }
+
+  /** As {@link LocalHealth#discount}. */
+  public long discount(long silentNanos) {
+    return reachability.health().discount(silentNanos);
+  }
+
+  boolean isConverged() {
+    return convergence.hasLasted();
   }
 
   /** A peer tells or asks something. */
@@ -510,6 +521,7 @@ public final class Membership {
     }
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
+    convergence.onTick(view, held, now);
     keyspaces.onTick(versions.own().stored().active());
     versions.onTick();
     addresses.onTick(view.seats(), connected, links);

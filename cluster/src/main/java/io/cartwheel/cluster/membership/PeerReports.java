@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -105,6 +106,11 @@ public final class PeerReports {
     Heartbeat heartbeat = last.get(peer);
     // A peer that has reported nothing may hold anything.
     return heartbeat == null || contains(heartbeat.handingOn(), partition);
+  }
+
+  boolean isHandingOnAny(NodeName peer) {
+    Heartbeat heartbeat = last.get(peer);
+    return heartbeat == null || !BitSet.valueOf(heartbeat.handingOn()).isEmpty();
   }
 
   /** What this peer has to carry. */

@@ -63,7 +63,7 @@ final class NodeDrain implements DrainAdmin {
       isDrained = true;
       parts.membership.heartbeats().holdWrites(true);
       parts.membership.sayDrained(true);
-      await(parts.ring::isWhole, RECONNECT_MILLIS, this::onReconnected);
+      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, this::onReconnected);
     }
   }
 
@@ -163,7 +163,21 @@ final class NodeDrain implements DrainAdmin {
 
   /** A peer that does not answer for so long has this node for down, and sends it nothing. */
   private void announce(boolean drained, Runnable then) {
-    await(parts.membership.sayDrained(drained), timeouts.heartbeatTimeout(), then);
+    awaitPeers(parts.membership.sayDrained(drained), timeouts.heartbeatTimeout(), then);
+  }
+
+  /**
+   * As patient as the failure detector: a peer that is given up on too early keeps another
+   * coordinator.
+   */
+  private void awaitPeers(BooleanSupplier condition, int maxMillis, Runnable then) {
+    long begunNanos = ports.clock().monotonicNanos();
+    look(
+        () ->
+            condition.getAsBoolean()
+                || parts.membership.discount(ports.clock().monotonicNanos() - begunNanos)
+                    >= maxMillis * 1_000_000L,
+        then);
   }
 
   private void await(BooleanSupplier condition, int maxMillis, Runnable then) {

@@ -105,7 +105,9 @@ public final class ReplicaService {
     HybridClock clock = of.get(0).hybrid();
     this.syncer = new Syncer(of.get(0).loop(), disk);
     this.roots = new HashRoots(settings.partitions());
-    ContextLimit contextLimit = new ContextLimit(settings.vectorLimit(), clock, disk.metrics());
+    ContextLimit contextLimit =
+        new ContextLimit(
+            settings.vectorLimit(), clock, of.get(0).ring()::isConverged, disk.metrics());
     ByteBudget elementBudget = settings.limitsPerShard().fetched();
     for (Shard shard : of) {
       EventLoop loop = shard.loop();

@@ -227,4 +227,9 @@ public interface Ring {
     }
     return new Message.NotServing(asked.id(), asked.partition());
   }
+
+  /** Whether all members have been in sync for a while, and none holds rows for another. */
+  default boolean isConverged() {
+    return isWhole();
+  }
 }

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.AssertionFailedError;
 
 /**
- * Shows that the workloads' oracles can fail. Each patch in {@code src/test/mutants} names one of
- * the runs below. All of them have network partitions, so an oracle whose excuses are too broad
- * lets its mutants survive.
+ * Shows that the workloads' oracles can fail. Each patch in {@code src/test/mutants} names a test.
+ * The runs below all have network partitions, so an oracle whose excuses are too broad lets its
+ * mutants survive.
  */
 @Tag("mutants")
 class CommandMutantTest {
@@ -47,7 +48,10 @@ class CommandMutantTest {
     String reason =
         new Mutants(ROOT).search(mutant).map(Mutants.Failure::reason).orElse("it survives");
 
-    assertTrue(reason.startsWith(AssertionError.class.getName()), mutant.name() + ": " + reason);
+    assertTrue(
+        reason.startsWith(AssertionError.class.getName())
+            || reason.startsWith(AssertionFailedError.class.getName()),
+        mutant.name() + ": " + reason);
     System.out.println(mutant.name() + " is caught by " + reason);
   }
 

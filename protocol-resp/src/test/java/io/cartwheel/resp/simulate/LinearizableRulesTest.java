@@ -111,6 +111,24 @@ class LinearizableRulesTest {
   }
 
   @Test
+  void oldRecord_bringsNoRemovedMemberBack() {
+    String set = "{" + key + "}set";
+    lose("ForgetRecord", witness);
+    ask(executor, "SADD", set, "kept", "removed");
+    kill(witness);
+    // Each start gives the member's row another actor.
+    for (int i = 0; i < 5; i++) {
+      losePower(a);
+      simulation.time.advanceMillis(LONG_MILLIS / 5);
+      ask(executor, "SADD", set, "removed");
+      ask(executor, "SREM", set, "removed");
+    }
+    witness.start();
+    simulation.time.advanceMillis(LONG_MILLIS / 5);
+    assertEquals("kept", ask(executor, "SMEMBERS", set));
+  }
+
+  @Test
   void record_outlastsAPowerLoss() {
     commitWithoutReaching(a, b, c);
     losePower(executor, witness, otherWitness);

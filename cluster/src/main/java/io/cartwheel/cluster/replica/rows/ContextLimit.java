@@ -6,6 +6,7 @@ import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.VectorLimit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +19,12 @@ public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
 
   private final VectorLimit limit;
   private final HybridClock clock;
+  private final BooleanSupplier isConverged;
   private final StorageMetrics metrics;
 
-  public ContextLimit(VectorLimit limit, HybridClock clock, StorageMetrics metrics) {
+  public ContextLimit(
+      VectorLimit limit, HybridClock clock, BooleanSupplier isConverged, StorageMetrics metrics) {
+    this.isConverged = isConverged;
     this.limit = limit;
     this.clock = clock;
     this.metrics = metrics;
@@ -28,7 +32,9 @@ public final class ContextLimit implements BiFunction<Keyspace, Row, Row> {
 
   @Override
   public Row apply(Keyspace keyspace, Row row) {
-    if (!limit.isExceededBy(row)) {
+    // Age does not show that an overwritten value is gone: an absent member may hold it for any
+    // time.
+    if (!limit.isExceededBy(row) || (keyspace.isLinearizable() && !isConverged.getAsBoolean())) {
       return row;
     }
     VectorLimit.Cut cut =
