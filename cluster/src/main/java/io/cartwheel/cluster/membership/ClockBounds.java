@@ -41,7 +41,10 @@ record ClockBounds(long leastMillis, long mostMillis, long atNanos) {
    * and their middle would put a skew between clocks that have none.
    */
   long nearest(long otherMillis) {
-    return Math.max(leastMillis, Math.min(mostMillis, otherMillis));
+    // Any guess beats a clock that is further ahead than the bounds are wide, and late expiry is
+    // safer.
+    boolean isFarAhead = otherMillis - mostMillis > mostMillis - leastMillis;
+    return isFarAhead ? leastMillis : Math.max(leastMillis, Math.min(mostMillis, otherMillis));
   }
 
   /** The best guess. */
