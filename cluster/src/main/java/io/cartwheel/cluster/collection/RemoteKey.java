@@ -287,7 +287,7 @@ public final class RemoteKey implements StoredKey {
 
   private void readAhead() {
     if (!wantedPages.isEmpty() && (fetches - 1L) * PAGE_ITEMS_PER_FETCH >= grantedItems) {
-      index.tree().findPages();
+      index.tree().prefetchPages();
     }
     if (wantedRows.size() == 1) {
       for (byte[] element : MemberReadAhead.near(wantedRows.iterator().next().element(), index)) {

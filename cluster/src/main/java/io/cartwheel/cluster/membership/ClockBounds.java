@@ -37,10 +37,10 @@ record ClockBounds(long leastMillis, long mostMillis, long atNanos) {
   }
 
   /**
-   * The guess that is nearest to another clock. Bounds are wide after a start or a slow message,
-   * and their middle would put a skew between clocks that have none.
+   * An estimate that leans towards another clock, unless that is far ahead. Bounds are wide after a
+   * start or a slow message, and their middle would put a skew between clocks that have none.
    */
-  long nearest(long otherMillis) {
+  long estimateNear(long otherMillis) {
     // Any guess beats a clock that is further ahead than the bounds are wide, and late expiry is
     // safer.
     boolean isFarAhead = otherMillis - mostMillis > mostMillis - leastMillis;

@@ -69,7 +69,7 @@ record ClockVerdict(
    */
   private static long median(SortedMap<NodeName, ClockBounds> clocks, ClockBounds own) {
     List<Long> sorted = new ArrayList<>();
-    clocks.values().forEach(clock -> sorted.add(clock.nearest(own.middleMillis())));
+    clocks.values().forEach(clock -> sorted.add(clock.estimateNear(own.middleMillis())));
     Collections.sort(sorted);
     return sorted.get((sorted.size() - 1) / 2);
   }

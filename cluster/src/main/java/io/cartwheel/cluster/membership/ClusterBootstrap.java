@@ -143,8 +143,8 @@ final class ClusterBootstrap {
     MemberState now =
         before == null ? MemberState.of(peer, MemberState.Status.WAITING) : before.meet(peer);
     if (before != null && before.member().dataId() != peer.dataId()) {
-      // A crash may have made this node forget the end of a leave, after which the peer was
-      // emptied.
+      // A crash may have lost the end of the peer's leave. Going through GONE gives WAITING a
+      // higher version than the GONE that other members remember.
       if (hasGivenAllAway(now)) {
         now = now.become(MemberState.Status.GONE);
       }

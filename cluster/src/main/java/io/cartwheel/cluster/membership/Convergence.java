@@ -5,7 +5,8 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.BitSet;
 
 /**
- * Whether any member could still bring an old row: from a stale replica, a hint or a commit record.
+ * Tells when no member can bring an old row any more, from a stale replica, a hint or a commit
+ * record.
  */
 final class Convergence {
   /**

@@ -188,8 +188,8 @@ public final class CountedTree {
     return keyBytesBefore(root, to) - keyBytesBefore(root, from);
   }
 
-  /** Has those pages fetched that are missing and whose parents are not. */
-  public void findPages() {
+  /** Requests the missing children of all resident pages. */
+  public void prefetchPages() {
     collect(root, 0, size(), new ArrayList<>());
   }
 

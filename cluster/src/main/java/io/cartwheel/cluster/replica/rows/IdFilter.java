@@ -99,7 +99,7 @@ final class IdFilter {
       parts = Stream.concat(parts.stream(), Stream.of(new long[(int) next])).toList();
       words += next;
     }
-    // A small part adds as many mistakes as a large one. Half full, it adds a tenth of them.
+    // A small part adds as many false positives as a large one, and is cheap to leave half full.
     boolean isSmall = words * GROWTH * GROWTH <= maxWords;
     left = parts.get(parts.size() - 1).length * (isSmall ? IDS_PER_WORD / 2 : IDS_PER_WORD);
   }
