@@ -52,6 +52,12 @@ final class Sweeper implements RowStore.Listener {
   private static final long MAX_PAUSE_MILLIS = 500;
 
   /**
+   * An idle node makes no garbage. While it finds none, all its shards together walk this many
+   * times more slowly than one busy shard.
+   */
+  private static final int IDLE_SLOWDOWN = 5;
+
+  /**
    * The first owner reaps a row; each further owner tries this many floors later, in case the first
    * does not have the row, or could not drop it everywhere.
    */
@@ -85,6 +91,8 @@ final class Sweeper implements RowStore.Listener {
   private long deadLastPass;
 
   private boolean isHurrying;
+  private boolean wasWrittenSinceSlice;
+  private boolean hasPassFoundGarbage;
 
   /** How many rows the current slice has set on their way out. */
   private long garbage;
@@ -116,6 +124,7 @@ final class Sweeper implements RowStore.Listener {
 
   @Override
   public void onStaged(EntryId id, StoredRow before, StoredRow after) {
+    wasWrittenSinceSlice = true;
     if (!RowWalk.isLasting(id, after.row()) && !lasting.isEmpty()) {
       lasting.clear(shard.ring().requireTable().partitionOf(id));
     }
@@ -126,6 +135,7 @@ final class Sweeper implements RowStore.Listener {
     partition = shard.index();
     from = null;
     deadThisPass = 0;
+    hasPassFoundGarbage = false;
     step();
   }
 
@@ -214,14 +224,18 @@ final class Sweeper implements RowStore.Listener {
     onChanged();
   }
 
-  private static long pauseMillis(RowWalk.Slice slice, long tookNanos) {
+  private long pauseMillis(RowWalk.Slice slice, long tookNanos) {
     long byRows = PAUSE_MILLIS * Math.min(slice.rows(), SLICE.rows()) / SLICE.rows();
     long byBytes = PAUSE_MILLIS * Math.min(slice.bytes(), SLICE.bytes()) / SLICE.bytes();
     long byTime = Math.min(MAX_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(YIELD * tookNanos));
-    return Math.max(1 + Math.max(byRows, byBytes), byTime);
+    int slowdown =
+        wasWrittenSinceSlice || hasPassFoundGarbage ? 1 : IDLE_SLOWDOWN * shard.share().shards();
+    return Math.max(1 + slowdown * Math.max(byRows, byBytes), byTime);
   }
 
   private void pause(int sliceRows, long usualMillis) {
+    wasWrittenSinceSlice = false;
+    hasPassFoundGarbage |= garbage > 0;
     isHurrying = garbage > 0 && garbage * ROWS_PER_GARBAGE >= sliceRows;
     shard
         .loop()
