@@ -191,4 +191,30 @@ class BusyMachineTest {
       }
     }
   }
+
+  @Test
+  void hundredsOfNewClients_readOneLargeHash_whole() throws IOException {
+    List<RawClient> readers = new ArrayList<>();
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      client.call(
+          "EVAL",
+          "for i = 1, 5000 do redis.call('HSET', KEYS[1], i, ARGV[1]) end",
+          "1",
+          "busy:hash",
+          "v".repeat(200));
+      for (int i = 0; i < 400; i++) {
+        readers.add(new RawClient(ports().get(i % 3), 120_000));
+      }
+      for (RawClient reader : readers) {
+        reader.send("HGETALL", "busy:hash");
+      }
+      for (RawClient reader : readers) {
+        assertEquals(10_000, RawClient.elements(reader.read()).size());
+      }
+    } finally {
+      for (RawClient reader : readers) {
+        reader.close();
+      }
+    }
+  }
 }

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,5 +106,35 @@ class ReplyByPagesTest {
     client.socket.setSoLinger(true, 0);
     client.close();
     TestServer.await(() -> server.server.services().clients().memoryBytes() < 100_000);
+  }
+
+  @Test
+  void firstPagesOfManyClients_areAdmittedByTheirBytes() throws Exception {
+    int count = 24;
+    BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
+    server.faults.answers = answers::add;
+    List<RawClient> readers = new ArrayList<>();
+    List<Runnable> listings = new ArrayList<>();
+    try {
+      for (int i = 0; i < count; i++) {
+        readers.add(server.client().send("HGETALL h\r\n"));
+        listings.add(answers.poll(10, TimeUnit.SECONDS));
+      }
+
+      listings.forEach(Runnable::run);
+      for (RawClient reader : readers) {
+        reader.expect("*6000\r\n");
+      }
+
+      int admitted = 8 * server.loops.count();
+      TestServer.await(() -> answers.size() >= admitted);
+      assertEquals(admitted, answers.size());
+    } finally {
+      server.faults.answers = Runnable::run;
+      answers.forEach(Runnable::run);
+      for (RawClient reader : readers) {
+        reader.close();
+      }
+    }
   }
 }

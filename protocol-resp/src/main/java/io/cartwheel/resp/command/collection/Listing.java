@@ -2,6 +2,7 @@ package io.cartwheel.resp.command.collection;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Ranking;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +23,8 @@ public record Listing(
     Shape shape,
     int repliesEach,
     BiConsumer<Element, List<Reply>> show) {
-  /** A page has no more elements, and about no more bytes: it must not hold up a loop or a link. */
+  /** A page has no more elements: it must not hold up a loop or a link. */
   private static final int PAGE_ELEMENTS = 2_048;
-
-  private static final int PAGE_BYTES = 512 << 10;
 
   /** What kind of reply it is. */
   public enum Shape {
@@ -58,7 +57,7 @@ public record Listing(
   private int fitting(long skipped) {
     long most = Math.min(PAGE_ELEMENTS, to - from - skipped);
     long least = isReversed ? to - skipped - most : from + skipped;
-    return ranking.fitting(least, least + most, isReversed, PAGE_BYTES);
+    return ranking.fitting(least, least + most, isReversed, Plan.Pages.PAGE_BYTES);
   }
 
   /** All of it at once. */

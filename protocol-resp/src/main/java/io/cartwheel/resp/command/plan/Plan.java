@@ -186,7 +186,10 @@ public sealed interface Plan {
    * @param release a {@link Single} or a {@link Local}, carried out when no more pages are wanted
    */
   record Pages(Reply empty, long count, LongFunction<? extends Plan> page, Plan release)
-      implements Plan {}
+      implements Plan {
+    /** About the size of a full page; a single item can be longer. */
+    public static final int PAGE_BYTES = 512 << 10;
+  }
 
   /**
    * Finds out in the background which plan to carry out. Not for transactions or scripts.

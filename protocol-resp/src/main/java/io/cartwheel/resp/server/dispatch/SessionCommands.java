@@ -150,10 +150,17 @@ public final class SessionCommands {
    * client waits for is held back only by replies that the client has yet to take.
    */
   public boolean mayBegin(PendingCall next, ReadGate gate) {
+    if (next.partOf != null && next.partOf.pages() != null) {
+      next.movedBytes = Math.max(Plan.Pages.PAGE_BYTES, replies.recentBytes());
+      return true;
+    }
     if (!next.answersValues) {
       return true;
     }
-    next.movedBytes = Math.max(next.bytes, replies.recentBytes());
+    // A crowd of new clients often wants the same large value.
+    long expectedBytes =
+        replies.hasReadValues() ? replies.recentBytes() : scheduler.recentValueBytes();
+    next.movedBytes = Math.max(next.bytes, expectedBytes);
     if (next.isItem() || next.budgetBytes > 0) {
       return true;
     }

@@ -106,6 +106,8 @@ public final class SessionReplies {
       } else if (!first.silent || first.reply instanceof Reply.Pushes) {
         output.write(first.reply, first.protocolVersion);
       }
+      // A command that has waited is in the old generation, and would get its reply promoted too.
+      first.reply = null;
       sendBetween();
     }
     output.onMoreToCome(first != null && first.state == PendingCall.State.BEGUN);
@@ -208,5 +210,9 @@ public final class SessionReplies {
   /** About how large the larger of the latest replies with values were. */
   long recentBytes() {
     return recentBytes;
+  }
+
+  boolean hasReadValues() {
+    return anyValue;
   }
 }

@@ -201,6 +201,11 @@ public final class SessionScheduler {
     recentValueBytes = Math.max(bytes, recentValueBytes - recentValueBytes / FORGET_SHARE);
   }
 
+  /** About how large the larger of this loop's latest values were. */
+  public long recentValueBytes() {
+    return recentValueBytes;
+  }
+
   private int inARow() {
     return !mayBegin() ? 0 : recentValueBytes > LARGE_VALUE_BYTES ? 1 : IN_A_ROW;
   }
