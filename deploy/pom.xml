@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.cartwheel</groupId>
     <artifactId>cartwheel</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
   </parent>
   <artifactId>deploy</artifactId>
   <description>Main, settings, launcher</description>
@@ -117,7 +117,19 @@
             <id>stamp</id>
             <phase>package</phase>
             <goals><goal>run</goal></goals>
-            <configuration><target><touch file="${project.build.directory}/lib/.built"/></target></configuration>
+            <configuration>
+              <target>
+                <!-- A jar that an earlier build has left would shadow its new version. -->
+                <pathconvert property="current.jars" refid="maven.runtime.classpath" pathsep=",">
+                  <flattenmapper/>
+                </pathconvert>
+                <delete>
+                  <fileset dir="${project.build.directory}/lib" includes="*.jar"
+                           excludes="${current.jars},${project.build.finalName}.jar"/>
+                </delete>
+                <touch file="${project.build.directory}/lib/.built"/>
+              </target>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -125,7 +137,7 @@
   </build>
 
   <profiles>
-    <!-- For deploy/bin/package. target/lib keeps the jars of earlier builds, so the packages get a directory of their own. -->
+    <!-- For deploy/bin/package. -->
     <profile>
       <id>dist</id>
       <properties><dist>${project.build.directory}/dist</dist></properties>
