@@ -103,6 +103,7 @@ launch() { # path of the launcher, directory for the class archive, default dire
   use_class_archive "$cache" "${1:-}"
   read -r -d '' -a user_flags <<<"${CARTWHEEL_JAVA_OPTS:-}"
   if [ "${1:-}" = server ]; then
+    # G1 has shorter pauses, but rounds a large array up to whole regions, which no budget counts.
     collector=-XX:+UseParallelGC
   elif [[ ${1:-} = import || ${1:-} = export ]]; then
     # They run long, hold whole values, and may start a temporary node.
