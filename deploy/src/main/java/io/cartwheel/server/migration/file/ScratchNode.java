@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.file;
 
+import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
@@ -71,13 +72,27 @@ public final class ScratchNode implements Closeable {
     settings.put("reap.floor", "10m");
     try {
       node.stop = starter.start(settings);
-      try (RedisConnection connection = RedisConnection.open(node.url)) {
-        Retries.call(connection, "DEL", "ready");
-      }
+      node.awaitServing();
       return node;
     } catch (IOException | RuntimeException e) {
       node.close();
       throw e;
+    }
+  }
+
+  /** While its ring forms, a node can refuse even the login. */
+  private void awaitServing() throws IOException {
+    Retries retries = new Retries();
+    while (true) {
+      try (RedisConnection connection = RedisConnection.open(url)) {
+        connection.call("DEL", "ready");
+        return;
+      } catch (ErrorReplyException e) {
+        if (!e.isTransient()) {
+          throw e;
+        }
+        retries.awaitRetry(e);
+      }
     }
   }
 
