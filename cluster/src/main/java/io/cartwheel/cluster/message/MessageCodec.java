@@ -3,6 +3,7 @@ package io.cartwheel.cluster.message;
 import static io.cartwheel.cluster.format.DataFormat.SUPPORTED;
 
 import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -27,6 +28,7 @@ public final class MessageCodec {
   public static final int VERSION = DataFormat.PEER_PROTOCOL.only();
 
   private static final int BATCH_TAG = 39;
+  private static final StoredVersion NEWEST = StoredVersion.at(SUPPORTED.newest());
 
   private static final List<Format<?>> FORMATS =
       Stream.of(
@@ -76,29 +78,50 @@ public final class MessageCodec {
 
   /** Appends the message to what the writer holds, as the newest cluster version has it. */
   public static void write(ByteWriter out, Message message) {
-    write(out, message, SUPPORTED.newest());
+    write(out, message, NEWEST);
   }
 
   /**
-   * The same for a supported cluster version.
+   * The same as a node with these cluster versions sends it.
    *
-   * @throws IllegalArgumentException if that version has no such message
+   * @throws IllegalArgumentException unless {@link #canWrite}
    */
-  public static void write(ByteWriter out, Message message, int clusterVersion) {
+  public static void write(ByteWriter out, Message message, StoredVersion sender) {
     if (message instanceof Message.Batch batch) {
       List<Message> messages = batch.messages();
       out.writeByte(BATCH_TAG).writeVarint(messages.size());
       for (int i = 0; i < messages.size(); i++) {
-        write(out, messages.get(i), clusterVersion);
+        write(out, messages.get(i), sender);
       }
       return;
     }
-    Format<?> format = BY_TYPE.get(clusterVersion - SUPPORTED.oldest()).get(message.getClass());
+    Format<?> format = layoutOf(message, sender);
     if (format == null) {
       throw new IllegalArgumentException(
-          "no binary form of " + message.getClass().getName() + " at version " + clusterVersion);
+          "no binary form of " + message.getClass().getName() + " at " + sender);
     }
     format.write(out, message);
+  }
+
+  /** Whether the message exists for a node with these cluster versions. */
+  public static boolean canWrite(Message message, StoredVersion sender) {
+    return message instanceof Message.Batch batch
+        ? batch.messages().stream().allMatch(one -> canWrite(one, sender))
+        : layoutOf(message, sender) != null;
+  }
+
+  /**
+   * A peer can activate a version as soon as this node requires it. This node must then answer that
+   * version's new requests, although it starts none yet.
+   */
+  private static @Nullable Format<?> layoutOf(Message message, StoredVersion sender) {
+    Format<?> active = layoutAt(message, sender.active());
+    return active != null ? active : layoutAt(message, sender.required());
+  }
+
+  private static @Nullable Format<?> layoutAt(Message message, int version) {
+    int index = Math.min(version, SUPPORTED.newest()) - SUPPORTED.oldest();
+    return BY_TYPE.get(index).get(message.getClass());
   }
 
   /**

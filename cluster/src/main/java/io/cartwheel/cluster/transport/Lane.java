@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.message.Refusal;
@@ -373,7 +374,7 @@ final class Lane implements PeerChannel.Conversation {
       }
       if (refusal.isForSender()) {
         ByteWriter out = new ByteWriter();
-        MessageCodec.write(out, refusal.answer(), owner.clusterVersion());
+        MessageCodec.write(out, refusal.answer(), StoredVersion.at(owner.clusterVersion()));
         output.send(loop, out.buffer(), out.size(), false);
       } else {
         owner.onMessage(new Arrival(refusal.answer(), 0, false));

@@ -224,7 +224,7 @@ final class NettyTransport implements Network.Links {
 
     ByteWriter out = writers[shard - Share.CONTROL];
     out.clear();
-    MessageCodec.write(out, message, gate.versions().stored().active());
+    MessageCodec.write(out, message, gate.versions().stored());
     int size = out.size();
     if (size > settings.maxMessageBytes()) {
       metrics.queueRefused();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
@@ -42,6 +43,18 @@ class MessageCodecTest {
 
   private static Message decode(byte[] bytes) {
     return MessageCodec.read(new ByteReader(bytes));
+  }
+
+  @Test
+  void replyOfTheNextVersion_isWritten_onceTheSenderRequiresThatVersion() {
+    Message reply = new Message.MergedAll(1, 1, 1, List.of());
+    ByteWriter out = new ByteWriter();
+    assertThrows(
+        IllegalArgumentException.class, () -> MessageCodec.write(out, reply, StoredVersion.at(1)));
+
+    MessageCodec.write(out, reply, new StoredVersion(1, 2));
+
+    assertEquals(reply, decode(out.toByteArray()));
   }
 
   @ParameterizedTest
