@@ -237,7 +237,11 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       attemptAfter(passedOver);
     } else if (awaitsSilentTarget()) {
       // If the node fails after all, the next ones get the time that they would have had.
-      deadline.allow(settings.requestTimeoutNanos() - settings.attemptTimeoutNanos());
+      // As in RequestTime.grantsMoreTime, a node whose own engine has stalled extends nothing.
+      if (!shard.rows().isStalledForLong()) {
+        deadline.allow(settings.requestTimeoutNanos() - settings.attemptTimeoutNanos());
+      }
+
       await(2 * settings.retryPauseNanos());
     } else {
       attempts.onDeadline();
