@@ -24,6 +24,9 @@ final class LoggedRequest {
   /** The numbers that each log showed to its last execution. */
   final Map<String, BitSet> seen = new TreeMap<>();
 
+  /** Whether its last execution saw fields of the hash from different transactions. */
+  boolean sawTornHash;
+
   Request.Outcome outcome = Request.Outcome.PENDING;
   long endedNanos = Long.MAX_VALUE;
 

@@ -251,9 +251,7 @@ final class TransactionWorkload implements Update.Decoder {
                   .map(field -> ByteBuffer.wrap(field.value()).getInt())
                   .distinct()
                   .count();
-          if (oracle.isIsolated() && (writers > 1 || fields.size() % FIELDS != 0)) {
-            violation = request + " sees a part of a transaction in " + HASH;
-          }
+          request.sawTornHash = writers > 1 || fields.size() % FIELDS != 0;
           for (int i = 0; request.appends && i < FIELDS; i++) {
             fields.put(
                 new Element(
@@ -327,6 +325,11 @@ final class TransactionWorkload implements Update.Decoder {
           result.failure() instanceof Failure.NoQuorum failure && failure.mayTakeEffect();
       request.outcome = isUncertain ? Request.Outcome.UNCERTAIN : Request.Outcome.REFUSED;
     }
+    // Only a validated execution counts. "Nothing leaves before that" (internals/transactions.md).
+    if (request.sawTornHash && oracle.isIsolated() && request.outcome != Request.Outcome.REFUSED) {
+      violation = request + " sees a part of a transaction in " + HASH;
+    }
+
     next.run();
   }
 
