@@ -34,9 +34,10 @@ final class TwinConnection implements AutoCloseable {
     words.forEach(command -> frames.writeBytes(RawClient.encode(command)));
 
     node.sendRaw(frames.toByteArray());
+    List<String> references = askRedis(words);
     for (int i = 0; i < words.size(); i++) {
-      // One at a time: Redis 7.4 drops the error of a failed AUTH if earlier replies are unsent.
-      String theirs = redis.call(words.get(i));
+      String theirs = references.get(i);
+
       log.add(commands.get(i) + " => " + RawClient.shown(theirs));
       String ours = node.read();
       if (!agree(words.get(i), theirs, ours)) {
@@ -49,6 +50,18 @@ final class TwinConnection implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /** No other connection comes between: it could set the errno that the grammar has just reset. */
+  private List<String> askRedis(List<String[]> commands) throws IOException {
+    List<String> replies = new ArrayList<>();
+    synchronized (TwinConnection.class) {
+      for (String[] command : commands) {
+        // One at a time: Redis 7.4 drops the error of a failed AUTH if earlier replies are unsent.
+        replies.add(redis.call(command));
+      }
+    }
+    return replies;
   }
 
   private boolean agree(String[] command, String theirs, String ours) {

@@ -142,14 +142,15 @@ class KeyspaceChangesTest extends TransactionCluster {
   @Test
   void whileNodesDiffer_everyReadQuorumMeetsEveryWriteQuorum() {
     startFilled(3, keyspace("", 3, 1, 3));
-    assertNull(change(0, keyspace("", 3, 3, 1)));
+    // The answer is not awaited: the nodes differ before it comes.
+    admin(0).change(all -> all.with(keyspace("", 3, 3, 1)), refusal -> assertNull(refusal));
 
     cluster.await(
         () -> {
           int r = atAll("k0", Keyspace::r).stream().min(Integer::compare).orElseThrow();
           int w = atAll("k0", Keyspace::w).stream().min(Integer::compare).orElseThrow();
           assertTrue(r + w > 3, "r " + r + " at one node, w " + w + " at another");
-          return machines().allMatch(m -> step(m.index) == Step.DONE);
+          return w == 1 && machines().allMatch(m -> step(m.index) == Step.DONE);
         },
         "end");
   }

@@ -172,8 +172,10 @@ class TlsBoundsTest {
       assertThrows(
           IOException.class,
           () -> {
-            while (server.bytesBeforeWritable() < 1 << 20) {
+            // A closed channel reports MAX_VALUE, perhaps before the client has noticed the close.
+            for (long unread = 0; unread < 1 << 20 || unread == Long.MAX_VALUE; ) {
               client.startHandshake();
+              unread = server.bytesBeforeWritable();
             }
           });
     }
