@@ -1,9 +1,14 @@
 package io.cartwheel.cluster.environment;
 
-/** The time of this machine. Both readings may be taken from any thread. */
+/** The time of this machine. All readings may be taken from any thread. */
 public interface Clock {
   /** Milliseconds since 1970; may jump both ways. */
   long wallMillis();
+
+  /** The same in microseconds, as precisely as the machine knows it. */
+  default long wallMicros() {
+    return wallMillis() * 1_000;
+  }
 
   /**
    * Nanoseconds since some moment; never goes back within a process. For durations and deadlines of

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -33,7 +32,7 @@ public final class PushRouter implements ClusterBus.Listener {
   private final Channels channels;
   private final MessageBudget messages;
   private final Trackers trackers;
-  private final WaitQueues waitQueues = new WaitQueues(InstantSource.system());
+  private final WaitQueues waitQueues;
 
   /**
    * @param filter the present value of notify-keyspace-events
@@ -42,6 +41,7 @@ public final class PushRouter implements ClusterBus.Listener {
    */
   public PushRouter(
       ClusterBus notices,
+      LongSupplier wallMicros,
       Supplier<EventFilter> filter,
       LongSupplier trackedBytes,
       LongFunction<@Nullable Receiver> connections,
@@ -52,6 +52,7 @@ public final class PushRouter implements ClusterBus.Listener {
     this.filter = filter;
     this.connections = connections;
     this.trackers = new Trackers(trackedBytes);
+    this.waitQueues = new WaitQueues(wallMicros);
   }
 
   /** Begins to listen. */

@@ -2,9 +2,6 @@ package io.cartwheel.resp.push;
 
 import io.cartwheel.cluster.collection.BlockingQueues;
 import io.cartwheel.cluster.ring.NodeName;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -16,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,14 +112,14 @@ public final class WaitQueues {
     }
   }
 
-  private final InstantSource clock;
+  private final LongSupplier wallMicros;
   private final Map<BlockingQueues.Line, Queue> joinable = new HashMap<>();
   private final Map<Long, Queue> byTicket = new LinkedHashMap<>();
   private long lastTicket;
   private long lastArrivalMicros;
 
-  public WaitQueues(InstantSource clock) {
-    this.clock = clock;
+  public WaitQueues(LongSupplier wallMicros) {
+    this.wallMicros = wallMicros;
   }
 
   /**
@@ -176,7 +174,7 @@ public final class WaitQueues {
   }
 
   private long nowMicros() {
-    return ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
+    return wallMicros.getAsLong();
   }
 
   /**

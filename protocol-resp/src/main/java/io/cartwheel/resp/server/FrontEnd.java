@@ -70,6 +70,7 @@ public final class FrontEnd {
     this.router =
         new PushRouter(
             backend.notices(),
+            clock::wallMicros,
             config::keyspaceEvents,
             () -> budget.maxBytes() / TRACKED_SHARE,
             registry::client,

@@ -265,6 +265,7 @@ public final class Console implements Services {
   public PushRouter switchboard() {
     return new PushRouter(
         new LocalNotices(),
+        () -> System.currentTimeMillis() * 1_000,
         config()::keyspaceEvents,
         () -> 0,
         id -> null,

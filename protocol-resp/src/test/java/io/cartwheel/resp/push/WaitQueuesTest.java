@@ -27,7 +27,7 @@ class WaitQueuesTest {
           .toList();
 
   private Instant now = Instant.ofEpochSecond(1_000_000);
-  private final WaitQueues queues = new WaitQueues(() -> now);
+  private final WaitQueues queues = new WaitQueues(() -> now.toEpochMilli() * 1_000);
 
   /** The attempts of first passes and of calls, as a client's name and its keys. */
   private final List<String> attempts = new ArrayList<>();
