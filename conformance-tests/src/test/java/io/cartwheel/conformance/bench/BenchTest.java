@@ -207,8 +207,8 @@ class BenchTest {
     variables.put("CARTWHEEL_JAVA_OPTS", "-Xmx256m -XX:+UseG1GC");
     Ended ended = run("--only production --value-bytes 4000 --rates 100 --duration 10" + briefly());
     assertHasRows(ended, "kill and restart", "resident MB");
-    assertTrue(
-        ended.output.contains("Using G1") && ended.output.contains(" G1Collect"), ended.output);
+    // The report names only the longest pause, which may be a collection or a step of marking.
+    assertTrue(ended.output.matches("(?s).*Using G1.* G1(Collect|Pause).*"), ended.output);
   }
 
   private String briefly() {
