@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * after their length.
  *
  * <p>Each layout of a message has a tag of its own, and a first cluster version. A sender uses the
- * latest layout that its active version allows; a receiver knows the layout by the tag.
+ * latest layout of its active version, or else of its required one. A receiver goes by the tag.
  *
  * <p>Immutable, safe for use by all threads.
  */
@@ -82,7 +82,7 @@ public final class MessageCodec {
   }
 
   /**
-   * The same as a node with these cluster versions sends it.
+   * Appends the message in the layout that the sender's cluster versions allow.
    *
    * @throws IllegalArgumentException unless {@link #canWrite}
    */
