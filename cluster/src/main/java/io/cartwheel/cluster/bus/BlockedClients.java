@@ -53,8 +53,6 @@ final class BlockedClients implements BlockingQueues {
   /** What a place takes besides its bytes, if it is the only one of its key. */
   static final int PLACE_BYTES = 768;
 
-  private static final int REMEMBERED_RELEASES = 256;
-
   private static final class Queue {
     private final Line line;
 
@@ -108,9 +106,6 @@ final class BlockedClients implements BlockingQueues {
   /** The queues in which a call may be due after this step. */
   private final Set<Queue> due = new LinkedHashSet<>();
 
-  /** The places that were released last. A late copy of a request must not bring one back. */
-  private final Set<Place> released = new LinkedHashSet<>();
-
   private @Nullable RequestId quietWrite;
   private long freeBytes;
   private long sweeps;
@@ -156,7 +151,7 @@ final class BlockedClients implements BlockingQueues {
 
   @Override
   public void onVisit(Visit visit, RequestId request) {
-    visit.released().forEach(this::release);
+    visit.released().forEach(this::remove);
     for (Outcome outcome : visit.outcomes()) {
       Claim claim = outcome.claim();
       if (visit.waits() || (claim.isCalled() && claim.nextMicros() != Claim.NOBODY)) {
@@ -168,21 +163,8 @@ final class BlockedClients implements BlockingQueues {
     sweepLater();
   }
 
-  private void release(Place place) {
-    remove(place);
-    if (released.add(place) && released.size() > REMEMBERED_RELEASES) {
-      released.remove(released.iterator().next());
-    }
-  }
-
   private void keep(Outcome outcome, boolean waits, RequestId request) {
     Claim claim = outcome.claim();
-    if (released.remove(claim.place())) {
-      // A restarted node may have drawn the ticket again. The call makes it queue once more.
-      call.accept(claim.place().node(), List.of(claim.place().ticket()));
-      return;
-    }
-
     Entry entry = enter(claim.place(), outcome.line());
     if (entry == null) {
       return;

@@ -64,18 +64,6 @@ class BlockedClientsTest {
   }
 
   @Test
-  void lateRequest_doesNotBringBackAReleasedPlace() {
-    queue(2);
-    leave(0);
-    visit(answer(0, 0, BlockingQueues.Claim.NOBODY), BlockingQueues.Finding.EMPTY, true);
-    assertCalled(0L);
-
-    change(Sibling.LIST, OTHER);
-
-    assertCalled(1L);
-  }
-
-  @Test
   void quietWrite_callsNobody() {
     queue(2);
     lines.onQuietWrite(OTHER);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -134,6 +135,20 @@ class CommandSimulationTest {
             () -> Simulation.run(setup, level, List.of(WORKLOADS.split(",")), own, false),
             setup.toString());
       }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void duplicatedProbes_holdUpNoWorker() throws IOException {
+    for (long seed = 0; seed < 40; seed++) {
+      Setup setup = Setup.of(seed).with(EnumSet.of(Fault.DOUBLED));
+      Path own = Files.createTempDirectory(directory, "seed");
+      assertDoesNotThrow(
+          () ->
+              Simulation.run(
+                  setup, Consistency.TRANSACTIONAL, List.of("blpop", "blmove"), own, false),
+          setup.toString());
     }
   }
 

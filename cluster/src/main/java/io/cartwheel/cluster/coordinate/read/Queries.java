@@ -6,6 +6,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyQueues;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
+import io.cartwheel.cluster.coordinate.operation.RecentAttempts;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.read.ReadCheck.Purpose;
@@ -64,11 +65,15 @@ public final class Queries {
   private final RequestShard shard;
   private final Update.Decoder decoder;
   private final KeyQueues<Pending> queues;
+  private final RecentAttempts probes;
   private boolean isBeginDue;
 
   public Queries(RequestShard shard, Update.Decoder decoder) {
     this.shard = shard;
     this.decoder = decoder;
+    this.probes =
+        new RecentAttempts(
+            shard.settings().requestTimeoutNanos(), shard.settings().limits().budgets().answers());
     this.queues =
         new KeyQueues<>(
             shard.settings().limits().writesPerKey(),
@@ -76,7 +81,7 @@ public final class Queries {
             this::begin);
   }
 
-  /** A peer forwards a client's query. A duplicate does no harm, and is executed again. */
+  /** A peer forwards a client's query. A duplicate is executed again, unless it is a probe. */
   public void onQuery(NodeName from, Message.Query query) {
     Message refusal = shard.ring().refusal(from, query);
     Update<?> update = refusal == null ? decodeOrNull(query) : null;
@@ -85,12 +90,28 @@ public final class Queries {
           from, refusal != null ? refusal : new Message.NotServing(query.id(), query.partition()));
       return;
     }
+    if (update.isProbe() && isDuplicate(query)) {
+      return;
+    }
     Requester<?> peer = new PeerRequester<>(shard, update, from, query.id(), reply -> {});
     submit(
         query.keys(),
         peer,
         query.request(),
         query.readsSnapshots() ? Route.SNAPSHOT : routeOf(query.keys(), update, Route.COORDINATOR));
+  }
+
+  /**
+   * A late copy of a probe would queue a client that has left, and hold up those behind it. That
+   * costs only time, so a probe is executed even if it cannot be remembered.
+   */
+  private boolean isDuplicate(Message.Query probe) {
+    long nowNanos = shard.time().nanos();
+    boolean isKnown = probes.find(probe.request(), probe.id(), nowNanos, reply -> {});
+    if (!isKnown && !probes.isFull()) {
+      probes.add(probe.request(), probe.id(), nowNanos);
+    }
+    return isKnown;
   }
 
   Route routeOf(List<? extends EntryId> keys, Update<?> update, Route usual) {

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.PeerRequester;
+import io.cartwheel.cluster.coordinate.operation.RecentAttempts;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
@@ -60,15 +61,18 @@ public final class ForwardedWrites {
 
   /** A peer forwards a client's write. */
   public void onForward(NodeName from, Forward forward) {
+    Write write = forward.write();
     long lifetimeMillis =
-        HybridClock.millisOf(forward.write().deadline())
-            - HybridClock.millisOf(forward.write().firstSent());
+        HybridClock.millisOf(write.deadline()) - HybridClock.millisOf(write.firstSent());
     boolean isShort =
         CoordinatorSettings.transferMillis(forward.update().length) == 0
             && lifetimeMillis <= shard.settings().requestTimeoutMillis();
     RecentAttempts recent = isShort ? shortLived : longLived;
     if (recent.find(
-        forward.write(), shard.time().nanos(), first -> replyAgain(from, forward, first))) {
+        write.request(),
+        write.deadline(),
+        shard.time().nanos(),
+        first -> replyAgain(from, forward, first))) {
       return;
     }
     Message.Reply stale = staleEpoch(forward);
@@ -82,7 +86,8 @@ public final class ForwardedWrites {
       return;
     }
     // Refusals are remembered too: a duplicate must not be executed after the sender has moved on.
-    Consumer<Forwarded> onReplied = recent.add(forward.write(), shard.time().nanos());
+    Consumer<Forwarded> onReplied =
+        recent.add(write.request(), write.deadline(), shard.time().nanos());
     Outcome refusal = refusal(from, forward);
     Update<?> update = refusal == null ? decodeOrNull(forward) : null;
     if (update == null) {

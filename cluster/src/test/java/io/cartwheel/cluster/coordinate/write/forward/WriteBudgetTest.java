@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.coordinate.operation.RecentAttempts;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
@@ -206,7 +207,7 @@ class WriteBudgetTest {
     for (int i = 0; i < 4; i++) {
       Write write = forward(i).write();
       recent
-          .add(write, 0)
+          .add(write.request(), 0, 0)
           .accept(
               new Message.Forwarded(
                   1, Message.Forwarded.Outcome.DONE, new byte[LARGEST_VALUE], 0, 0, 0));
@@ -214,11 +215,12 @@ class WriteBudgetTest {
     }
     List<Outcome> outcomes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      assertTrue(recent.find(forward(i).write(), 10, ended -> outcomes.add(ended.outcome())));
+      assertTrue(
+          recent.find(forward(i).write().request(), 0, 10, ended -> outcomes.add(ended.outcome())));
     }
     assertEquals(
         List.of(Outcome.DONE, Outcome.DONE, Outcome.NO_QUORUM, Outcome.NO_QUORUM), outcomes);
-    assertFalse(recent.find(forward(9).write(), 2_000, ended -> {}));
+    assertFalse(recent.find(forward(9).write().request(), 0, 2_000, ended -> {}));
     assertEquals(0, recent.size());
     assertEquals(0, budget.bytes());
   }
@@ -229,9 +231,7 @@ class WriteBudgetTest {
     Write first = forward(0).write();
     for (int i = 0; i < RecentAttempts.MAX_ATTEMPTS; i++) {
       assertFalse(recent.isFull());
-      Write write =
-          new Write(first.kind(), first.past(), 0, first.request(), first.firstSent(), i, false);
-      recent.add(write, 0);
+      recent.add(first.request(), i, 0);
     }
     assertTrue(recent.isFull());
     recent.forget(2_000);

@@ -1,18 +1,18 @@
-package io.cartwheel.cluster.coordinate.write.forward;
+package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Forwarded;
-import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.version.RequestId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The attempts that have arrived at this shard, kept for as long as their senders may wait. A
  * duplicated message is not executed twice, but gets the first one's answer. Two attempts of one
- * request have different deadlines; the later one finds the earlier one in the row. A duplicate
- * that came later than that would be taken for a new attempt; connections make none. A reply is not
- * kept if there is no room for it: a duplicate is then told that its write may have taken effect.
+ * write have different deadlines; the later one finds the earlier one in the row. A duplicate that
+ * came later than that would be taken for a new attempt; connections make none. A reply is not kept
+ * if there is no room for it: a duplicate is then told that its write may have taken effect.
  *
  * <p>Limited by count, for the sake of what an attempt takes besides its reply. Only a shard that
  * was held up reaches the limit.
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * ring, in the order of their arrival, and those of equal hash name each other, the latest first: a
  * chain ends at an attempt that is forgotten, because all before it are, too.
  */
-final class RecentAttempts {
+public final class RecentAttempts {
   /** Even a hundred thousand attempts per second stay far below. */
-  static final int MAX_ATTEMPTS = 1 << 18;
+  public static final int MAX_ATTEMPTS = 1 << 18;
 
   private static final int LEAST_PLACES = 1 << 10;
 
@@ -34,7 +34,7 @@ final class RecentAttempts {
   // What a record has.
   private static final int PROCESS = 0;
   private static final int SEQUENCE = 1;
-  private static final int DEADLINE = 2;
+  private static final int ATTEMPT = 2;
   private static final int SINCE_NANOS = 3;
   private static final int REPLY_BYTES = 4;
 
@@ -69,7 +69,7 @@ final class RecentAttempts {
   /**
    * @param budget for the front end's replies to writes that have ended
    */
-  RecentAttempts(long keepNanos, ByteBudget budget) {
+  public RecentAttempts(long keepNanos, ByteBudget budget) {
     this.keepNanos = keepNanos;
     this.budget = budget;
     this.places = LEAST_PLACES;
@@ -102,17 +102,17 @@ final class RecentAttempts {
   /**
    * Tells {@code answer} what becomes of this very attempt.
    *
+   * @param attempt tells the attempts of one request apart
    * @return false if the attempt is new; {@code answer} is then not called
    */
-  boolean find(Write write, long nowNanos, Consumer<Forwarded> answer) {
+  public boolean find(RequestId request, long attempt, long nowNanos, Consumer<Forwarded> answer) {
     forget(nowNanos);
-    long process = write.request().process();
-    long sequence = write.request().sequence();
-    long deadline = write.deadline();
+    long process = request.process();
+    long sequence = request.sequence();
     long number = latest[chainOf(process, sequence)];
     while (number >= first
         && (get(number, SEQUENCE) != sequence
-            || get(number, DEADLINE) != deadline
+            || get(number, ATTEMPT) != attempt
             || get(number, PROCESS) != process)) {
       number = get(number, BEFORE);
     }
@@ -131,14 +131,14 @@ final class RecentAttempts {
   }
 
   /** Remembers a new attempt; returns what is to be shown its reply. */
-  Consumer<Forwarded> add(Write write, long nowNanos) {
+  public Consumer<Forwarded> add(RequestId request, long attempt, long nowNanos) {
     if (size() == places) {
       resize(2 * places);
     }
     long number = next++;
-    set(number, PROCESS, write.request().process());
-    set(number, SEQUENCE, write.request().sequence());
-    set(number, DEADLINE, write.deadline());
+    set(number, PROCESS, request.process());
+    set(number, SEQUENCE, request.sequence());
+    set(number, ATTEMPT, attempt);
     set(number, SINCE_NANOS, nowNanos);
     set(number, REPLY_BYTES, 0);
     fates[placeOf(number)] = null;
@@ -191,16 +191,16 @@ final class RecentAttempts {
   /**
    * Whether no more can be remembered now: an attempt that is not remembered must not be executed.
    */
-  boolean isFull() {
+  public boolean isFull() {
     return size() >= MAX_ATTEMPTS;
   }
 
-  int size() {
+  public int size() {
     return (int) (next - first);
   }
 
   /** Forgets what nobody will ask for again. */
-  void forget(long nowNanos) {
+  public void forget(long nowNanos) {
     while (first < next && nowNanos - get(first, SINCE_NANOS) > keepNanos) {
       budget.giveBack(get(first, REPLY_BYTES));
       fates[placeOf(first)] = null;
