@@ -102,7 +102,7 @@ public final class RecentAttempts {
   /**
    * Tells {@code answer} what becomes of this very attempt.
    *
-   * @param attempt tells the attempts of one request apart
+   * @param attempt tells retries from duplicates: a write's deadline, or a probe's message ID
    * @return false if the attempt is new; {@code answer} is then not called
    */
   public boolean find(RequestId request, long attempt, long nowNanos, Consumer<Forwarded> answer) {
@@ -188,9 +188,7 @@ public final class RecentAttempts {
     }
   }
 
-  /**
-   * Whether no more can be remembered now: an attempt that is not remembered must not be executed.
-   */
+  /** Whether no more can be remembered now: a write that is not remembered must not be executed. */
   public boolean isFull() {
     return size() >= MAX_ATTEMPTS;
   }

@@ -96,8 +96,8 @@ record BlockedAttemptUpdate(
   }
 
   /**
-   * A probe changes nothing, but is sent as a write: a coordinator drops only duplicates of writes,
-   * and a late duplicate would take a place in the queue for a client that has left.
+   * A move that only probes its source is still sent as a write, so that its duplicates are
+   * dropped: a late one would take a place in the queue for a client that has left.
    */
   @Override
   public Access access() {
