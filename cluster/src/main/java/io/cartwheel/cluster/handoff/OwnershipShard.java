@@ -358,13 +358,20 @@ public final class OwnershipShard implements ShardService {
 
   /** Nobody knows whether the owners have such rows, so they are kept for them. */
   private void checkRows(PartitionTable now) {
-    if (!checking && !unchecked.isEmpty()) {
-      checking = true;
+    while (!checking && !unchecked.isEmpty()) {
       int partition = unchecked.remove();
-      check(
-          StorageKey.startOf(partition, now.partitions()),
-          StorageKey.endOf(partition, now.partitions()));
+      if (mayHaveForeignRows(partition)) {
+        checking = true;
+        check(
+            StorageKey.startOf(partition, now.partitions()),
+            StorageKey.endOf(partition, now.partitions()));
+      }
     }
+  }
+
+  private boolean mayHaveForeignRows(int partition) {
+    return ring().keyspaces().all().stream()
+        .anyMatch(keyspace -> !ring().owners(partition, keyspace.n()).isSelfKeeper());
   }
 
   private void check(StorageKey from, StorageKey end) {

@@ -99,6 +99,23 @@ class OwnershipShardTest {
     assertEquals(List.of(B, C), ring.table.entry(0).committed());
   }
 
+  @Test
+  void start_readsNoRowsOfAPartitionThatThisNodeOwnsInEveryKeyspace() {
+    ring.table = FakeRing.table(1, List.of(SELF, B));
+    assertTrue(shard.time.runUntil(hints.table()::isLoaded, 100));
+    long walkedHints = shard.engine.walked;
+    start(B);
+    assertEquals(walkedHints, shard.engine.walked);
+  }
+
+  @Test
+  void start_handsOnTheRowsOfOtherOwners() {
+    ring.table = FakeRing.table(1, List.of(B, C));
+    start(B, C);
+    shard.time.advanceMillis(2 * HintDispatcher.SOON_MILLIS);
+    assertEquals(Set.of(B, C), sent.keySet());
+  }
+
   /** C gets no writes under the rival's step, so as an owner it would lack them. */
   @Test
   void stepThatIsOverruledWithinItsEpoch_isGivenUp() {
