@@ -126,7 +126,8 @@ public final class Reclaimer {
     if (unflushedBytes >= space.allowanceBytes()) {
       return true;
     }
-    boolean isChanged = unflushedBytes > 0 || isCheckOwed;
+    // No second compaction can begin, so the owed check waits for the end of this one.
+    boolean isChanged = unflushedBytes > 0 || (isCheckOwed && !isCompacting);
     if (isChanged && activity() != Activity.WRITING) {
       return sinceCheckMillis >= checkPauseMillis;
     }

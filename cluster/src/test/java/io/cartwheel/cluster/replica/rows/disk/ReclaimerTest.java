@@ -18,6 +18,7 @@ import io.cartwheel.storage.Table;
 import io.cartwheel.storage.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,21 @@ class ReclaimerTest {
     pass(600);
     assertEquals(1, compactions());
     assertEquals(flushes, engine.flushes);
+  }
+
+  @Test
+  void aLongCompaction_isCheckedOncePerWrite_andAgainAtItsEnd() {
+    engine.steps = 200;
+    delete(200);
+    assertTrue(time.runUntil(() -> !engine.stepMillis.isEmpty(), 10_000));
+    int flushes = engine.flushes;
+    delete(1);
+    pass(30);
+    assertEquals(0, compactions());
+    assertEquals(flushes + 1, engine.flushes);
+    pass(20);
+    assertEquals(1, compactions());
+    assertEquals(flushes + 2, engine.flushes);
   }
 
   @Test
@@ -137,7 +153,7 @@ class ReclaimerTest {
     return metrics.counter(Reclaimer.COMPACTIONS).getCount();
   }
 
-  /** A gigabyte of files without rows; a compaction has three steps. */
+  /** A gigabyte of files without rows. */
   private final class Engine implements StorageEngine {
     final List<Long> stepMillis = new ArrayList<>();
     long bufferedGarbageBytes;
@@ -145,6 +161,7 @@ class ReclaimerTest {
     long stuckBytes;
     long budgetBytes;
     int flushes;
+    int steps = 3;
     boolean isFlushRefused;
 
     @Override
@@ -165,8 +182,9 @@ class ReclaimerTest {
     @Override
     public Compaction compaction() {
       Compaction step = Compaction.once(() -> stepMillis.add(time.wallMillis()));
-      return Compaction.inOrder(
-          List.of(step, step, Compaction.once(() -> garbageBytes = stuckBytes)));
+      List<Compaction> all = new ArrayList<>(Collections.nCopies(steps - 1, step));
+      all.add(Compaction.once(() -> garbageBytes = stuckBytes));
+      return Compaction.inOrder(all);
     }
 
     @Override
