@@ -117,7 +117,8 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
         || isFetching()
         || tracker.mayYetAnswer(reachable())
         || tracker.isAnySilent()) {
-      setTimer(Math.min(silenceNanos(), plan.deadline.leftNanos()));
+      long waitedNanos = tracker.longestWaitNanos(shard.time().nanos());
+      setTimer(Math.min(silenceNanos() - waitedNanos, plan.deadline.leftNanos()));
     } else {
       finish(End.TOO_FEW);
     }

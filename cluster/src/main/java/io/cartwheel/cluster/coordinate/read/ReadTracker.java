@@ -253,6 +253,17 @@ public final class ReadTracker {
     return null;
   }
 
+  /** The age of the oldest question whose answer is awaited; 0 if there is none. */
+  long longestWaitNanos(long nowNanos) {
+    long longest = 0;
+    for (int i = 0; i < states.length; i++) {
+      if (states[i] == State.ASKED) {
+        longest = Math.max(longest, nowNanos - askedAtNanos[i]);
+      }
+    }
+    return longest;
+  }
+
   /** When it was last asked. */
   long askedAtNanos(NodeName node) {
     return askedAtNanos[indexOf(node)];

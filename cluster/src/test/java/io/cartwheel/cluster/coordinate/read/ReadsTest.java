@@ -166,6 +166,20 @@ class ReadsTest {
   }
 
   @Test
+  void silentOwner_isAwaitedForOneReplicaTimeout_whateverTheHedgeDelay() {
+    cluster.awaitReply(cluster.set(1, "k", "v"));
+    cluster.settle();
+    cluster.maxDelayMicros = 20_000;
+    for (int i = 0; i < 2 * HedgeDelay.SAMPLES; i++) {
+      cluster.read(2, "k");
+    }
+    cluster.lost = s -> s.is(ReadRow.class, "n1");
+    long before = cluster.time.monotonicNanos();
+    assertEquals(List.of("v"), cluster.read(2, "k"));
+    assertEquals(150, (cluster.time.monotonicNanos() - before) / 1e6, 10);
+  }
+
+  @Test
   void get_asksTheNextReplicaAtOnceWhenOneDisconnects() {
     cluster.awaitReply(cluster.set(1, "k", "v"));
     cluster.settle();
