@@ -113,7 +113,8 @@ public final class ReplicaService {
       EventLoop loop = shard.loop();
       RowStore rows =
           new RowStore(loop, disk, settings.keyspaces(), contextLimit, settings.limitsPerShard());
-      RowSurvey survey = new RowSurvey(shard.share(), settings.partitions(), rows, disk, loop);
+      RowSurvey survey =
+          new RowSurvey(shard.share(), settings.partitions(), rows, disk, loop, shard.admission());
       StoredIds ids =
           new StoredIds(
               shard.share(), settings.partitions(), survey, settings.limitsPerShard().idBytes());

@@ -1,10 +1,11 @@
 package io.cartwheel.cluster.shard;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * How long the background work of a shard pauses between two slices, so that clients do not feel it
- * (DeCandia et al., "Dynamo", 2007, section 6.5): transfers, exchanges and sweeps.
+ * (DeCandia et al., "Dynamo", 2007, section 6.5): transfers, exchanges, surveys and sweeps.
  *
  * <p>It follows the 99th percentile of the time that clients' requests take, also of those that
  * other nodes have forwarded. The pause doubles while that is more than twice what it usually is
@@ -15,6 +16,12 @@ import java.util.function.LongSupplier;
  */
 public final class BackgroundThrottle {
   public static final int MAX_PAUSE_MILLIS = 20;
+
+  /** Work in long slices keeps at least a quarter of its speed. */
+  private static final int MAX_PAUSE_FACTOR = 3;
+
+  /** A longer slice has probably waited for a stalled disk or process. */
+  private static final long MAX_SLICE_MILLIS = 500;
 
   /** On an idle loop, a timer is at most a millisecond late. */
   private static final long LATE_NANOS = 5_000_000;
@@ -105,5 +112,11 @@ public final class BackgroundThrottle {
   /** How long to pause before the next slice; 0 for not at all. */
   public int pauseMillis() {
     return pauseMillis;
+  }
+
+  /** The same for work whose slices are too long for a fixed pause to slow it down. */
+  public long pauseMillisAfter(long sliceNanos) {
+    long sliceMillis = Math.min(MAX_SLICE_MILLIS, TimeUnit.NANOSECONDS.toMillis(sliceNanos));
+    return MAX_PAUSE_FACTOR * sliceMillis * pauseMillis / MAX_PAUSE_MILLIS;
   }
 }

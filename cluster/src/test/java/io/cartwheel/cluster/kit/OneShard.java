@@ -7,6 +7,7 @@ import io.cartwheel.cluster.replica.hints.HintBudget;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.replica.rows.RowStore;
+import io.cartwheel.cluster.replica.rows.RowSurvey;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
@@ -17,6 +18,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.BackgroundThrottle;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Sender;
@@ -57,6 +59,7 @@ public final class OneShard {
   private final DotAllocator dots;
   public final Disk disk;
   public final RowStore rows;
+  public final BackgroundThrottle surveyThrottle;
 
   /** How many tasks the threads for short rows have got. */
   public int readerTasks;
@@ -97,6 +100,7 @@ public final class OneShard {
       RowLimits limits) {
     this.time = time;
     this.engine = engine;
+    this.surveyThrottle = new BackgroundThrottle(time::monotonicNanos);
     this.loop = time.newLoop();
     this.clock = new HybridClock(time);
     this.dots = new DotAllocator(time.newRandom(), time.newRandom().nextLong());
@@ -134,6 +138,10 @@ public final class OneShard {
   /** Its rows, to be walked in slices. */
   public RowWalk walk() {
     return new RowWalk(rows, disk, loop);
+  }
+
+  public RowSurvey survey(int partitions) {
+    return new RowSurvey(new Share(0, 1), partitions, rows, disk, loop, surveyThrottle);
   }
 
   private Disk newDisk(StorageEngine storage, Executor io) {

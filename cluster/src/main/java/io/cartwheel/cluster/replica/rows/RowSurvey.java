@@ -5,6 +5,7 @@ import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.ring.StorageKey;
+import io.cartwheel.cluster.shard.BackgroundThrottle;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
@@ -48,13 +49,21 @@ public final class RowSurvey {
   private final RowStore rows;
   private final Disk disk;
   private final EventLoop loop;
+  private final BackgroundThrottle throttle;
 
-  public RowSurvey(Share share, int partitions, RowStore rows, Disk disk, EventLoop loop) {
+  public RowSurvey(
+      Share share,
+      int partitions,
+      RowStore rows,
+      Disk disk,
+      EventLoop loop,
+      BackgroundThrottle throttle) {
     this.share = share;
     this.partitions = partitions;
     this.rows = rows;
     this.disk = disk;
     this.loop = loop;
+    this.throttle = throttle;
   }
 
   /** Shows all partitions to each of these; they hear of every change already. */
@@ -78,16 +87,36 @@ public final class RowSurvey {
               disk.snapshot(
                   StorageKey.startOf(partition, partitions),
                   StorageKey.endOf(partition, partitions));
+          Pace pace = new Pace();
           disk.walkAll(
               snapshot,
               (id, row) -> summaries.forEach(summary -> summary.add(id, row)),
               loop,
-              next -> afterSlice(summaries, next),
+              next -> afterSlice(summaries, () -> pace.afterPause(next)),
               () -> {
                 summaries.forEach(Summary::complete);
                 then.run();
               });
         });
+  }
+
+  /** The pauses between the slices of one walk. */
+  private final class Pace {
+    private long sliceBegunNanos = disk.nanos();
+
+    void afterPause(Runnable next) {
+      long millis = throttle.pauseMillisAfter(disk.nanos() - sliceBegunNanos);
+      if (millis == 0) {
+        resume(next);
+      } else {
+        loop.schedule(millis, () -> resume(next));
+      }
+    }
+
+    private void resume(Runnable next) {
+      sliceBegunNanos = disk.nanos();
+      next.run();
+    }
   }
 
   private static void afterSlice(List<Summary> summaries, Runnable next) {

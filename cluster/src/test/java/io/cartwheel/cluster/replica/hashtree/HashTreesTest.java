@@ -15,7 +15,6 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
-import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.Row;
@@ -55,8 +54,7 @@ class HashTreesTest {
         change(shard, keys.get(random.nextInt(keys.size())), random);
       }
       // Some of these changes come before a partition's snapshot, some while it is walked.
-      RowSurvey survey =
-          new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop);
+      RowSurvey survey = shard.survey(PARTITIONS);
       shard.loop.execute(() -> survey.start(List.of(trees)));
       int rebuildAt = random.nextInt(200);
       for (int i = 0; i < 200; i++) {
@@ -89,10 +87,7 @@ class HashTreesTest {
   private static HashTrees trees(OneShard shard, HashRoots roots) {
     Ring ring = new FakeRing(new NodeName("self"), null, KEYSPACES.without(Database.ALL, "one:"));
     return new HashTrees(
-        shard.in(ring, (index, to, message) -> false),
-        PARTITIONS,
-        roots,
-        new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop));
+        shard.in(ring, (index, to, message) -> false), PARTITIONS, roots, shard.survey(PARTITIONS));
   }
 
   private static void change(OneShard shard, Key key, SplittableRandom random) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.ring.Key;
-import io.cartwheel.cluster.ring.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -41,8 +40,7 @@ class ShortRowsTest {
   }
 
   private void survey() {
-    RowSurvey survey =
-        new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop);
+    RowSurvey survey = shard.survey(PARTITIONS);
     shard.loop.execute(() -> survey.start(List.of(shortRows)));
     shard.time.advanceMillis(100);
   }

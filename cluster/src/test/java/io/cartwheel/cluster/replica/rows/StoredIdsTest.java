@@ -34,7 +34,7 @@ class StoredIdsTest {
   }
 
   private static RowSurvey surveyOf(OneShard shard) {
-    return new RowSurvey(new Share(0, 1), PARTITIONS, shard.rows, shard.disk, shard.loop);
+    return shard.survey(PARTITIONS);
   }
 
   private static void change(OneShard shard, Key key, boolean toDelete) {
