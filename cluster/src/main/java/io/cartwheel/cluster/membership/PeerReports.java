@@ -96,6 +96,11 @@ public final class PeerReports {
     hintsForUs = all;
   }
 
+  /** Whether a heartbeat of this peer has come since this process started. */
+  public boolean hasReported(NodeName peer) {
+    return last.containsKey(peer);
+  }
+
   /** Whether any peer holds rows of this partition for this node. */
   public boolean areHintsForUs(int partition) {
     return contains(hintsForUs, partition);

@@ -26,6 +26,9 @@ public interface DrainAdmin {
   /** Whether a member, perhaps this node, has said that it is drained. */
   boolean isDrained(NodeName member);
 
+  /** Whether this node is drained, and not just to warm up after its start. */
+  boolean isInMaintenance();
+
   /** Why it is not safe to stop a node now, one line for each reason; empty if it is safe. */
   List<String> obstaclesToStopping(NodeName node);
 }

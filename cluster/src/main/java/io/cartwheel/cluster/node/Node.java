@@ -99,6 +99,7 @@ public final class Node {
   private final Transactions transactions;
   private final Membership membership;
   private final NodeRing ring;
+  private final WarmUp warmUp;
   private final NodeDrain drain;
   private final ReplicaService replica;
   private final OwnLoad load;
@@ -232,12 +233,18 @@ public final class Node {
     this.inspector =
         new Inspector(all, replica, settings.partitions(), settings.timeouts().request());
     metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
+    this.warmUp = new WarmUp(seen, disk, replica.roots(), membership.heartbeats().reports());
     this.drain =
         new NodeDrain(
             ports,
             settings.timeouts(),
             new NodeDrain.Parts(
-                seen, membership, coordinators, freshness, new DrainMark(store, ports.io())));
+                seen,
+                membership,
+                coordinators,
+                freshness,
+                new DrainMark(store, ports.io()),
+                warmUp));
     WriteHold hold = new WriteHold();
     this.system = assembly.system(new SystemTable(ports.engine(), disk), this::memberNames);
     this.sites =
@@ -423,6 +430,7 @@ public final class Node {
   public void start() {
     List<Promise> promises = transactions.restore(store.recordChunks(), settings.partitions());
     votes.forEach(keeper -> keeper.restore(promises, votes.size()));
+    boolean needsWarmUp = warmUp.isNeeded();
     space.start();
     replica.start();
     load.start();
@@ -436,7 +444,7 @@ public final class Node {
         .control()
         .execute(
             () -> {
-              drain.start();
+              drain.start(needsWarmUp);
               membership.start(opened, new MembershipEvents(), handoff);
               events.start();
             });

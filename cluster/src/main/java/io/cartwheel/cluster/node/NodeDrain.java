@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 final class NodeDrain implements DrainAdmin {
   private static final int LOOK_MILLIS = 2;
+  private static final int WARM_UP_LOOK_MILLIS = 100;
 
   /** What peers had sent before they heard of the drain arrives meanwhile, and is answered. */
   private static final int SETTLE_MILLIS = 100;
@@ -33,7 +34,8 @@ final class NodeDrain implements DrainAdmin {
       Membership membership,
       List<CoordinatorShard> coordinators,
       ReplicaSyncState sync,
-      DrainMark mark) {}
+      DrainMark mark,
+      WarmUp warmUp) {}
 
   private final NodePorts ports;
   private final NodeSettings.Timeouts timeouts;
@@ -46,6 +48,9 @@ final class NodeDrain implements DrainAdmin {
   /** Whether this process has been told to drain or undrain. */
   private boolean isCommanded;
 
+  /** Whether the latest drain is only a warm-up, during which the node is ready. */
+  private volatile boolean isForWarmUp;
+
   NodeDrain(NodePorts ports, NodeSettings.Timeouts timeouts, Parts parts) {
     this.ports = ports;
     this.timeouts = timeouts;
@@ -56,21 +61,37 @@ final class NodeDrain implements DrainAdmin {
    * Continues the last process's drain until all members are connected. Links come one by one, and
    * the peers that lack theirs still send this node's writes to its stand-ins. Must be called
    * before the first link comes up.
+   *
+   * @param needsWarmUp whether to stay drained for a {@link WarmUp} as well, also after a crash
    */
-  void start() {
-    if (parts.mark.isSet() && !isCommanded) {
+  void start(boolean needsWarmUp) {
+    if ((parts.mark.isSet() || needsWarmUp) && !isCommanded) {
+      isForWarmUp = !parts.mark.isSet();
       isWanted = true;
       isDrained = true;
       parts.membership.heartbeats().holdWrites(true);
       parts.membership.sayDrained(true);
-      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, this::onReconnected);
+      int warmUpMillis = needsWarmUp ? WarmUp.MAX_MILLIS : 0;
+      long deadlineNanos = ports.clock().monotonicNanos() + warmUpMillis * 1_000_000L;
+      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, () -> warmUpUntil(deadlineNanos));
     }
   }
 
-  private void onReconnected() {
-    if (!isCommanded) {
-      want(false, () -> {});
+  private void warmUpUntil(long deadlineNanos) {
+    if (isCommanded) {
+      return;
     }
+    if (ports.clock().monotonicNanos() >= deadlineNanos || parts.warmUp.isOver()) {
+      want(false, () -> {});
+    } else {
+      isForWarmUp = true;
+      ports.control().schedule(WARM_UP_LOOK_MILLIS, () -> warmUpUntil(deadlineNanos));
+    }
+  }
+
+  @Override
+  public boolean isInMaintenance() {
+    return isDrained(parts.ring.self()) && !isForWarmUp;
   }
 
   @Override
@@ -96,6 +117,9 @@ final class NodeDrain implements DrainAdmin {
   private void want(boolean drained, Runnable done) {
     isCommanded = true;
     isWanted = drained;
+    if (drained) {
+      isForWarmUp = false;
+    }
     parts.mark.set(drained);
     waiting.add(done);
     if (!isChanging) {

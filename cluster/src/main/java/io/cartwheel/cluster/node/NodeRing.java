@@ -74,7 +74,7 @@ final class NodeRing implements RingView {
 
   @Override
   public @Nullable String unavailableReason() {
-    if (ring.isDrained(ring.self())) {
+    if (admin.drain().isInMaintenance()) {
       return DrainAdmin.DRAINED;
     }
     // Clients that wait for a new cluster must find all its commands. An absent member is not

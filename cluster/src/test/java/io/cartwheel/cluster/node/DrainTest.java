@@ -21,65 +21,15 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node is drained, undrained and restarted while the clients of other nodes go on. */
 @Tag("simulation")
-class DrainTest extends TransactionCluster {
+class DrainTest extends ClusterWithClients {
   private static final int SEEDS = Tier.size(1, 3, 10);
-  private static final int KEYS = 6;
   private static final long SLOW_NANOS = NodeSettings.Timeouts.DEFAULTS.request() * 1_500_000L;
   private static final NodeName FIRST = new NodeName("n0");
-
-  private final List<Client> clients = new ArrayList<>();
-  private boolean isLast;
-
-  private DrainAdmin admin(int at) {
-    return cluster.machine(at).node.ring().admin().drain();
-  }
-
-  private void await(Consumer<Runnable> command) {
-    cluster.<Boolean>call(done -> command.accept(() -> done.accept(true)), "the command");
-  }
-
-  private void startWithClients(int seed, boolean inTransactions) {
-    if (cluster != null) {
-      cluster.close();
-    }
-    cluster = new SimulatedCluster(directory, seed, 3, 2);
-    if (inTransactions) {
-      start(cluster);
-    } else {
-      cluster.startAll();
-      cluster.time.advanceMillis(1_000);
-    }
-    clients.clear();
-    isLast = false;
-    for (int i = 0; i < 2 * KEYS; i++) {
-      clients.add(new Client(1 + i % 2, "k" + i / 2, inTransactions));
-    }
-    clients.forEach(Client::send);
-    cluster.time.advanceMillis(5 + seed);
-  }
-
-  private void endClients() {
-    isLast = true;
-    cluster.await(() -> clients.stream().allMatch(client -> client.hasEnded), "answers");
-  }
-
-  private int sent(String key) {
-    return clients.stream().filter(c -> c.key.equals(key)).mapToInt(c -> c.answered).sum();
-  }
-
-  /** Two coordinators at once would leave siblings, each without some of the appends. */
-  private void assertEveryAppendIsThere() {
-    endClients();
-    for (int i = 0; i < KEYS; i++) {
-      assertEquals(List.of("a".repeat(sent("k" + i))), cluster.values(1, "k" + i), "k" + i);
-    }
-  }
 
   private void drainKillAndRestart() {
     Machine drained = cluster.machine(0);
@@ -105,11 +55,7 @@ class DrainTest extends TransactionCluster {
     for (int seed = 1; seed <= SEEDS; seed++) {
       startWithClients(seed, true);
       drainKillAndRestart();
-      endClients();
-      for (int i = 0; i < KEYS; i++) {
-        assertEquals(sent("k" + i), list(1, "k" + i).split(" ", -1).length);
-        assertEquals(list(1, "k" + i), list(2, "k" + i + "'"));
-      }
+      assertEveryPushIsThere();
     }
   }
 
@@ -285,49 +231,5 @@ class DrainTest extends TransactionCluster {
     assertEquals(
         List.of("the quorums of keyspace all: need every node", "keyspace 1: has no second copy"),
         admin(0).obstaclesToStopping(FIRST));
-  }
-
-  /** Appends to a string, or pushes to two lists in a transaction, again and again. */
-  private final class Client {
-    private final int at;
-    private final String key;
-    private final boolean inTransactions;
-    private int answered;
-    private boolean hasEnded;
-
-    Client(int at, String key, boolean inTransactions) {
-      this.at = at;
-      this.key = key;
-      this.inTransactions = inTransactions;
-    }
-
-    void send() {
-      if (inTransactions) {
-        cluster
-            .machine(at)
-            .node
-            .coordinator()
-            .transact(
-                multi(push(key, "at" + at), push(key + "'", "at" + at)),
-                result -> onAnswered(result.failure()));
-      } else {
-        cluster
-            .machine(at)
-            .node
-            .coordinator()
-            .write(
-                WriteRequest.readModifyWrite(keys(key), TestUpdates.append("a"), 0),
-                result -> onAnswered(result.failure()));
-      }
-    }
-
-    private void onAnswered(Object failure) {
-      assertNull(failure, key);
-      answered++;
-      hasEnded = isLast;
-      if (!isLast) {
-        cluster.time.afterMillis(inTransactions ? 10 : 1, this::send);
-      }
-    }
   }
 }

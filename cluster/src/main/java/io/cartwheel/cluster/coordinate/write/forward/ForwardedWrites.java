@@ -149,6 +149,9 @@ public final class ForwardedWrites {
             arrival(forward, isForFirst && earlier == null));
     if (!owners.prefer(shard.self())) {
       write.end(AttemptResult.NOT_SERVING);
+    } else if (earlier == null && shard.leavesWritesToOthers(owners)) {
+      // The pipeline would refuse it too, but only after its read-check.
+      write.end(AttemptResult.BUSY);
     } else if (earlier == null || forward.relayed()) {
       pipeline.submit(write);
     } else if (shard.replies().size() > 0) {
