@@ -8,6 +8,14 @@ public interface DrainAdmin {
   /** The {@linkplain RingView#unavailableReason reason} why a drained node is not ready. */
   String DRAINED = "drained: RING UNDRAIN or a restart ends that";
 
+  /** The same for a node that stays drained after its start until it has caught up. */
+  String WARMING_UP = "drained: warming up after a start, for at most a minute";
+
+  /** Which of the two applies while this node is drained. */
+  default String reason() {
+    return DRAINED;
+  }
+
   /**
    * Has other nodes coordinate all writes, and makes this one not ready. It stays a replica.
    *
@@ -25,9 +33,6 @@ public interface DrainAdmin {
 
   /** Whether a member, perhaps this node, has said that it is drained. */
   boolean isDrained(NodeName member);
-
-  /** Whether this node is drained, and not just to warm up after its start. */
-  boolean isInMaintenance();
 
   /** Why it is not safe to stop a node now, one line for each reason; empty if it is safe. */
   List<String> obstaclesToStopping(NodeName node);

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hands the coordination of writes to other nodes, and takes it back. Peers hear of either one
@@ -27,6 +29,11 @@ final class NodeDrain implements DrainAdmin {
 
   /** After a restart, a member that has not connected within this time counts as down. */
   private static final int RECONNECT_MILLIS = 10_000;
+
+  /** The same after a crash, when other nodes may have failed too and this one is needed. */
+  private static final int RECONNECT_AFTER_CRASH_MILLIS = 3_000;
+
+  private static final Logger log = LoggerFactory.getLogger(NodeDrain.class);
 
   /** The services of the node that a drain involves. */
   record Parts(
@@ -48,8 +55,7 @@ final class NodeDrain implements DrainAdmin {
   /** Whether this process has been told to drain or undrain. */
   private boolean isCommanded;
 
-  /** Whether the latest drain is only a warm-up, during which the node is ready. */
-  private volatile boolean isForWarmUp;
+  private volatile boolean isWarmingUp;
 
   NodeDrain(NodePorts ports, NodeSettings.Timeouts timeouts, Parts parts) {
     this.ports = ports;
@@ -65,33 +71,44 @@ final class NodeDrain implements DrainAdmin {
    * @param needsWarmUp whether to stay drained for a {@link WarmUp} as well, also after a crash
    */
   void start(boolean needsWarmUp) {
-    if ((parts.mark.isSet() || needsWarmUp) && !isCommanded) {
-      isForWarmUp = !parts.mark.isSet();
-      isWanted = true;
-      isDrained = true;
-      parts.membership.heartbeats().holdWrites(true);
-      parts.membership.sayDrained(true);
-      int warmUpMillis = needsWarmUp ? WarmUp.MAX_MILLIS : 0;
-      long deadlineNanos = ports.clock().monotonicNanos() + warmUpMillis * 1_000_000L;
-      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, () -> warmUpUntil(deadlineNanos));
+    if (isCommanded || !(parts.mark.isSet() || needsWarmUp)) {
+      return;
+    }
+    isWanted = true;
+    isDrained = true;
+    isWarmingUp = needsWarmUp;
+    parts.membership.heartbeats().holdWrites(true);
+    parts.membership.sayDrained(true);
+    long begunNanos = ports.clock().monotonicNanos();
+    Runnable then = () -> returnOnceWarm(begunNanos);
+    if (parts.mark.isSet()) {
+      awaitPeers(parts.ring::isWhole, RECONNECT_MILLIS, then);
+    } else {
+      await(
+          () -> parts.ring.isWhole() || parts.warmUp.isAnyPeerUnfit(),
+          RECONNECT_AFTER_CRASH_MILLIS,
+          then);
     }
   }
 
-  private void warmUpUntil(long deadlineNanos) {
+  private void returnOnceWarm(long begunNanos) {
     if (isCommanded) {
       return;
     }
-    if (ports.clock().monotonicNanos() >= deadlineNanos || parts.warmUp.isOver()) {
-      want(false, () -> {});
-    } else {
-      isForWarmUp = true;
-      ports.control().schedule(WARM_UP_LOOK_MILLIS, () -> warmUpUntil(deadlineNanos));
+    if (isWarmingUp) {
+      long millis = (ports.clock().monotonicNanos() - begunNanos) / 1_000_000;
+      if (!parts.warmUp.isOverAfter(millis)) {
+        ports.control().schedule(WARM_UP_LOOK_MILLIS, () -> returnOnceWarm(begunNanos));
+        return;
+      }
+      log.info("coordinating writes after a warm-up of {} ms", millis);
     }
+    want(false, () -> {});
   }
 
   @Override
-  public boolean isInMaintenance() {
-    return isDrained(parts.ring.self()) && !isForWarmUp;
+  public String reason() {
+    return isWarmingUp ? WARMING_UP : DRAINED;
   }
 
   @Override
@@ -117,9 +134,7 @@ final class NodeDrain implements DrainAdmin {
   private void want(boolean drained, Runnable done) {
     isCommanded = true;
     isWanted = drained;
-    if (drained) {
-      isForWarmUp = false;
-    }
+    isWarmingUp = false;
     parts.mark.set(drained);
     waiting.add(done);
     if (!isChanging) {

@@ -74,8 +74,8 @@ final class NodeRing implements RingView {
 
   @Override
   public @Nullable String unavailableReason() {
-    if (admin.drain().isInMaintenance()) {
-      return DrainAdmin.DRAINED;
+    if (ring.isDrained(ring.self())) {
+      return admin.drain().reason();
     }
     // Clients that wait for a new cluster must find all its commands. An absent member is not
     // waited for.

@@ -17,12 +17,12 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
   static final long LEAST_BYTES = 16 << 20;
 
   /** Under overload hints may never end, and the stand-ins need this node's help. */
-  static final int MAX_MILLIS = 120_000;
+  static final int MAX_MILLIS = 60_000;
 
   /** May wait for the disk. */
   boolean isNeeded() {
     try {
-      return hasStandIns() && disk.rowBytes() >= LEAST_BYTES;
+      return canBeSpared() && disk.rowBytes() >= LEAST_BYTES;
     } catch (StorageException unknown) {
       // The scan meets the same failure, and retries or stops the node.
       return false;
@@ -30,11 +30,18 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
   }
 
   /** Whether this node has caught up, or the cluster cannot spare it. */
-  boolean isOver() {
-    return !ring.isWhole()
-        || !hasStandIns()
-        || ring.reachable().stream().anyMatch(peer -> ring.isStopping(peer) || ring.isDiskLow(peer))
+  boolean isOverAfter(long millis) {
+    return millis >= MAX_MILLIS
+        || !ring.isWhole()
+        || isAnyPeerUnfit()
+        || !canBeSpared()
         || hasCaughtUp();
+  }
+
+  /** Whether a reachable peer leaves its writes to others too. */
+  boolean isAnyPeerUnfit() {
+    return ring.reachable().stream()
+        .anyMatch(peer -> ring.isStopping(peer) || ring.isDiskLow(peer));
   }
 
   private boolean hasCaughtUp() {
@@ -43,10 +50,11 @@ record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
             .allMatch(partition -> roots.isReady(partition) && !reports.areHintsForUs(partition));
   }
 
-  /** Whether every key has a second owner. A fallback would coordinate without the data. */
-  private boolean hasStandIns() {
+  /** Whether the other owners of every key can coordinate it without waiting for this node. */
+  private boolean canBeSpared() {
     return ring.table() != null
         && ring.keyspaces().all().stream()
-            .allMatch(keyspace -> ring.owners(0, keyspace.n()).copies() > 1);
+            .map(keyspace -> keyspace.quorums(ring.owners(0, keyspace.n()).copies()))
+            .allMatch(policy -> Math.max(policy.strictRead().size(), policy.w()) < policy.n());
   }
 }

@@ -102,10 +102,8 @@ class OwnershipShardTest {
   @Test
   void start_readsNoRowsOfAPartitionThatThisNodeOwnsInEveryKeyspace() {
     ring.table = FakeRing.table(1, List.of(SELF, B));
-    assertTrue(shard.time.runUntil(hints.table()::isLoaded, 100));
-    long walkedHints = shard.engine.walked;
     start(B);
-    assertEquals(walkedHints, shard.engine.walked);
+    assertEquals(1, shard.engine.walked, "only the step to the end of the empty table of hints");
   }
 
   @Test

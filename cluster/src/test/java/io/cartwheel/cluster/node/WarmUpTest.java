@@ -12,6 +12,8 @@ import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with much data restarts. Paused hints keep it from catching up. */
 @Tag("simulation")
@@ -63,9 +65,9 @@ class WarmUpTest extends ClusterWithClients {
   }
 
   @Test
-  void restartedNode_isReadyAndServes_butCoordinatesOnlyOnceItHasItsHints() {
+  void restartedNode_serves_butIsReadyOnlyOnceItHasItsHints() {
     beginWarmUp();
-    assertNull(cluster.machine(0).node.ring().unavailableReason());
+    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().unavailableReason());
     assertEquals(List.of("v"), cluster.values(0, "missed"));
     assertNull(cluster.append(0, "missed", "w").failure());
     assertFalse(admin(1).obstaclesToStopping(cluster.machine(1).name()).isEmpty());
@@ -73,6 +75,7 @@ class WarmUpTest extends ClusterWithClients {
     resumeHints();
     awaitReturn();
 
+    assertNull(cluster.machine(0).node.ring().unavailableReason());
     assertEquals(List.of(), cluster.machine(1).storedHints());
     assertEquals(List.of("vw"), cluster.values(0, "missed"));
   }
@@ -93,7 +96,7 @@ class WarmUpTest extends ClusterWithClients {
     await(admin(0)::drain);
     killAndRestart();
     assertTrue(admin(1).isDrained(FIRST));
-    assertNull(cluster.machine(0).node.ring().unavailableReason());
+    assertEquals(DrainAdmin.WARMING_UP, cluster.machine(0).node.ring().unavailableReason());
     resumeHints();
     awaitReturn();
     cluster.time.advanceMillis(20);
@@ -113,6 +116,18 @@ class WarmUpTest extends ClusterWithClients {
     await(admin(2)::drain);
     cluster.time.advanceMillis(500);
     assertFalse(admin(1).isDrained(FIRST));
+  }
+
+  @Test
+  void nodesThatCrashedTogether_doNotWaitForAMissingMember() {
+    startEmpty();
+    fill();
+    List.of(0, 1, 2).forEach(at -> cluster.machine(at).kill());
+    List.of(0, 1).forEach(at -> cluster.machine(at).start());
+    cluster.time.advanceMillis(1_000);
+    assertFalse(admin(0).isDrained(FIRST) && admin(1).isDrained(cluster.machine(1).name()));
+    cluster.time.advanceMillis(2_500);
+    List.of(0, 1).forEach(at -> assertNull(cluster.machine(at).node.ring().unavailableReason()));
   }
 
   @Test
@@ -138,9 +153,10 @@ class WarmUpTest extends ClusterWithClients {
     assertFalse(admin(1).isDrained(FIRST));
   }
 
-  @Test
-  void onlyOwnerOfSomeKeys_coordinatesAtOnce() {
-    start(new Keyspaces(List.of(keyspace("", 3, 2, 2), keyspace("1:", 1, 1, 1))));
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "3, 1, 1", "3, 1, 3"})
+  void nodeThatAQuorumNeeds_coordinatesAtOnce(int n, int r, int w) {
+    start(new Keyspaces(List.of(keyspace("", 3, 2, 2), keyspace("other:", n, r, w))));
     fill();
     killAndRestart();
     assertFalse(admin(1).isDrained(FIRST));

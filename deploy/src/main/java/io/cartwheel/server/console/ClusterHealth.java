@@ -85,7 +85,16 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
     add(problems, members, has(NodeStatus::storageStalled), "unable to write to storage.");
     add(problems, members, ClusterNode::diskLow, "low on disk space, and refusing new values.");
     add(problems, members, node -> node.reachable() && node.status() == null, "slow to answer.");
-    add(problems, members, has(s -> isDrained(s.unavailable())), "drained for maintenance.");
+    add(
+        problems,
+        members,
+        has(s -> DrainAdmin.DRAINED.equals(s.unavailable())),
+        "drained for maintenance.");
+    add(
+        problems,
+        members,
+        has(s -> DrainAdmin.WARMING_UP.equals(s.unavailable())),
+        "warming up after a start.");
     if (members.stream().anyMatch(has(status -> status.wrongClocks() > 0))) {
       problems.add("The nodes' clocks differ by more than clock.tolerance; RING NODES says whose.");
     }
@@ -94,7 +103,7 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
 
   /** A drained node is not ready, but answers all requests. */
   private static boolean isDrained(@Nullable String notReady) {
-    return DrainAdmin.DRAINED.equals(notReady);
+    return DrainAdmin.DRAINED.equals(notReady) || DrainAdmin.WARMING_UP.equals(notReady);
   }
 
   private static Predicate<ClusterNode> has(Predicate<NodeStatus> condition) {

@@ -29,7 +29,7 @@ public final class StateGauges {
               node -> node.ring().unavailableReason() == null ? 1 : 0),
           new Computed(
               gauge("drained", "1 if the node is drained, and so not ready, else 0"),
-              node -> node.ring().admin().drain().isInMaintenance() ? 1 : 0),
+              node -> node.ring().admin().drain().isDrained(node.ring().self()) ? 1 : 0),
           new Computed(
               gauge("members", "nodes that belong to the cluster"),
               node -> node.ring().members().size()),

@@ -26,11 +26,6 @@ final class FixedDrain implements DrainAdmin {
   }
 
   @Override
-  public boolean isInMaintenance() {
-    return isDrained;
-  }
-
-  @Override
   public List<String> obstaclesToStopping(NodeName node) {
     return isDrained && !isDrained(node) ? List.of("a is drained or stopping") : List.of();
   }

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.storage.StorageIterator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Shows all stored rows of a shard to those who keep something in memory about them: after a start,
@@ -66,19 +67,37 @@ public final class RowSurvey {
     this.throttle = throttle;
   }
 
-  /** Shows all partitions to each of these; they hear of every change already. */
+  /**
+   * Shows all partitions to each of these, with pauses while the loop is busy. They hear of every
+   * change already.
+   */
   public void start(List<? extends Surveyor> surveyors) {
     next(0, surveyors);
   }
 
   private void next(int place, List<? extends Surveyor> surveyors) {
     if (place < share.size(partitions)) {
-      show(share.partitionAt(place), surveyors, () -> next(place + 1, surveyors));
+      show(
+          share.partitionAt(place),
+          surveyors,
+          new Pace()::afterPause,
+          () -> next(place + 1, surveyors));
     }
   }
 
-  /** Shows one partition, and then runs {@code then}; never if the disk breaks. */
+  /**
+   * Shows one partition, and then runs {@code then}; never if the disk breaks. It does not pause,
+   * because eviction waits for it.
+   */
   public void show(int partition, List<? extends Surveyor> surveyors, Runnable then) {
+    show(partition, surveyors, Runnable::run, then);
+  }
+
+  private void show(
+      int partition,
+      List<? extends Surveyor> surveyors,
+      Consumer<Runnable> afterPause,
+      Runnable then) {
     rows.atBoundary(
         () -> {
           List<Summary> summaries = new ArrayList<>(surveyors.size());
@@ -87,12 +106,11 @@ public final class RowSurvey {
               disk.snapshot(
                   StorageKey.startOf(partition, partitions),
                   StorageKey.endOf(partition, partitions));
-          Pace pace = new Pace();
           disk.walkAll(
               snapshot,
               (id, row) -> summaries.forEach(summary -> summary.add(id, row)),
               loop,
-              next -> afterSlice(summaries, () -> pace.afterPause(next)),
+              next -> afterSlice(summaries, () -> afterPause.accept(next)),
               () -> {
                 summaries.forEach(Summary::complete);
                 then.run();

@@ -7,7 +7,6 @@ import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class RowSurveyTest {
@@ -30,9 +29,9 @@ class RowSurveyTest {
       shard.surveyThrottle.onTimer(timersLateNanos);
     }
     long begun = time.monotonicNanos();
-    AtomicBoolean isDone = new AtomicBoolean();
-    shard.loop.execute(() -> shard.survey(1).show(0, List.of(), () -> isDone.set(true)));
-    assertTrue(time.runUntil(isDone::get, 10_000));
+    ShortRows surveyor = new ShortRows(1);
+    shard.loop.execute(() -> shard.survey(1).start(List.of(surveyor)));
+    assertTrue(time.runUntil(() -> surveyor.isShort(OneShard.key("k")), 10_000));
     return (time.monotonicNanos() - begun) / 1e6;
   }
 }
