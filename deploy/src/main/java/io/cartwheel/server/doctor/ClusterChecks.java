@@ -8,6 +8,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.summingLong;
 import static java.util.stream.Collectors.toList;
 
+import io.cartwheel.cluster.node.DrainAdmin;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +40,9 @@ final class ClusterChecks {
     List<Finding> findings = new ArrayList<>();
     for (NodeReport node : survey.nodes()) {
       String state = node.info().text("state");
-      if (state.startsWith("drained")) {
+      if (state.equals(DrainAdmin.WARMING_UP)) {
+        findings.add(warning(node.name() + " is warming up", "Wait: it is ready within a minute."));
+      } else if (state.startsWith("drained")) {
         findings.add(
             warning(
                 node.name() + " is drained",
