@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with much data restarts. Paused hints keep it from catching up. */
+@Tag("long")
 @Tag("simulation")
 class WarmUpTest extends ClusterWithClients {
   private static final int SEEDS = Tier.size(1, 3, 10);
