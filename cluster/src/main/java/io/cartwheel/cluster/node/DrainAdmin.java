@@ -11,7 +11,7 @@ public interface DrainAdmin {
   /** The same for a node that stays drained after its start until it has caught up. */
   String WARMING_UP = "drained: warming up after a start, for at most a minute";
 
-  /** Which of the two applies while this node is drained. */
+  /** Why this node is drained, if it is: {@link #DRAINED} or {@link #WARMING_UP}. */
   default String reason() {
     return DRAINED;
   }

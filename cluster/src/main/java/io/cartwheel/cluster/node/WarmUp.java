@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * replica, but every write waits for a slow coordinator.
  */
 record WarmUp(Ring ring, Disk disk, HashRoots roots, PeerReports reports) {
-  /** Less is scanned in about the time that it takes to connect. */
+  /** A node with fewer stored bytes scans them too quickly for a drain to pay. */
   static final long LEAST_BYTES = 16 << 20;
 
   /** Under overload hints may never end, and the stand-ins need this node's help. */
