@@ -135,9 +135,7 @@ final class Administrator {
     if (plan.has(Fault.REMOVED) && random.nextBoolean()) {
       counts.add(Fault.REMOVED);
       log.accept(machine + " is lost and removed");
-      if (machine.isRunning()) {
-        machine.kill();
-      }
+      machine.remove();
       admin.say(seat.plan(Status.GONE, 1), () -> {});
       if (random.nextBoolean()) {
         // Somebody mends it, and does not know that the others do without it.

@@ -45,6 +45,9 @@ final class Copies {
   /** When each node last lost rows. */
   private final long[] lostNanos;
 
+  /** Nodes that were removed as dead, and whose disks have yet to be wiped. */
+  private final BitSet removed = new BitSet();
+
   Copies(
       SimulatedTime time,
       History history,
@@ -207,6 +210,17 @@ final class Copies {
     return Arrays.stream(lostNanos).anyMatch(nanos -> nanos >= sinceNanos);
   }
 
+  /** The cluster will never read this node's disk again. */
+  void onRemoved(int node) {
+    removed.set(node);
+  }
+
+  /** Whether a removed node has taken a copy with it. To the cluster, its disk is lost. */
+  boolean isOnRemovedDisk(Write write) {
+    return removed.stream().anyMatch(node -> holds(node, write))
+        && excuses.excuse(Excuse.LOST_DISK);
+  }
+
   /** Nodes whose disks hold it, or something that saw it, as safe as its keyspace wants it. */
   int holders(Write write) {
     int holders = 0;
@@ -280,6 +294,7 @@ final class Copies {
     lostNanos[node] = time.monotonicNanos();
     if (!byCrash) {
       diskLostNanos[node] = time.monotonicNanos();
+      removed.clear(node);
     }
     for (String key : history.keys()) {
       BitSet[] now = of(seen, key);

@@ -433,6 +433,14 @@ final class Machine {
     frozenIo.clear();
   }
 
+  /** Its node is declared dead, whatever is still on its disk. */
+  void remove() {
+    if (isRunning()) {
+      kill();
+    }
+    around.oracle.onRemoved(index);
+  }
+
   /** Its node has left the ring, so others have all that may still be on its disk. */
   void giveUpDisk() {
     around.oracle.onLeft(index);

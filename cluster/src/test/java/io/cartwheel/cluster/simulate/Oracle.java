@@ -154,6 +154,10 @@ final class Oracle {
     copies.onLeft(node);
   }
 
+  void onRemoved(int node) {
+    copies.onRemoved(node);
+  }
+
   /** A disk is empty now. */
   void onEmptied(int node) {
     copies.onLost(node, false, Set.of());

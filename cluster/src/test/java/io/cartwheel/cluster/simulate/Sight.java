@@ -69,7 +69,8 @@ final class Sight {
         && history.keyspaces.hasChanged(write.key, begunNanos)
         && !copies.hasAnyLost(begunNanos)
         && !copies.isOnQuorum(write, keyspace)
-        && !write.isIn(forgotten.seenOrMortal(write.key))) {
+        && !write.isIn(forgotten.seenOrMortal(write.key))
+        && !copies.isOnRemovedDisk(write)) {
       throw new Violation(
           write
               + " is on "
