@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +75,8 @@ public record OwnershipTransfer(NodeName giver, @Nullable NodeName taker, List<N
   }
 
   /**
-   * Who makes the step: the giver, or if that is gone the first owner that is left.
+   * Who makes the step: the giver, or if that is gone the first owner that is left. If all owners
+   * are gone, the first future one takes the partition, empty.
    *
    * @return null if none is left
    */
@@ -82,7 +84,10 @@ public record OwnershipTransfer(NodeName giver, @Nullable NodeName taker, List<N
     if (!isGone.test(giver)) {
       return giver;
     }
-    return entry.committed().stream().filter(isGone.negate()).findFirst().orElse(null);
+    return Stream.concat(entry.committed().stream(), entry.placing().wanted().stream())
+        .filter(isGone.negate())
+        .findFirst()
+        .orElse(null);
   }
 
   /** The entry once the taker is named as a future owner. */
