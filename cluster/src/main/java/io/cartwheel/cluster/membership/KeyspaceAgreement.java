@@ -8,12 +8,13 @@ import io.cartwheel.cluster.ring.KeyspaceChange.Step;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
-import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -205,14 +206,13 @@ public final class KeyspaceAgreement {
   /** What this node's heartbeats say; null without a table. From any thread. */
   @Nullable KeyspaceReport report() {
     MembershipView view = host.view();
-    PartitionTable table = view.table();
-    if (table == null) {
+    if (view.table() == null) {
       return null;
     }
     KeyspaceChange change = view.keyspaceChange();
     int left = change.isUnderWay() ? partitionsLeft.applyAsInt(change) : 0;
     if (change.step() == Step.PREPARE) {
-      left = Planner.lackingOwners(table, Math.min(change.owners(), view.lasting().size()));
+      left = lackingOwners(view);
     }
     return new KeyspaceReport(
         change.id(),
@@ -221,6 +221,18 @@ public final class KeyspaceAgreement {
         left,
         left == 0 && change.equals(stored) ? ringHash(view) : 0,
         configured.clusterWideFingerprint());
+  }
+
+  /**
+   * How many partitions need another owner before the quorums change. A forced change does not wait
+   * for a removed node's successor, which may be down.
+   */
+  private static int lackingOwners(MembershipView view) {
+    KeyspaceChange change = view.keyspaceChange();
+    return Planner.lackingOwners(
+        Objects.requireNonNull(view.table()),
+        Math.min(change.owners(), view.lasting().size()),
+        change.isForced() ? Set.of() : view.gone());
   }
 
   /** The last report of a member, perhaps this node; null for none. From any thread. */
@@ -270,7 +282,13 @@ public final class KeyspaceAgreement {
         && change.equals(host.view().keyspaceChange())
         && host.view().members().stream().anyMatch(member -> member.name().equals(self))
         && awaited().isEmpty()) {
-      decide(change.next());
+      // No partition moves under joint quorums, so an owner that is removed there stays missing.
+      boolean startsOver =
+          change.isJoint()
+              && change.isReplaceable()
+              && !change.isForced()
+              && lackingOwners(host.view()) > 0;
+      decide(startsOver ? change.restarted() : change.next());
     }
   }
 

@@ -9,6 +9,8 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.NodeNames;
 import io.cartwheel.cluster.ring.PartitionTable;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,14 @@ public record MembershipView(
       }
     }
     return false;
+  }
+
+  /** The nodes that have left or were removed. */
+  Set<NodeName> gone() {
+    return seats.stream()
+        .filter(seat -> !seat.isMember())
+        .map(MemberState::name)
+        .collect(Collectors.toSet());
   }
 
   /** Whether too few members are staying for the linearizable ones among these keyspaces. */

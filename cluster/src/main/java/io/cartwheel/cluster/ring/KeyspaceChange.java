@@ -127,6 +127,11 @@ public record KeyspaceChange(
         epoch + 1, present, wanted, needsSteps ? Step.PREPARE : Step.RELEASE, false, isFromFiles);
   }
 
+  /** The same change from its first step, if it is {@linkplain #isReplaceable replaceable}. */
+  public KeyspaceChange restarted() {
+    return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles);
+  }
+
   /** This change at its next step. */
   public KeyspaceChange next() {
     Step next =
@@ -149,8 +154,8 @@ public record KeyspaceChange(
 
   /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */
   private static boolean needsCopy(Keyspace old, Keyspace next) {
-    int dropped = Math.max(0, old.n() - next.n());
-    return next.n() > old.n() || old.w() - dropped < next.w() || becomesLinearizable(old, next);
+    // Also for a lower n after w = n: a remaining owner may just have replaced a dead node.
+    return next.n() != old.n() || old.w() < next.w() || becomesLinearizable(old, next);
   }
 
   /**

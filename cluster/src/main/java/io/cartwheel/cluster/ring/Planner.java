@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.ring;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -81,11 +83,14 @@ public final class Planner {
     return true;
   }
 
-  /** How many partitions have, or are to have, fewer owners than this. */
-  public static int lackingOwners(PartitionTable table, int owners) {
+  /** How many partitions have, or are to have, fewer owners than this, or have one that is gone. */
+  public static int lackingOwners(PartitionTable table, int owners, Set<NodeName> gone) {
     int count = 0;
     for (PartitionTable.Entry entry : table.entries()) {
-      count += Math.min(entry.committed().size(), entry.placing().wanted().size()) < owners ? 1 : 0;
+      if (Math.min(entry.committed().size(), entry.placing().wanted().size()) < owners
+          || !Collections.disjoint(gone, entry.committed())) {
+        count++;
+      }
     }
     return count;
   }

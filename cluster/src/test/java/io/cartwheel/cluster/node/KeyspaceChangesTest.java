@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The keyspaces of a running cluster change. */
 @Tag("simulation")
@@ -170,6 +172,47 @@ class KeyspaceChangesTest extends TransactionCluster {
     cluster.await(cluster::allSeeEachOther, "connections");
     awaitDone();
     assertAllRead("new");
+  }
+
+  /** The survivors hold every row, and must not leave it to a removed or an empty owner. */
+  @ParameterizedTest
+  @CsvSource({"PREPARE, 2", "JOINT, 2", "COPY, 2", "PREPARE, 3", "DRAIN, 3"})
+  void ownerRemovedWhileNIsLowered_isReplacedAndFilledFirst(Step diesIn, int w) {
+    startFilled(4, keyspace("", 3, 2, w));
+    admin(0).change(all -> all.with(keyspace("", 1, 1, 1)), refusal -> assertNull(refusal));
+    awaitStep(0, diesIn);
+    remove(
+        KEYS.stream()
+            .mapToInt(key -> cluster.preferenceList(key).get(0).index)
+            .max()
+            .orElseThrow());
+
+    awaitStep(0, Step.RELEASE);
+    for (String key : KEYS) {
+      NodeName owner = cluster.owners(key).committed().get(0);
+      assertTrue(machines().anyMatch(m -> m.name().equals(owner) && !m.row(key).isEmpty()), key);
+    }
+    awaitDone();
+    assertAllRead("old");
+  }
+
+  @Test
+  void onlyOwnerRemoved_isReplaced_andTheChangeEnds() {
+    startFilled(3, keyspace("", 1, 1, 1));
+    remove(2);
+
+    assertNull(change(0, keyspace("", 2, 1, 2)));
+    awaitDone();
+
+    KEYS.forEach(key -> assertNull(cluster.set(0, key, "new").failure()));
+    assertAllRead("new");
+  }
+
+  private void remove(int index) {
+    cluster.machine(index).kill();
+    RingAdmin ring = cluster.machine(0).node.ring().admin();
+    ring.say(ring.seats().get(index).plan(MemberState.Status.GONE, 1), () -> {});
+    ring.commit(() -> {});
   }
 
   @Test
