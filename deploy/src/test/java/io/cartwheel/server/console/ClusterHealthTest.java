@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterHealthTest {
   private static final NodeStatus WELL =
@@ -56,17 +58,19 @@ class ClusterHealthTest {
     assertEquals("4 of 100 nodes are" + rest, ClusterHealth.of(nodes(100, 4), null).summary());
   }
 
-  @Test
-  void drainedNode_isAWarning_atItselfAndAtOthers() {
-    NodeStatus drained =
-        new NodeStatus("1", 1, DrainAdmin.DRAINED, 0, 1, 1, false, 0, 0, 0, 0, null);
+  @ParameterizedTest
+  @CsvSource({
+    DrainAdmin.DRAINED + ", drained for maintenance.",
+    DrainAdmin.WARMING_UP + ", warming up after a start."
+  })
+  void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
+    NodeStatus drained = new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null);
     List<ClusterNode> nodes = nodes(2, 0);
     nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained));
-    ClusterHealth expected =
-        new ClusterHealth(Level.WARNING, "Node n2 is drained for maintenance.", List.of());
+    ClusterHealth expected = new ClusterHealth(Level.WARNING, "Node n2 is " + text, List.of());
 
     assertEquals(expected, ClusterHealth.of(nodes, null));
-    assertEquals(expected, ClusterHealth.of(nodes, DrainAdmin.DRAINED));
+    assertEquals(expected, ClusterHealth.of(nodes, state));
   }
 
   @Test

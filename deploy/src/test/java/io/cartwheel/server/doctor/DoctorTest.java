@@ -43,6 +43,7 @@ class DoctorTest {
           """
           info     | state=no-quorum               | members FAILURE b cannot serve all requests: no-quorum
           info     | state=drained                 | members WARNING b is drained
+          info     | state=warming-up              | members WARNING b is warming up
           info     | members_reachable=2           | members FAILURE b reaches only 2 of 3
           info     | cartwheel_version=2           | members WARNING the versions differ: '1' on a, c; '2' on b
           info     | upgrade_pending=1             | members WARNING an upgrade is not finalized
