@@ -50,6 +50,8 @@ class BankTest {
   private volatile boolean isOver;
 
   @Test
+  @Tag("long")
+  @Tag("faults")
   void total_holdsWhileOneNodeIsKilledAndSuspended() throws Exception {
     run(3, 1);
   }

@@ -29,6 +29,7 @@ class HistoryTest {
   private final long seed = Tier.firstSeed(1);
 
   @Test
+  @Tag("long")
   void whatClientsSeeInBadWeather_keepsThePromises() throws IOException {
     Path file = Path.of("target", "history-" + seed + ".txt").toAbsolutePath();
     System.out.println(

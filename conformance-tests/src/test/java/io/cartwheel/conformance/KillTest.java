@@ -95,6 +95,7 @@ class KillTest {
   }
 
   @Test
+  @Tag("long")
   void allKilled_nothingAcknowledgedIsMissingInAnyFsyncMode() throws IOException {
     int[] ports = cluster.nodes().stream().mapToInt(TestNode::port).toArray();
     for (int round = 0; round < Tier.size(1, 2, 8); round++) {
