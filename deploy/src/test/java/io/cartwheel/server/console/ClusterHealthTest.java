@@ -59,10 +59,12 @@ class ClusterHealthTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    DrainAdmin.DRAINED + ", drained for maintenance.",
-    DrainAdmin.WARMING_UP + ", warming up after a start."
-  })
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        DrainAdmin.DRAINED + "| drained for maintenance.",
+        DrainAdmin.WARMING_UP + "| warming up after a start."
+      })
   void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
     NodeStatus drained = new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null);
     List<ClusterNode> nodes = nodes(2, 0);

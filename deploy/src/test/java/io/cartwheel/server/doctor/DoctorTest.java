@@ -3,6 +3,7 @@ package io.cartwheel.server.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.server.client.Replies;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,6 @@ class DoctorTest {
           """
           info     | state=no-quorum               | members FAILURE b cannot serve all requests: no-quorum
           info     | state=drained                 | members WARNING b is drained
-          info     | state=warming-up              | members WARNING b is warming up
           info     | members_reachable=2           | members FAILURE b reaches only 2 of 3
           info     | cartwheel_version=2           | members WARNING the versions differ: '1' on a, c; '2' on b
           info     | upgrade_pending=1             | members WARNING an upgrade is not finalized
@@ -84,6 +84,13 @@ class DoctorTest {
         .get(source)
         .putAll(pairs(change));
     assertFindings(expected);
+  }
+
+  @Test
+  void nodeThatWarmsUp_isNotTakenForDrained() {
+    nodes.get("b").info.put("state", DrainAdmin.WARMING_UP);
+
+    assertFindings("members WARNING b is warming up");
   }
 
   @Test
