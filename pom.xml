@@ -171,7 +171,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- What MVStore asserts is not what it throws where a user runs it. -->
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} ${test.jvm.options} -da:org.h2...</argLine>
+            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.tier} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber} -da:org.h2...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <tempDir>${test.lane}</tempDir>
             <reportsDirectory>${project.build.directory}/${test.lane}-reports</reportsDirectory>

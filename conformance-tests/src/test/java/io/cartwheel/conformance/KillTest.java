@@ -120,6 +120,7 @@ class KillTest {
   }
 
   @Test
+  @Tag("long")
   void twoOfThreeKilled_answerNoQuorumInTimeAndComeBack() throws IOException {
     try (TestCluster own = TestCluster.start(3)) {
       try (RawClient client = new RawClient(own.node(0).port())) {

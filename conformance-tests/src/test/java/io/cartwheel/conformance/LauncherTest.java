@@ -159,6 +159,8 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("long")
+  @Tag("packaging")
   void local_keepsItsDataOverARestart() throws Exception {
     int port = TestCluster.freePorts(1).get(0);
     List<String> options =

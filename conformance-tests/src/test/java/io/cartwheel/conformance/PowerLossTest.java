@@ -85,6 +85,7 @@ class PowerLossTest {
    * to a disk that it was acknowledged without.
    */
   @Test
+  @Tag("long")
   void allAtOnce_nothingAcknowledgedWithAlwaysIsMissing() throws IOException {
     cutAll(
         Tier.size(1, 5, 20),

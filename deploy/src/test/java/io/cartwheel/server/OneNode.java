@@ -26,7 +26,10 @@ final class OneNode implements AutoCloseable {
    */
   private static final int FIRST_PORT = 1_100;
 
-  private static final int PORTS = 900;
+  /** For each of two test JVMs: a port looks free until its node has started. */
+  private static final int PORTS = 450;
+
+  private static final int FORK = Integer.getInteger("test.fork", 0) % 2;
   private static final int TIMEOUT_MILLIS = 20_000;
 
   final Server server;
@@ -55,7 +58,7 @@ final class OneNode implements AutoCloseable {
 
   static int freePort() {
     while (true) {
-      int candidate = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
+      int candidate = FIRST_PORT + FORK * PORTS + ThreadLocalRandom.current().nextInt(PORTS);
       if (IntStream.of(0, 1_000, 2_000, 10_000).allMatch(offset -> isFree(candidate + offset))) {
         return candidate;
       }

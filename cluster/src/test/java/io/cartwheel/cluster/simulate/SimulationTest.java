@@ -135,8 +135,9 @@ class SimulationTest {
     }
   }
 
-  /** So few plain seeds remove a node that any change could leave the quick tier without one. */
+  /** So few plain seeds remove a node that any change could leave a run without one. */
   @Test
+  @Tag("long")
   void removalOfADeadNode_keepsAllPromises() {
     Seeds moves = new Seeds(new Plan.Given(0, 0, true), Backing.IN_MEMORY, false, Run.SILENT);
     for (long seed = 0; seed < 2_000; seed++) {
