@@ -53,7 +53,7 @@ public record MembershipView(
     return false;
   }
 
-  /** The nodes that have left or were removed. */
+  /** Nodes that left, were removed, or wait to join, perhaps under the name of a removed one. */
   Set<NodeName> gone() {
     return seats.stream()
         .filter(seat -> !seat.isMember())

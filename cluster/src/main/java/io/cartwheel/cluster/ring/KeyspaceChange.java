@@ -127,7 +127,9 @@ public record KeyspaceChange(
         epoch + 1, present, wanted, needsSteps ? Step.PREPARE : Step.RELEASE, false, isFromFiles);
   }
 
-  /** The same change from its first step, if it is {@linkplain #isReplaceable replaceable}. */
+  /**
+   * The same change from its first step. This one must be {@linkplain #isReplaceable replaceable}.
+   */
   public KeyspaceChange restarted() {
     return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles);
   }
@@ -154,7 +156,7 @@ public record KeyspaceChange(
 
   /** Whether a write that was acknowledged before can be on fewer of the new owners than w. */
   private static boolean needsCopy(Keyspace old, Keyspace next) {
-    // Also for a lower n after w = n: a remaining owner may just have replaced a dead node.
+    // A lower n copies even if w was n: a remaining owner may be a dead node's empty successor.
     return next.n() != old.n() || old.w() < next.w() || becomesLinearizable(old, next);
   }
 
