@@ -1,13 +1,14 @@
 package io.cartwheel.cluster.antientropy;
 
+import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.ExchangeMessages.RootsCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.RowsCompared;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CompareChildren;
-import io.cartwheel.cluster.message.Message.CompareRoots;
-import io.cartwheel.cluster.message.Message.CompareRows;
 import io.cartwheel.cluster.message.Message.NotServing;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.RootsCompared;
-import io.cartwheel.cluster.message.Message.RowsCompared;
 import io.cartwheel.cluster.replica.RowComparison;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -128,7 +129,7 @@ final class Comparer {
     }
     long nowMillis = ports.hybrid().expiry().nowMillis();
     Set<EntryId> dead = new HashSet<>();
-    for (Message.KeyedRow row : asked.rows()) {
+    for (KeyedRow row : asked.rows()) {
       if (row.row().liveCount(nowMillis) == 0) {
         dead.add(row.entry());
       }
@@ -139,7 +140,7 @@ final class Comparer {
   /** Whether all rows belong to the partition; others would mean a bug at the sender. */
   private boolean belong(CompareRows asked) {
     int partitions = ports.ring().requireTable().partitions();
-    for (Message.KeyedRow row : asked.rows()) {
+    for (KeyedRow row : asked.rows()) {
       if (row.entry().partition(partitions) != asked.partition()) {
         return false;
       }

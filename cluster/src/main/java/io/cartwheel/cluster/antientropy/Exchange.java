@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.message.Message.CompareRoots;
-import io.cartwheel.cluster.message.Message.RootsCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;
+import io.cartwheel.cluster.message.ExchangeMessages.RootsCompared;
 import io.cartwheel.cluster.ring.Owners;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

@@ -1,12 +1,12 @@
 package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Merged;
-import io.cartwheel.cluster.message.Message.ReadRow;
-import io.cartwheel.cluster.message.Message.RowRead;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.replica.RowComparison;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.message.Message.ChildrenCompared;
-import io.cartwheel.cluster.message.Message.CompareChildren;
+import io.cartwheel.cluster.message.ExchangeMessages.ChildrenCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
 import io.cartwheel.cluster.replica.hashtree.HashTree;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,14 +1,14 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.ChildrenCompared;
-import io.cartwheel.cluster.message.Message.CompareChildren;
-import io.cartwheel.cluster.message.Message.CompareRows;
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.LargeRow;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Merged;
-import io.cartwheel.cluster.message.Message.RowsCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.ChildrenCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
+import io.cartwheel.cluster.message.ExchangeMessages.RowsCompared;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.ElementId;
@@ -257,7 +257,7 @@ final class PartitionExchange {
             new Merge(
                 id, shared.partition(), shared.epoch(), entry, row, readTime, false, null, false),
         reply -> {
-          if (reply instanceof Message.Merged merged) {
+          if (reply instanceof MergeMessages.Merged merged) {
             conversation.onGiven(entry, row);
             onMerged(entry, merged);
           } else {

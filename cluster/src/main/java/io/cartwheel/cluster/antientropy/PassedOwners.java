@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.antientropy;
 
 import io.cartwheel.cluster.environment.Clock;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Shard;
@@ -68,7 +68,8 @@ final class PassedOwners {
 
   private void send(Passed passed, long epoch, long nowNanos) {
     Shard shard = shards.get(Share.shardOf(passed.partition, shards.size()));
-    boolean leaves = shard.send(passed.owner, new Message.PassedOver(0, passed.partition, epoch));
+    boolean leaves =
+        shard.send(passed.owner, new MergeMessages.PassedOver(0, passed.partition, epoch));
     Told now = new Told(epoch, nowNanos, !leaves);
     told.put(passed, now);
     if (!leaves) {

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.antientropy;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 
 /**
  * The rows of one partition that both this node and a peer should have.

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.antientropy;
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -122,12 +123,12 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof Message.AskVote asked) {
+    if (message instanceof VoteMessages.AskVote asked) {
       Message refusal = ring.refusal(from, asked);
       shard.send(
           from,
           refusal != null ? refusal : new Verdict(asked.id(), votes.countsIn(asked.partition())));
-    } else if (message instanceof Message.PassVote passed) {
+    } else if (message instanceof VoteMessages.PassVote passed) {
       Message refusal = ring.refusal(from, passed);
       shard.send(
           from,
@@ -140,7 +141,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
     return true;
   }
 
-  private boolean inherit(Message.PassVote passed) {
+  private boolean inherit(VoteMessages.PassVote passed) {
     int partition = passed.partition();
     // In two more epochs this node could have lost the partition and got it back.
     boolean isValid =
@@ -201,7 +202,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
                 .calls()
                 .ask(
                     taker,
-                    id -> new Message.PassVote(id, partition, epoch, directory),
+                    id -> new VoteMessages.PassVote(id, partition, epoch, directory),
                     (from, reply) -> isAnswered = reply instanceof Verdict);
       }
       shard.loop().schedule(PASS_MILLIS, this::offer);
@@ -237,7 +238,7 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
         if (!informed.contains(other) && ring.isReachable(other)) {
           calls.ask(
               other,
-              id -> new Message.AskVote(id, owners.partition(), owners.epoch()),
+              id -> new VoteMessages.AskVote(id, owners.partition(), owners.epoch()),
               this::onReply);
         }
       }

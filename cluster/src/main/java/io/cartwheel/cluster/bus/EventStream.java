@@ -2,6 +2,7 @@ package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
@@ -52,7 +53,7 @@ final class EventStream implements Calls.Answer {
   private boolean nextComes;
 
   /**
-   * @param stream as in {@link Message.Notify}
+   * @param stream as in {@link EventMessages.Notify}
    */
   EventStream(Shard shard, NodeName to, long stream) {
     this.shard = shard;
@@ -117,13 +118,14 @@ final class EventStream implements Calls.Answer {
       return;
     }
     List<ClusterEvent> notices = batch.stream().map(Item::notice).toList();
-    calls.add(shard.calls().ask(to, id -> new Message.Notify(id, stream, number, notices), this));
+    calls.add(
+        shard.calls().ask(to, id -> new EventMessages.Notify(id, stream, number, notices), this));
     timer = shard.loop().schedule(PATIENCE_MILLIS + batchBytes / BYTES_PER_MILLI, this::attempt);
   }
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.Notified notified) {
+    if (reply instanceof EventMessages.Notified notified) {
       endBatch(notified.receivers());
       resume();
     } else if (reply instanceof Message.Locked) {

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.NodeName;
@@ -36,7 +37,7 @@ final class Inbox {
     /** The latest call that has brought it. */
     private long callId;
 
-    Taken(NodeName from, Message.Notify batch) {
+    Taken(NodeName from, EventMessages.Notify batch) {
       this.from = from;
       this.number = batch.number();
       this.left = new ArrayDeque<>(batch.notices());
@@ -95,7 +96,7 @@ final class Inbox {
     }
   }
 
-  void onNotify(NodeName from, Message.Notify batch) {
+  void onNotify(NodeName from, EventMessages.Notify batch) {
     Map<Long, Taken> ofNode = taken.computeIfAbsent(from, node -> new LinkedHashMap<>());
     Taken last = ofNode.get(batch.stream());
     if (last == null || batch.number() > last.number) {
@@ -109,7 +110,7 @@ final class Inbox {
       paused.add(next);
       resume();
     } else if (batch.number() == last.number && last.left.isEmpty()) {
-      shard.send(from, new Message.Notified(batch.id(), last.receivers));
+      shard.send(from, new EventMessages.Notified(batch.id(), last.receivers));
     } else if (batch.number() == last.number && batch.id() != last.callId) {
       // A call takes one reply: as at a lock, the earlier one tells the sender to keep asking.
       shard.send(from, new Message.Locked(last.callId));
@@ -125,7 +126,7 @@ final class Inbox {
         batch.receivers.add(take(batch.from, batch.left.remove()));
       }
       if (batch.left.isEmpty()) {
-        shard.send(batch.from, new Message.Notified(batch.callId, batch.receivers));
+        shard.send(batch.from, new EventMessages.Notified(batch.callId, batch.receivers));
       } else {
         paused.add(batch);
       }

@@ -5,6 +5,7 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.memory.MemoryUse;
 import io.cartwheel.cluster.memory.NodeMemory;
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
@@ -171,9 +172,9 @@ public final class NodeBus implements ClusterBus {
 
     @Override
     public boolean onMessage(NodeName from, Message message) {
-      if (message instanceof Message.Track asked) {
+      if (message instanceof EventMessages.Track asked) {
         tracked.onTrack(from, asked);
-      } else if (message instanceof Message.Notify batch) {
+      } else if (message instanceof EventMessages.Notify batch) {
         inbox.onNotify(from, batch);
       } else if (message instanceof SiteMessages.Publish remote) {
         ClusterEvent published =

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -36,7 +37,7 @@ final class TrackOperation implements Calls.Answer {
       Owners owners = shard.ring().ownersOf(entry);
       long nowMillis = shard.hybrid().expiry().nowMillis();
       LongFunction<Message> question =
-          id -> new Message.Track(id, owners.partition(), owners.epoch(), entry, nowMillis);
+          id -> new EventMessages.Track(id, owners.partition(), owners.epoch(), entry, nowMillis);
       for (NodeName owner : owners.committed()) {
         if (shard.ring().isReachable(owner)) {
           open.add(shard.calls().ask(owner, question, this));
@@ -51,7 +52,7 @@ final class TrackOperation implements Calls.Answer {
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
     open.remove(Long.valueOf(reply.id()));
-    boolean isTracked = reply instanceof Message.Tracked;
+    boolean isTracked = reply instanceof EventMessages.Tracked;
     if (!isTracked || open.isEmpty()) {
       end(isTracked);
     }

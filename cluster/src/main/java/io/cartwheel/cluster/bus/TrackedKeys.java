@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.bus;
 
 import io.cartwheel.cluster.message.ClusterEvent;
+import io.cartwheel.cluster.message.EventMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;
@@ -62,13 +63,13 @@ final class TrackedKeys {
     this.freeBytes = budgetBytes;
   }
 
-  void onTrack(NodeName from, Message.Track asked) {
+  void onTrack(NodeName from, EventMessages.Track asked) {
     if (!rows.tryReadVersions(asked.entry(), stored -> track(from, asked, stored.row()))) {
       shard.send(from, new Message.Overloaded(asked.id()));
     }
   }
 
-  private void track(NodeName from, Message.Track asked, Row row) {
+  private void track(NodeName from, EventMessages.Track asked, Row row) {
     Message refusal = shard.ring().refusal(from, asked);
     if (refusal == null) {
       changing.remove(asked.entry(), false);
@@ -78,7 +79,7 @@ final class TrackedKeys {
       }
       makeRoom();
     }
-    shard.send(from, refusal == null ? new Message.Tracked(asked.id()) : refusal);
+    shard.send(from, refusal == null ? new EventMessages.Tracked(asked.id()) : refusal);
   }
 
   void onStaged(EntryId id, Row before, Row after) {

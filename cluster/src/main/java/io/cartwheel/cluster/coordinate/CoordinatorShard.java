@@ -23,6 +23,7 @@ import io.cartwheel.cluster.coordinate.write.forward.ForwardOperation;
 import io.cartwheel.cluster.coordinate.write.forward.ForwardedWrites;
 import io.cartwheel.cluster.coordinate.write.replicate.ReplicationRound;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
@@ -132,7 +133,8 @@ public final class CoordinatorShard implements ShardService {
             done.accept(how.isDone());
           }
         };
-    writes.submitOwn(rows.keys(), Message.Write.Kind.READ_MODIFY_WRITE, nextRequest(), site);
+    writes.submitOwn(
+        rows.keys(), ForwardMessages.Write.Kind.READ_MODIFY_WRITE, nextRequest(), site);
   }
 
   /** Reads collections of this shard, all of one slot. */
@@ -249,12 +251,14 @@ public final class CoordinatorShard implements ShardService {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof Message.Forward forward) {
+    if (message instanceof ForwardMessages.Forward forward) {
       forwarded.onForward(from, forward);
-    } else if (message instanceof Message.Query query && shard.isStopped()) {
+    } else if (message instanceof ForwardMessages.Query query && shard.isStopped()) {
       shard.send(
-          from, Message.Forwarded.refusal(query.id(), Message.Forwarded.Outcome.NOT_SERVING));
-    } else if (message instanceof Message.Query query) {
+          from,
+          ForwardMessages.Forwarded.refusal(
+              query.id(), ForwardMessages.Forwarded.Outcome.NOT_SERVING));
+    } else if (message instanceof ForwardMessages.Query query) {
       queries.onQuery(from, query);
     } else {
       return false;

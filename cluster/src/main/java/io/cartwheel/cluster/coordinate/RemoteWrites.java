@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate;
 
 import io.cartwheel.cluster.coordinate.write.RemoteRows;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Row;

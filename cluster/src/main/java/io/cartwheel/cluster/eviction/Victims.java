@@ -2,9 +2,9 @@ package io.cartwheel.cluster.eviction;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.message.CacheMessage.Evict;
+import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
-import io.cartwheel.cluster.message.Message.EvictEnded;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.VersionReader;
 import io.cartwheel.cluster.ring.Key;

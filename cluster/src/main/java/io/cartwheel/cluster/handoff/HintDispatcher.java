@@ -2,8 +2,8 @@ package io.cartwheel.cluster.handoff;
 
 import io.cartwheel.cluster.environment.Backoff;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.LargeTransfers;

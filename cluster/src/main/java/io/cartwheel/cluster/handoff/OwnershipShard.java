@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.replica.hints.OutgoingMove;
 import io.cartwheel.cluster.ring.EntryId;

@@ -1,8 +1,9 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -116,7 +117,7 @@ final class RowSender {
             .ask(
                 target,
                 id ->
-                    new Message.Merge(
+                    new MergeMessages.Merge(
                         id,
                         owners.partition(),
                         owners.epoch(),

@@ -1,7 +1,8 @@
 package io.cartwheel.cluster.handoff;
 
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
@@ -111,7 +112,7 @@ final class Transfer {
     if (!underWay.remove(sent)) {
       return;
     }
-    if (reply instanceof Message.Merged merged && merged.owner()) {
+    if (reply instanceof MergeMessages.Merged merged && merged.owner()) {
       sender.keepForOthers(sent.entry, sent.row, merged.keptFor());
     } else {
       leaveToHint(sent);

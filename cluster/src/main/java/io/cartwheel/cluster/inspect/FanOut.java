@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.inspect;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
@@ -52,7 +53,7 @@ final class FanOut<T> implements Calls.Answer {
     return new FanOut<>(
         shard,
         reply ->
-            reply instanceof Message.Inspected told
+            reply instanceof AdminMessages.Inspected told
                 ? read.apply(new ByteReader(told.answer()))
                 : null,
         done);

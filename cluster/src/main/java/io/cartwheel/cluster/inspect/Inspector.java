@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.inspect;
 
+import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.conflicts.ConflictIndex;
@@ -147,12 +148,13 @@ public final class Inspector implements ConflictsView, ShardService {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (!(message instanceof Message.Inspect asked)) {
+    if (!(message instanceof AdminMessages.Inspect asked)) {
       return false;
     }
     Consumer<byte[]> reply =
         answer ->
-            home.loop().execute(() -> home.send(from, new Message.Inspected(asked.id(), answer)));
+            home.loop()
+                .execute(() -> home.send(from, new AdminMessages.Inspected(asked.id(), answer)));
     try {
       answer(new ByteReader(asked.question()), reply);
     } catch (MalformedException e) {

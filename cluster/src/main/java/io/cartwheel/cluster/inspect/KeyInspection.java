@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.inspect;
 
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -40,7 +41,8 @@ final class KeyInspection {
     boolean isCollection = copies.values().stream().anyMatch(KeyCopy::isCollection);
     new FanOut<Long>(
             home,
-            reply -> reply instanceof Message.ElementsChecked told ? told.state().digest() : null,
+            reply ->
+                reply instanceof ReadMessages.ElementsChecked told ? told.state().digest() : null,
             digests -> {
               digests.forEach(
                   (node, digest) ->
@@ -49,7 +51,8 @@ final class KeyInspection {
             })
         .ask(
             isCollection ? owners.committed() : List.of(),
-            node -> id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), key),
+            node ->
+                id -> new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), key),
             timeoutMillis);
   }
 

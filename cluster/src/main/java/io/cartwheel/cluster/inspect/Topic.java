@@ -1,11 +1,12 @@
 package io.cartwheel.cluster.inspect;
 
+import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** What a {@link Message.Inspect} asks about. */
+/** What a {@link AdminMessages.Inspect} asks about. */
 enum Topic {
   /** A page of the keys that have siblings. */
   CONFLICTS(1),
@@ -26,6 +27,6 @@ enum Topic {
     ByteWriter out = new ByteWriter().writeByte(code);
     fields.accept(out);
     byte[] question = out.finish();
-    return id -> new Message.Inspect(id, question);
+    return id -> new AdminMessages.Inspect(id, question);
   }
 }

@@ -3,7 +3,7 @@
  * replica holds of a key, and each node's report. Nothing here changes a row or starts a repair, so
  * a lost or repeated message is harmless.
  *
- * <p>All questions travel as {@code Message.Inspect}, whose first byte names one of the three
+ * <p>All questions travel as {@code AdminMessages.Inspect}, whose first byte names one of the three
  * topics. Each topic's class has both sides, and its binary form.
  *
  * <p>May import {@code replica}, {@code request} and the layers below. Start with {@link

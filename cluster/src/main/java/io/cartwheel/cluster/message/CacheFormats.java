@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.message.CacheMessage.Evict;
+import io.cartwheel.cluster.message.CacheMessage.EvictEnded;
 import io.cartwheel.cluster.message.CacheMessage.KeysRead;
 import io.cartwheel.cluster.message.CacheMessage.Overfull;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
-import io.cartwheel.cluster.message.Message.EvictEnded;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;

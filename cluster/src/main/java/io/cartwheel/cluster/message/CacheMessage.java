@@ -22,7 +22,7 @@ public sealed interface CacheMessage extends Message {
     }
   }
 
-  /** Asks the coordinator of these keys to evict them; {@link Message.EvictEnded} follows. */
+  /** Asks the coordinator of these keys to evict them; {@link CacheMessage.EvictEnded} follows. */
   record Evict(long id, List<Victim> victims) implements CacheMessage {}
 
   /** Clients have read the keys at these positions. There is no reply. */
@@ -34,4 +34,11 @@ public sealed interface CacheMessage extends Message {
    * @param keyspace the cache's path in the settings
    */
   record Overfull(String keyspace) implements CacheMessage {}
+
+  /**
+   * The evictions have ended. The requester learns from its own rows which have succeeded.
+   *
+   * @param obsolete how many victims have another version at the coordinator
+   */
+  record EvictEnded(long id, int obsolete) implements Reply {}
 }

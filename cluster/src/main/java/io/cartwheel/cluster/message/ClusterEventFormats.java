@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.Notified;
-import io.cartwheel.cluster.message.Message.Notify;
-import io.cartwheel.cluster.message.Message.Track;
-import io.cartwheel.cluster.message.Message.Tracked;
+import io.cartwheel.cluster.message.EventMessages.Notified;
+import io.cartwheel.cluster.message.EventMessages.Notify;
+import io.cartwheel.cluster.message.EventMessages.Track;
+import io.cartwheel.cluster.message.EventMessages.Tracked;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;

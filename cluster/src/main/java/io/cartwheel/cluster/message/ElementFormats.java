@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.CheckElements;
-import io.cartwheel.cluster.message.Message.CompareElements;
-import io.cartwheel.cluster.message.Message.ElementsChecked;
-import io.cartwheel.cluster.message.Message.ElementsCompared;
+import io.cartwheel.cluster.message.ReadMessages.CheckElements;
+import io.cartwheel.cluster.message.ReadMessages.CompareElements;
+import io.cartwheel.cluster.message.ReadMessages.ElementsChecked;
+import io.cartwheel.cluster.message.ReadMessages.ElementsCompared;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.cluster.version.RowCodec;

@@ -9,15 +9,15 @@ import static io.cartwheel.cluster.message.Fields.place;
 import static io.cartwheel.cluster.message.Fields.request;
 import static io.cartwheel.cluster.message.Fields.rows;
 
-import io.cartwheel.cluster.message.Message.ChildrenCompared;
-import io.cartwheel.cluster.message.Message.CompareChildren;
-import io.cartwheel.cluster.message.Message.CompareRoots;
-import io.cartwheel.cluster.message.Message.CompareRows;
-import io.cartwheel.cluster.message.Message.ConfirmDead;
-import io.cartwheel.cluster.message.Message.DeadConfirmed;
-import io.cartwheel.cluster.message.Message.ForgetDead;
-import io.cartwheel.cluster.message.Message.RootsCompared;
-import io.cartwheel.cluster.message.Message.RowsCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.ChildrenCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareChildren;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRoots;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.ExchangeMessages.ConfirmDead;
+import io.cartwheel.cluster.message.ExchangeMessages.DeadConfirmed;
+import io.cartwheel.cluster.message.ExchangeMessages.ForgetDead;
+import io.cartwheel.cluster.message.ExchangeMessages.RootsCompared;
+import io.cartwheel.cluster.message.ExchangeMessages.RowsCompared;
 import java.util.List;
 
 /** The binary forms of what nodes say when they compare their rows. */

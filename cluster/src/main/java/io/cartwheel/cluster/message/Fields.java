@@ -1,7 +1,6 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.LargeRow;
+import io.cartwheel.cluster.message.ExchangeMessages.LargeRow;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.MergedAll;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.MergedAll;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
@@ -15,7 +15,7 @@ final class MergeFormats {
 
   private static final List<Class<?>> REPLIES =
       List.of(
-          Message.Merged.class,
+          MergeMessages.Merged.class,
           Message.StaleEpoch.class,
           Message.NotServing.class,
           Message.Overloaded.class);

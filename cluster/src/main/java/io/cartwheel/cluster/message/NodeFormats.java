@@ -4,6 +4,8 @@ import static io.cartwheel.cluster.message.Fields.longs;
 import static io.cartwheel.cluster.message.Fields.partition;
 import static io.cartwheel.cluster.message.Fields.partitions;
 
+import io.cartwheel.cluster.message.AdminMessages.Checkpoint;
+import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Control.AskEntry;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Control.ClockReading;
@@ -11,15 +13,13 @@ import io.cartwheel.cluster.message.Control.CompareRing;
 import io.cartwheel.cluster.message.Control.Heartbeat;
 import io.cartwheel.cluster.message.Control.TellRing;
 import io.cartwheel.cluster.message.Control.TellTable;
-import io.cartwheel.cluster.message.Message.Checkpoint;
-import io.cartwheel.cluster.message.Message.CheckpointTold;
-import io.cartwheel.cluster.message.Message.Count;
-import io.cartwheel.cluster.message.Message.Counted;
 import io.cartwheel.cluster.message.Message.NotServing;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.RandomKey;
-import io.cartwheel.cluster.message.Message.RandomKeyFound;
 import io.cartwheel.cluster.message.Message.StaleEpoch;
+import io.cartwheel.cluster.message.ScanMessages.Count;
+import io.cartwheel.cluster.message.ScanMessages.Counted;
+import io.cartwheel.cluster.message.ScanMessages.RandomKey;
+import io.cartwheel.cluster.message.ScanMessages.RandomKeyFound;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -213,14 +213,14 @@ final class NodeFormats {
                       in.readBoolean() ? RingCodec.readName(in) : null)),
           new Format<>(
               90,
-              Message.Inspect.class,
+              AdminMessages.Inspect.class,
               (out, m) -> out.writeLong(m.id()).writeBytes(m.question()),
-              in -> new Message.Inspect(in.readLong(), in.readBytes())),
+              in -> new AdminMessages.Inspect(in.readLong(), in.readBytes())),
           new Format<>(
               91,
-              Message.Inspected.class,
+              AdminMessages.Inspected.class,
               (out, m) -> out.writeLong(m.id()).writeBytes(m.answer()),
-              in -> new Message.Inspected(in.readLong(), in.readBytes())),
+              in -> new AdminMessages.Inspected(in.readLong(), in.readBytes())),
           new Format<>(
               60,
               Checkpoint.class,

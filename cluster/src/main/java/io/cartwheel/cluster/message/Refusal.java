@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.Forwarded;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.version.ByteReader;
 import org.jspecify.annotations.Nullable;

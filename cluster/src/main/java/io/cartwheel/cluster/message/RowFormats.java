@@ -9,21 +9,21 @@ import static io.cartwheel.cluster.message.Fields.place;
 import static io.cartwheel.cluster.message.Fields.request;
 import static io.cartwheel.cluster.message.Fields.rows;
 
-import io.cartwheel.cluster.message.Message.CheckRow;
-import io.cartwheel.cluster.message.Message.Forward;
-import io.cartwheel.cluster.message.Message.Forwarded;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Merged;
-import io.cartwheel.cluster.message.Message.NoLiveKeys;
-import io.cartwheel.cluster.message.Message.PassedOver;
-import io.cartwheel.cluster.message.Message.ReadRow;
-import io.cartwheel.cluster.message.Message.RowChecked;
-import io.cartwheel.cluster.message.Message.RowRead;
-import io.cartwheel.cluster.message.Message.Scan;
-import io.cartwheel.cluster.message.Message.ScanIfLive;
-import io.cartwheel.cluster.message.Message.Scanned;
-import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.Merged;
+import io.cartwheel.cluster.message.MergeMessages.PassedOver;
+import io.cartwheel.cluster.message.ReadMessages.CheckRow;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.RowChecked;
+import io.cartwheel.cluster.message.ReadMessages.RowRead;
+import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.Scan;
+import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.ByteReader;
@@ -108,7 +108,7 @@ final class RowFormats {
           new Format<>(3, Merge.class, RowFormats::merge, RowFormats::readMerge),
           new Format<>(
               40,
-              Message.Query.class,
+              ForwardMessages.Query.class,
               (out, m) -> {
                 request(out, m);
                 entries(out, m.keys());
@@ -118,7 +118,7 @@ final class RowFormats {
                     .writeBoolean(m.readsSnapshots());
               },
               in ->
-                  new Message.Query(
+                  new ForwardMessages.Query(
                       in.readLong(),
                       partition(in),
                       in.readVarint(),
@@ -128,14 +128,14 @@ final class RowFormats {
                       in.readBoolean())),
           new Format<>(
               37,
-              Message.Sync.class,
+              MergeMessages.Sync.class,
               Fields::request,
-              in -> new Message.Sync(in.readLong(), partition(in), in.readVarint())),
+              in -> new MergeMessages.Sync(in.readLong(), partition(in), in.readVarint())),
           new Format<>(
               38,
-              Message.Synced.class,
+              MergeMessages.Synced.class,
               (out, m) -> out.writeLong(m.id()),
-              in -> new Message.Synced(in.readLong())),
+              in -> new MergeMessages.Synced(in.readLong())),
           new Format<>(
               28,
               PassedOver.class,

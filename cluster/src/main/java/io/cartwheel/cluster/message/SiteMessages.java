@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.StorageKey;
 import java.util.List;
 
@@ -19,7 +18,9 @@ public final class SiteMessages {
   public record Ship(long id, int partition, long readTime, List<KeyedRow> rows)
       implements Message.SiteRequest {}
 
-  /** Asks for a page of all entries in a range, without values; {@link Message.Scanned} has it. */
+  /**
+   * Asks for a page of all entries in a range, without values; {@link ScanMessages.Scanned} has it.
+   */
   public record ListVersions(long id, int partition, StorageKey from, StorageKey to)
       implements Message.SiteRequest {}
 

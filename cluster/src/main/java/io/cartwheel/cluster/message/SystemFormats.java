@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.SystemPage;
-import io.cartwheel.cluster.message.Message.SystemPull;
-import io.cartwheel.cluster.message.Message.SystemPush;
-import io.cartwheel.cluster.message.Message.SystemStored;
+import io.cartwheel.cluster.message.SystemMessages.SystemPage;
+import io.cartwheel.cluster.message.SystemMessages.SystemPull;
+import io.cartwheel.cluster.message.SystemMessages.SystemPush;
+import io.cartwheel.cluster.message.SystemMessages.SystemStored;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.DotRange;

@@ -2,7 +2,6 @@ package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.message.Message.AboutAttempt;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.Message.TransactionReply;
 import io.cartwheel.cluster.message.Message.TransactionRequest;
 import io.cartwheel.cluster.ring.Key;
@@ -20,8 +19,8 @@ public final class TransactionMessages {
 
   /**
    * Asks for a key's lock. A coordinator locks a quorum of replicas too, and answers {@link
-   * Granted}; a replica answers {@link Message.ElementsChecked}. Either may answer {@link
-   * Message.Locked}, or refuse with a {@link Message.Forwarded}.
+   * Granted}; a replica answers {@link ReadMessages.ElementsChecked}. Either may answer {@link
+   * Message.Locked}, or refuse with a {@link ForwardMessages.Forwarded}.
    *
    * @param copies the key's n at the executor, which names the share of the record that unlocks it
    * @param isForReplica whether the key's coordinator asks, not the executor
@@ -98,7 +97,7 @@ public final class TransactionMessages {
    * stored. Without rows it only ends locks, also those of an aborted attempt, and gets no answer.
    *
    * @param sentTime hybrid time
-   * @param hintFor as in {@link Message.Merge}
+   * @param hintFor as in {@link MergeMessages.Merge}
    */
   public record Apply(
       long id,

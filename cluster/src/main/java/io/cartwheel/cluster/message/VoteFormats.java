@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.message;
 
-import io.cartwheel.cluster.message.Message.Abstention;
-import io.cartwheel.cluster.message.Message.AskVote;
-import io.cartwheel.cluster.message.Message.PassVote;
+import io.cartwheel.cluster.message.VoteMessages.Abstention;
+import io.cartwheel.cluster.message.VoteMessages.AskVote;
+import io.cartwheel.cluster.message.VoteMessages.PassVote;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import java.util.List;
 

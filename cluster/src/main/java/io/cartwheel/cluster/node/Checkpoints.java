@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.AdminMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Calls;
@@ -102,11 +103,11 @@ public final class Checkpoints {
   /** The part of the shard that answers others. */
   ShardService part() {
     return (from, message) -> {
-      if (!(message instanceof Message.Checkpoint asked)) {
+      if (!(message instanceof AdminMessages.Checkpoint asked)) {
         return false;
       }
       LongConsumer tell =
-          millis -> shard.send(from, new Message.CheckpointTold(asked.id(), millis));
+          millis -> shard.send(from, new AdminMessages.CheckpointTold(asked.id(), millis));
       Maker own = maker;
       if (own == null) {
         tell.accept(NONE);
@@ -136,7 +137,8 @@ public final class Checkpoints {
     /** A checkpoint takes as long as it takes, so only a lost peer ends the wait for one. */
     void start(long roundMillis) {
       for (NodeName peer : shard.ring().reachable()) {
-        long id = shard.calls().ask(peer, call -> new Message.Checkpoint(call, roundMillis), this);
+        long id =
+            shard.calls().ask(peer, call -> new AdminMessages.Checkpoint(call, roundMillis), this);
         if (id != 0) {
           open.add(id);
         }
@@ -150,7 +152,7 @@ public final class Checkpoints {
 
     @Override
     public void onReply(NodeName from, Message.Reply reply) {
-      if (reply instanceof Message.CheckpointTold answer) {
+      if (reply instanceof AdminMessages.CheckpointTold answer) {
         told.put(from, answer.lastMillis());
       }
       onEnded(reply.id());

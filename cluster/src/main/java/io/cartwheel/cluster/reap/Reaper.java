@@ -1,10 +1,10 @@
 package io.cartwheel.cluster.reap;
 
+import io.cartwheel.cluster.message.ExchangeMessages.ConfirmDead;
+import io.cartwheel.cluster.message.ExchangeMessages.DeadConfirmed;
+import io.cartwheel.cluster.message.ExchangeMessages.ForgetDead;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.ConfirmDead;
-import io.cartwheel.cluster.message.Message.DeadConfirmed;
-import io.cartwheel.cluster.message.Message.ForgetDead;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.replica.elements.ElementShard;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.RowWalk;

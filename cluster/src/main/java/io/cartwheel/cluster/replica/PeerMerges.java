@@ -1,9 +1,9 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.Merged;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Merged;
 import io.cartwheel.cluster.message.Message.Overloaded;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;

@@ -1,18 +1,20 @@
 package io.cartwheel.cluster.replica;
 
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
+import io.cartwheel.cluster.message.MergeMessages.PassedOver;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CheckRow;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.NoLiveKeys;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.PassedOver;
-import io.cartwheel.cluster.message.Message.ReadRow;
-import io.cartwheel.cluster.message.Message.RowChecked;
-import io.cartwheel.cluster.message.Message.RowRead;
-import io.cartwheel.cluster.message.Message.Scan;
-import io.cartwheel.cluster.message.Message.ScanIfLive;
-import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.message.ReadMessages.CheckRow;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.RowChecked;
+import io.cartwheel.cluster.message.ReadMessages.RowRead;
+import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.Scan;
+import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.replica.count.LiveCounts;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.RowStore;
@@ -203,7 +205,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
       onCheckRow(from, asked);
     } else if (message instanceof ReadRow asked) {
       onReadRow(from, asked);
-    } else if (message instanceof Message.Sync asked) {
+    } else if (message instanceof MergeMessages.Sync asked) {
       onSync(from, asked);
     } else if (message instanceof PassedOver told) {
       onPassedOver(from, told);
@@ -277,7 +279,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
       return;
     }
     for (int i = 0; i < asked.rows().size(); i++) {
-      Message.KeyedRow row = asked.rows().get(i);
+      KeyedRow row = asked.rows().get(i);
       if (!belongs(row.entry(), asked, from) || !isWhole(row.row(), from)) {
         return;
       }
@@ -286,7 +288,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
   }
 
   /** A client waits for its writes to be on the disk. */
-  private void onSync(NodeName from, Message.Sync asked) {
+  private void onSync(NodeName from, MergeMessages.Sync asked) {
     if (refuses(from, asked)) {
       return;
     }
@@ -298,7 +300,7 @@ public final class ReplicaShard implements ShardService, LocalRows {
     rows.whenOnDisk(
         () -> {
           syncs--;
-          shard.send(from, new Message.Synced(asked.id()));
+          shard.send(from, new MergeMessages.Synced(asked.id()));
         });
   }
 

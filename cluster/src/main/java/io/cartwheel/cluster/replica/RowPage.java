@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.disk.KeyIterator;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.StorageKey;

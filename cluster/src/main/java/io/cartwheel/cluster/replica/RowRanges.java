@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.replica;
 
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.message.Message.CompareRows;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.EntryId;

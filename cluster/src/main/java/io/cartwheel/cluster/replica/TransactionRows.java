@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.hints.Hints;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.replica.rows.RowStore;

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.request;
 
-import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;

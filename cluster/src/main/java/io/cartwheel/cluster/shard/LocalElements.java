@@ -2,7 +2,7 @@ package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.StoredKey;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -67,7 +67,7 @@ public interface LocalElements {
      *
      * @throws CacheMiss as {@link #index} does
      */
-    boolean knows(NodeName peer, Message.ElementsChecked answer);
+    boolean knows(NodeName peer, ReadMessages.ElementsChecked answer);
 
     /**
      * Merges into this node's rows all that a peer holds now, and they lack.

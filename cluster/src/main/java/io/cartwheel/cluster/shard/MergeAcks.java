@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.shard;
 
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public final class MergeAcks implements Consumer<Message.Reply> {
     if (stored == 0 && others.isEmpty()) {
       shard.loop().atTurnEnd(EventLoop.Phase.ACKNOWLEDGE, this::send);
     }
-    if (reply instanceof Message.Merged merged
+    if (reply instanceof MergeMessages.Merged merged
         && merged.owner()
         && !merged.heldMore()
         && merged.keptFor().isEmpty()) {
@@ -43,7 +44,7 @@ public final class MergeAcks implements Consumer<Message.Reply> {
   }
 
   private void send() {
-    shard.send(to, new Message.MergedAll(id, stored, current, others));
+    shard.send(to, new MergeMessages.MergedAll(id, stored, current, others));
     stored = 0;
     current = 0;
     others = List.of();

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.shard;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.SiteMessages.Done;
 import io.cartwheel.cluster.message.SiteMessages.Ship;
 import io.cartwheel.cluster.ring.EntryId;

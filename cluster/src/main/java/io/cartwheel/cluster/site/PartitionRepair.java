@@ -1,8 +1,9 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.antientropy.LeafRanges;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.SiteMessages.ListVersions;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -40,12 +41,12 @@ final class PartitionRepair {
   void start() {
     List<Long> children = LeafRanges.children(ports.leaves(partition));
     feed.ask(
-        id -> new Message.CompareChildren(id, partition, 0, children),
-        Message.ChildrenCompared.class,
+        id -> new ExchangeMessages.CompareChildren(id, partition, 0, children),
+        ExchangeMessages.ChildrenCompared.class,
         this::onChildren);
   }
 
-  private void onChildren(Message.ChildrenCompared compared) {
+  private void onChildren(ExchangeMessages.ChildrenCompared compared) {
     BitSet differing = LeafRanges.differing(ports.leaves(partition), compared);
     if (differing == null) {
       feed.end();
@@ -73,12 +74,12 @@ final class PartitionRepair {
     } else {
       feed.ask(
           id -> new ListVersions(id, partition, from, to),
-          Message.Scanned.class,
+          ScanMessages.Scanned.class,
           theirs -> compare(from, to, theirs));
     }
   }
 
-  private void compare(StorageKey from, StorageKey to, Message.Scanned theirs) {
+  private void compare(StorageKey from, StorageKey to, ScanMessages.Scanned theirs) {
     if (theirs.until().compareTo(from) <= 0 || theirs.until().compareTo(to) > 0) {
       feed.end();
       return;
@@ -87,7 +88,8 @@ final class PartitionRepair {
     ports
         .ranges()
         .compare(
-            new Message.CompareRows(0, partition, 0, from, theirs.until(), theirs.rows(), true),
+            new ExchangeMessages.CompareRows(
+                0, partition, 0, from, theirs.until(), theirs.rows(), true),
             entry -> true,
             shard.hybrid().expiry().nowMillis(),
             found ->
@@ -97,7 +99,7 @@ final class PartitionRepair {
                     () -> shipLarge(found.large().iterator(), () -> walk(found.until(), to))));
   }
 
-  private void shipLarge(Iterator<Message.LargeRow> large, Runnable then) {
+  private void shipLarge(Iterator<ExchangeMessages.LargeRow> large, Runnable then) {
     if (!large.hasNext()) {
       shard.admission().onWork();
       shard.loop().schedule(shard.admission().pauseMillis(), then);

@@ -1,8 +1,10 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.antientropy.LeafRanges;
+import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.message.SiteMessages.Done;
 import io.cartwheel.cluster.message.SiteMessages.ListVersions;
 import io.cartwheel.cluster.message.SiteMessages.Ship;
@@ -49,16 +51,16 @@ final class SiteReceiver {
               isStored ->
                   shard.send(
                       from, isStored ? new Done(ship.id()) : new Message.Overloaded(ship.id())));
-    } else if (request instanceof Message.CompareChildren asked) {
+    } else if (request instanceof ExchangeMessages.CompareChildren asked) {
       Message answer = LeafRanges.compare(ports.leaves(asked.partition()), asked);
       // The trees include staged rows, which a crash could still undo.
       RowStore rows = ports.replica().rows(shard.index());
       rows.atBoundary(() -> rows.whenAllCommitted(() -> shard.send(from, answer)));
     } else if (request instanceof ListVersions asked && isValid(asked)) {
       list(from, asked);
-    } else if (request instanceof Message.ConfirmDead asked) {
+    } else if (request instanceof ExchangeMessages.ConfirmDead asked) {
       confirmDead(from, asked);
-    } else if (request instanceof Message.ForgetDead told) {
+    } else if (request instanceof ExchangeMessages.ForgetDead told) {
       long epoch = shard.ring().epochOf(told.partition());
       byOwner(told.rows())
           .forEach(
@@ -66,7 +68,9 @@ final class SiteReceiver {
                   shard
                       .calls()
                       .tell(
-                          owner, id -> new Message.ForgetDead(id, told.partition(), epoch, rows)));
+                          owner,
+                          id ->
+                              new ExchangeMessages.ForgetDead(id, told.partition(), epoch, rows)));
     } else {
       refuse(from, request);
     }
@@ -111,7 +115,7 @@ final class SiteReceiver {
               walks--;
               shard.send(
                   from,
-                  new Message.Scanned(
+                  new ScanMessages.Scanned(
                       asked.id(),
                       ports.inSync().isCurrent(asked.partition()),
                       page.rows(),
@@ -120,7 +124,7 @@ final class SiteReceiver {
   }
 
   /** Confirms the rows that all their owners at this site confirm. */
-  private void confirmDead(NodeName from, Message.ConfirmDead asked) {
+  private void confirmDead(NodeName from, ExchangeMessages.ConfirmDead asked) {
     long epoch = shard.ring().epochOf(asked.partition());
     Set<EntryId> confirmed = new LinkedHashSet<>();
     asked.rows().forEach(row -> confirmed.add(row.entry()));
@@ -130,9 +134,9 @@ final class SiteReceiver {
             (owner, rows) ->
                 calls.ask(
                     owner,
-                    id -> new Message.ConfirmDead(id, asked.partition(), epoch, rows),
+                    id -> new ExchangeMessages.ConfirmDead(id, asked.partition(), epoch, rows),
                     0,
-                    Message.DeadConfirmed.class,
+                    ExchangeMessages.DeadConfirmed.class,
                     answer -> {
                       Set<EntryId> held = new HashSet<>(answer.entries());
                       rows.stream()
@@ -141,7 +145,8 @@ final class SiteReceiver {
                           .forEach(confirmed::remove);
                       if (calls.isIdle()) {
                         shard.send(
-                            from, new Message.DeadConfirmed(asked.id(), List.copyOf(confirmed)));
+                            from,
+                            new ExchangeMessages.DeadConfirmed(asked.id(), List.copyOf(confirmed)));
                       }
                     }));
   }

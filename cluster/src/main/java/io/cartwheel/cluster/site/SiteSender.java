@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.site;
 
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.message.SiteMessages.Progress;
 import io.cartwheel.cluster.replica.rows.RowStore;
 import io.cartwheel.cluster.ring.EntryId;

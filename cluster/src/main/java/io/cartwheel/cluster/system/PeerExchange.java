@@ -2,10 +2,10 @@ package io.cartwheel.cluster.system;
 
 import static io.cartwheel.cluster.system.SystemState.covers;
 
-import io.cartwheel.cluster.message.Message.SystemPage;
-import io.cartwheel.cluster.message.Message.SystemPull;
-import io.cartwheel.cluster.message.Message.SystemPush;
-import io.cartwheel.cluster.message.Message.SystemStored;
+import io.cartwheel.cluster.message.SystemMessages.SystemPage;
+import io.cartwheel.cluster.message.SystemMessages.SystemPull;
+import io.cartwheel.cluster.message.SystemMessages.SystemPush;
+import io.cartwheel.cluster.message.SystemMessages.SystemStored;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.NamedValue;

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.system;
 import static io.cartwheel.cluster.system.SystemState.covers;
 
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SystemMessages;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -247,9 +248,9 @@ public final class SystemReplica implements SystemDatabase, ShardService {
 
   @Override
   public boolean onMessage(NodeName from, Message message) {
-    if (message instanceof Message.SystemPull pull) {
+    if (message instanceof SystemMessages.SystemPull pull) {
       shard.send(from, state.answer(pull));
-    } else if (message instanceof Message.SystemPush push) {
+    } else if (message instanceof SystemMessages.SystemPush push) {
       // A peer that this node does not find reachable yet pushes again later.
       PeerExchange peer = peers.get(from);
       if (peer != null) {
@@ -306,7 +307,7 @@ public final class SystemReplica implements SystemDatabase, ShardService {
     }
 
     @Override
-    public void merge(List<NamedValue> values, Message.SystemPage last) {
+    public void merge(List<NamedValue> values, SystemMessages.SystemPage last) {
       if (!state.merge(values, last)) {
         return;
       }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.system;
 
-import io.cartwheel.cluster.message.Message.SystemPage;
-import io.cartwheel.cluster.message.Message.SystemPull;
+import io.cartwheel.cluster.message.SystemMessages.SystemPage;
+import io.cartwheel.cluster.message.SystemMessages.SystemPull;
 import io.cartwheel.cluster.replica.rows.disk.SystemTable.Delta;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.SystemDatabase.Contents;

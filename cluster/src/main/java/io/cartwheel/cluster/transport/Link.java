@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -122,7 +123,7 @@ final class Link implements Lane.Owner {
         .filter(
             one ->
                 state == State.DRAINING
-                    && (one instanceof Message.Merge || one instanceof MergeAll))
+                    && (one instanceof MergeMessages.Merge || one instanceof MergeAll))
         .toList();
   }
 

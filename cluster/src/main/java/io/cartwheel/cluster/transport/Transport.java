@@ -2,6 +2,7 @@ package io.cartwheel.cluster.transport;
 
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -86,7 +87,7 @@ public interface Transport {
 
   private static Message withParts(Message whole, List<Message> parts) {
     return whole instanceof MergeAll all
-        ? new MergeAll(all.id(), parts.stream().map(Message.Merge.class::cast).toList())
+        ? new MergeAll(all.id(), parts.stream().map(MergeMessages.Merge.class::cast).toList())
         : new Message.Batch(parts);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Share;
@@ -34,7 +35,7 @@ class PassedOwnersTest {
   }
 
   private boolean send(int shard, NodeName to, Message message) {
-    Message.PassedOver told = (Message.PassedOver) message;
+    MergeMessages.PassedOver told = (MergeMessages.PassedOver) message;
     assertEquals(told.partition() % 2, shard);
     if (hasCapacity) {
       sent.add(to + " of " + told.partition() + " at " + told.epoch());

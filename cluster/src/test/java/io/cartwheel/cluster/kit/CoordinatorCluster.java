@@ -3,8 +3,10 @@ package io.cartwheel.cluster.kit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.coordinate.operation.CoordinatorSettings;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
@@ -91,10 +93,10 @@ public final class CoordinatorCluster {
     }
 
     /** The replies to forwarded writes that it brings, by themselves or with their rows. */
-    public List<Message.Forwarded> replies() {
-      return message instanceof Message.Merge merge
+    public List<ForwardMessages.Forwarded> replies() {
+      return message instanceof MergeMessages.Merge merge
           ? merge.replies()
-          : message instanceof Message.Forwarded reply ? List.of(reply) : List.of();
+          : message instanceof ForwardMessages.Forwarded reply ? List.of(reply) : List.of();
     }
 
     public boolean is(Class<?> type, String receiver) {

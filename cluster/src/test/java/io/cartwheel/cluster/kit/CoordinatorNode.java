@@ -5,8 +5,11 @@ import io.cartwheel.cluster.coordinate.CoordinatorShard;
 import io.cartwheel.cluster.coordinate.ShardedCoordinator;
 import io.cartwheel.cluster.coordinate.operation.CoordinatorPorts;
 import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.EntryId;
@@ -111,14 +114,15 @@ public final class CoordinatorNode extends FakeRing {
   }
 
   private void onRequest(NodeName from, Message.Request request, Consumer<Message.Reply> answer) {
-    if (request instanceof Message.Merge merge && merge.passesOver()) {
+    if (request instanceof MergeMessages.Merge merge && merge.passesOver()) {
       onPassedOver(from, merge.partition());
     }
     rows.onRequest(
         request,
         reply -> {
           answer.accept((Message.Reply) reply);
-          if (reply instanceof Message.Merged && request instanceof Message.Merge merge) {
+          if (reply instanceof MergeMessages.Merged
+              && request instanceof MergeMessages.Merge merge) {
             merge.replies().forEach(forwarded -> floor.calls().onReply(from, forwarded));
           }
         });
@@ -127,34 +131,35 @@ public final class CoordinatorNode extends FakeRing {
   void onMessage(NodeName from, Message message) {
     if (message instanceof Message.Reply reply) {
       floor.calls().onReply(from, reply);
-    } else if (message instanceof Message.Forward) {
+    } else if (message instanceof ForwardMessages.Forward) {
       shard.onMessage(from, message);
-    } else if (message instanceof Message.PassedOver told) {
+    } else if (message instanceof MergeMessages.PassedOver told) {
       freshness.onMissed(told.partition());
     } else if (message instanceof MergeAll all) {
       MergeAcks acks = new MergeAcks(floor, from, all.id());
       all.parts().forEach(part -> onRequest(from, part, acks));
     } else if (message instanceof Message.Request request) {
       onRequest(from, request, reply -> send(0, from, reply));
-    } else if (message instanceof Message.Count count) {
+    } else if (message instanceof ScanMessages.Count count) {
       rows.count(
           count.partitions(),
           live ->
               send(
                   0,
                   from,
-                  new Message.Counted(count.id(), live >= 0, List.of(new KeyCount(0, live, 0)))));
-    } else if (message instanceof Message.RandomKey ask && searchesRefused > 0) {
+                  new ScanMessages.Counted(
+                      count.id(), live >= 0, List.of(new KeyCount(0, live, 0)))));
+    } else if (message instanceof ScanMessages.RandomKey ask && searchesRefused > 0) {
       searchesRefused--;
       send(0, from, new Message.Overloaded(ask.id()));
-    } else if (message instanceof Message.RandomKey ask) {
+    } else if (message instanceof ScanMessages.RandomKey ask) {
       rows.randomKey(
           ask.partitions(),
           key ->
               send(
                   0,
                   from,
-                  new Message.RandomKeyFound(
+                  new ScanMessages.RandomKeyFound(
                       ask.id(), key, key == null ? List.of() : ask.partitions())));
     }
   }
@@ -168,7 +173,7 @@ public final class CoordinatorNode extends FakeRing {
       if (owner.equals(name)) {
         freshness.onMissed(partition);
       } else {
-        send(0, owner, new Message.PassedOver(0, partition, table.entry(partition).epoch()));
+        send(0, owner, new MergeMessages.PassedOver(0, partition, table.entry(partition).epoch()));
       }
     }
   }

@@ -1,9 +1,12 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ScanMessages;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -197,16 +200,17 @@ public final class FakeRows implements LocalRows {
       return;
     }
     boolean current = node.freshness.current;
-    if (request instanceof Message.ReadRow read) {
+    if (request instanceof ReadMessages.ReadRow read) {
       Row row = get(read.entry()).row();
       reply.accept(
-          new Message.RowRead(read.id(), current, read.versionsOnly() ? row.versionsOnly() : row));
-    } else if (request instanceof Message.CheckRow check) {
+          new ReadMessages.RowRead(
+              read.id(), current, read.versionsOnly() ? row.versionsOnly() : row));
+    } else if (request instanceof ReadMessages.CheckRow check) {
       boolean same = get(check.entry()).row().holdsOnly(check.actor(), check.counter());
-      reply.accept(new Message.RowChecked(check.id(), current, same));
-    } else if (request instanceof Message.Merge merge && merge.rows().size() == 1) {
+      reply.accept(new ReadMessages.RowChecked(check.id(), current, same));
+    } else if (request instanceof MergeMessages.Merge merge && merge.rows().size() == 1) {
       merge(merge, entry, reply);
-    } else if (request instanceof Message.Merge merge) {
+    } else if (request instanceof MergeMessages.Merge merge) {
       update(
           merge.rows().stream().map(KeyedRow::entry).toList(),
           own ->
@@ -216,20 +220,22 @@ public final class FakeRows implements LocalRows {
           Durability.BUFFERED,
           () ->
               reply.accept(
-                  new Message.Merged(merge.id(), current, true, List.of(), false, Row.EMPTY)));
-    } else if (request instanceof Message.ScanIfLive asked) {
+                  new MergeMessages.Merged(
+                      merge.id(), current, true, List.of(), false, Row.EMPTY)));
+    } else if (request instanceof ScanMessages.ScanIfLive asked) {
       if (hasCounted && !hasLiveKey(asked.partition(), asked.nowMillis())) {
-        reply.accept(new Message.NoLiveKeys(asked.id(), current));
+        reply.accept(new ScanMessages.NoLiveKeys(asked.id(), current));
       } else {
         onRequest(asked.scan(), reply);
       }
-    } else if (request instanceof Message.Scan scan) {
+    } else if (request instanceof ScanMessages.Scan scan) {
       Scanned page = page(scan.partition(), scan.from(), scan.to(), scan.limit());
       reply.accept(new Scanned(scan.id(), current, page.rows(), page.until()));
     }
   }
 
-  private void merge(Message.Merge merge, PartitionTable.Entry entry, Consumer<Message> reply) {
+  private void merge(
+      MergeMessages.Merge merge, PartitionTable.Entry entry, Consumer<Message> reply) {
     Row[] held = {Row.EMPTY};
     update(
         List.of(merge.entry()),
@@ -247,7 +253,7 @@ public final class FakeRows implements LocalRows {
         Durability.BUFFERED,
         () ->
             reply.accept(
-                new Message.Merged(
+                new MergeMessages.Merged(
                     merge.id(),
                     node.freshness.current,
                     entry.committed().contains(node.name),

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.kit;
 
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.MessageCodec;
 import io.cartwheel.cluster.version.ByteReader;
@@ -20,7 +21,7 @@ public final class Wire {
 
   /** Whether the message brings rows to be merged. */
   public static boolean bringsRows(Message message) {
-    return message instanceof Message.Merge || message instanceof MergeAll;
+    return message instanceof MergeMessages.Merge || message instanceof MergeAll;
   }
 
   /** Each part of a turn's writes, or of their acknowledgement, as if it travelled alone. */
@@ -30,7 +31,7 @@ public final class Wire {
           .<Message>map(part -> part.as(partId(all.id(), part.id())))
           .toList();
     }
-    if (!(message instanceof Message.MergedAll all)) {
+    if (!(message instanceof MergeMessages.MergedAll all)) {
       return List.of(message);
     }
     return IntStream.range(0, MergeAll.MAX_PARTS)
@@ -38,8 +39,8 @@ public final class Wire {
         .mapToObj(all::replyTo)
         .<Message>map(
             reply ->
-                reply instanceof Message.Merged it
-                    ? new Message.Merged(
+                reply instanceof MergeMessages.Merged it
+                    ? new MergeMessages.Merged(
                         partId(all.id(), it.id()),
                         it.current(),
                         it.owner(),

@@ -29,7 +29,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class MessageCodecBenchmark {
   private final ByteWriter out = new ByteWriter(1024);
   private Message merge =
-      new Message.Merge(
+      new MergeMessages.Merge(
           1,
           7,
           1,

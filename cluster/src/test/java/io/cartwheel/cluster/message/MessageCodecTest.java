@@ -9,7 +9,7 @@ import io.cartwheel.cluster.format.StoredVersion;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.message.Control.ClockReading;
 import io.cartwheel.cluster.message.Control.Heartbeat;
-import io.cartwheel.cluster.message.Message.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.NodeName;
@@ -47,7 +47,7 @@ class MessageCodecTest {
 
   @Test
   void replyOfTheNextVersion_isWritten_onceTheSenderRequiresThatVersion() {
-    Message reply = new Message.MergedAll(1, 1, 1, List.of());
+    Message reply = new MergeMessages.MergedAll(1, 1, 1, List.of());
     ByteWriter out = new ByteWriter();
     assertThrows(
         IllegalArgumentException.class, () -> MessageCodec.write(out, reply, StoredVersion.at(1)));
@@ -74,19 +74,21 @@ class MessageCodecTest {
   @Test
   void hierarchy_isFoundWhole() {
     assertTrue(types().size() >= 18, types().toString());
-    assertTrue(types().contains(Message.Merge.class) && types().contains(Control.AskTable.class));
+    assertTrue(
+        types().contains(MergeMessages.Merge.class) && types().contains(Control.AskTable.class));
   }
 
   @Test
   void missingKey_andEmptyKeyAreTwoThings() {
     assertEquals(
         null,
-        ((Message.RandomKeyFound) decode(encode(new Message.RandomKeyFound(1, null, List.of()))))
+        ((ScanMessages.RandomKeyFound)
+                decode(encode(new ScanMessages.RandomKeyFound(1, null, List.of()))))
             .key());
     assertEquals(
         0,
-        ((Message.RandomKeyFound)
-                decode(encode(new Message.RandomKeyFound(1, new byte[0], List.of(3)))))
+        ((ScanMessages.RandomKeyFound)
+                decode(encode(new ScanMessages.RandomKeyFound(1, new byte[0], List.of(3)))))
             .key()
             .length);
   }

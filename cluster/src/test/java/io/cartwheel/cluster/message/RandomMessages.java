@@ -67,11 +67,11 @@ final class RandomMessages {
       return new MergeAll(
           random.nextLong(),
           IntStream.rangeClosed(0, random.nextInt(4))
-              .mapToObj(part -> ((Message.Merge) record(Message.Merge.class)).as(part))
+              .mapToObj(part -> ((MergeMessages.Merge) record(MergeMessages.Merge.class)).as(part))
               .toList());
     }
-    if (type == Message.MergedAll.class) {
-      return new Message.MergedAll(
+    if (type == MergeMessages.MergedAll.class) {
+      return new MergeMessages.MergedAll(
           random.nextLong(),
           random.nextLong(),
           random.nextLong(),
@@ -85,11 +85,11 @@ final class RandomMessages {
     }
     List<Class<?>> batched =
         List.of(
-            Message.Forward.class,
-            Message.Merge.class,
-            Message.Merged.class,
-            Message.CheckRow.class,
-            Message.Query.class);
+            ForwardMessages.Forward.class,
+            MergeMessages.Merge.class,
+            MergeMessages.Merged.class,
+            ReadMessages.CheckRow.class,
+            ForwardMessages.Query.class);
     return new Message.Batch(
         random
             .ints(1 + random.nextInt(5), 0, batched.size())
@@ -105,7 +105,7 @@ final class RandomMessages {
       types[i] = components[i].getType();
       values[i] = value(components[i].getGenericType(), components[i].getName());
     }
-    if (type == Message.Merged.class && values[4].equals(false)) {
+    if (type == MergeMessages.Merged.class && values[4].equals(false)) {
       values[5] = Row.EMPTY;
     }
     try {

@@ -9,12 +9,13 @@ import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.ExchangeMessages.RowsCompared;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CompareRows;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.ReadRow;
-import io.cartwheel.cluster.message.Message.RowsCompared;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
@@ -221,7 +222,7 @@ class AntiEntropyClusterTest {
           List.of("CompareRoots", "RootsCompared"),
           traffic.kinds.stream().distinct().sorted().toList());
       // Each node with each other, all partitions at about ten bytes, from every shard.
-      long asked = traffic.count(Message.CompareRoots.class);
+      long asked = traffic.count(ExchangeMessages.CompareRoots.class);
       assertTrue(asked >= 6 * 2 * (rounds - 3) && asked <= 6 * 2 * (rounds + 4), asked + " asked");
       long perRound = 6 * (SimulatedCluster.PARTITIONS * 10 + 2 * 40);
       assertTrue(traffic.bytes < (rounds + 4) * perRound, traffic.bytes + " bytes");

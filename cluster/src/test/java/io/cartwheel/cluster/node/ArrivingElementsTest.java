@@ -11,6 +11,9 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
@@ -113,11 +116,11 @@ class ArrivingElementsTest {
           if (!to.equals(nodes.get(0).address())) {
             return new VirtualNetwork.Passage(List.of(fairNanos), false);
           }
-          boolean isHeld = message instanceof Message.Merge merge && merge.rows().size() > 1;
+          boolean isHeld = message instanceof MergeMessages.Merge merge && merge.rows().size() > 1;
           boolean isRepair =
-              (message instanceof Message.Merge && !isHeld)
-                  || message instanceof Message.CompareRoots
-                  || message instanceof Message.RootsCompared;
+              (message instanceof MergeMessages.Merge && !isHeld)
+                  || message instanceof ExchangeMessages.CompareRoots
+                  || message instanceof ExchangeMessages.RootsCompared;
 
           long nanos =
               Math.max(2 * MILLI_NANOS, isHeld ? dueNanos - cluster.time.monotonicNanos() : 0);
@@ -138,9 +141,9 @@ class ArrivingElementsTest {
     long id = ++requests;
     Owners owners = NodeProbe.ownersOf(nodes.get(1).node, KEYS.get(0));
     long now = HybridClock.ofMillis(NodeProbe.hybridMillis(nodes.get(1).node));
-    Message.Write write =
-        new Message.Write(
-            Message.Write.Kind.READ_MODIFY_WRITE,
+    ForwardMessages.Write write =
+        new ForwardMessages.Write(
+            ForwardMessages.Write.Kind.READ_MODIFY_WRITE,
             VersionVector.EMPTY,
             0,
             new RequestId(7, id),
@@ -150,7 +153,7 @@ class ArrivingElementsTest {
     cluster.network.inject(
         nodes.get(2).address(),
         nodes.get(1).address(),
-        new Message.Forward(
+        new ForwardMessages.Forward(
             id << Message.SHARD_BITS,
             owners.partition(),
             owners.epoch(),
@@ -162,14 +165,14 @@ class ArrivingElementsTest {
   }
 
   private void onSent(Message message) {
-    List<Message.Forwarded> replies =
-        message instanceof Message.Merge merge
+    List<ForwardMessages.Forwarded> replies =
+        message instanceof MergeMessages.Merge merge
             ? merge.replies()
-            : message instanceof Message.Forwarded reply ? List.of(reply) : List.of();
-    for (Message.Forwarded reply : replies) {
+            : message instanceof ForwardMessages.Forwarded reply ? List.of(reply) : List.of();
+    for (ForwardMessages.Forwarded reply : replies) {
       Consumer<Result<byte[]>> done = awaited.remove(reply.id());
       if (done != null) {
-        assertEquals(Message.Forwarded.Outcome.DONE, reply.outcome());
+        assertEquals(ForwardMessages.Forwarded.Outcome.DONE, reply.outcome());
         // A piggybacked reply holds once its message has arrived and been stored.
         cluster.time.after(MILLI_NANOS, () -> done.accept(new Result<>(reply.reply(), null)));
       }

@@ -7,8 +7,9 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update;
@@ -50,7 +51,7 @@ class BatchingTest extends OneCollection {
     List<Message> sent = new ArrayList<>();
     cluster.onMessage = message -> sent.addAll(Wire.parts(message));
     writeAll(Kind.PLAIN, TestUpdates.set("v"), 3);
-    assertEquals(2 * KEYS, sent.stream().filter(Message.Merge.class::isInstance).count());
+    assertEquals(2 * KEYS, sent.stream().filter(MergeMessages.Merge.class::isInstance).count());
     for (int i = 0; i < KEYS; i++) {
       assertEquals(List.of("v"), cluster.values(i % 3, "key" + i));
     }

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.membership.Restore;
 import io.cartwheel.cluster.message.CacheMessage;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.RowProbe;
@@ -206,7 +207,11 @@ class CacheClusterTest {
     assertNull(
         cluster
             .write(
-                0, "deleted", Message.Write.Kind.PLAIN, TestUpdates.delete(), VersionVector.EMPTY)
+                0,
+                "deleted",
+                ForwardMessages.Write.Kind.PLAIN,
+                TestUpdates.delete(),
+                VersionVector.EMPTY)
             .failure());
     fill(KEYS);
     Machine old = cluster.machine(2);

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +26,14 @@ class CachedReadCheckTest extends OneCollection {
     cluster.startAll();
     cluster.time.advanceMillis(2_000);
     nodes = cluster.preferenceList(KEY);
-    assertSecondPassReadsNothing(TestUpdates.of("INCR"), Message.RowChecked.class);
+    assertSecondPassReadsNothing(TestUpdates.of("INCR"), ReadMessages.RowChecked.class);
   }
 
   @Test
   void smallHashes_areCheckedAndChangedWithoutTheEngines() {
     start(3);
     TestUpdate put = update(key -> fields(key).put(new Element(name(0), new byte[100])) ? 1 : 0);
-    assertSecondPassReadsNothing(put, Message.ElementsChecked.class);
+    assertSecondPassReadsNothing(put, ReadMessages.ElementsChecked.class);
   }
 
   private void assertSecondPassReadsNothing(TestUpdate update, Class<? extends Message> answer) {

@@ -7,7 +7,7 @@ import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.Key;
@@ -90,7 +90,7 @@ class CollectionExpiryTest extends OneCollection {
     cluster.network.setWeather(
         (from, to, message, nanos) ->
             new VirtualNetwork.Passage(
-                message instanceof Message.Merge merge && late.isInstance(merge.entry())
+                message instanceof MergeMessages.Merge merge && late.isInstance(merge.entry())
                     ? List.of()
                     : List.of(nanos),
                 false));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ExchangeMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
@@ -55,7 +55,7 @@ class CopiesTest {
     cluster.network.setWeather(
         (from, to, message, delayNanos) -> {
           boolean isLost =
-              (Wire.bringsRows(message) || message instanceof Message.RowsCompared)
+              (Wire.bringsRows(message) || message instanceof ExchangeMessages.RowsCompared)
                   && starved.stream().anyMatch(node -> node.address().equals(to));
           return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
         });

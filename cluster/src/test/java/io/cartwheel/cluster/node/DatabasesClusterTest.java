@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Coordinator;
@@ -127,10 +128,10 @@ class DatabasesClusterTest {
     write(key(1, "expired"), TestUpdates.setUntil(at(0).nowMillis() + 100, "v"));
     write(key(Database.SYSTEM, "k1"), TestUpdates.set("v"));
     cluster.time.advanceMillis(1_500);
-    List<Message.KeyedRow> sent = new ArrayList<>();
+    List<KeyedRow> sent = new ArrayList<>();
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.Scanned page) {
+          if (message instanceof ScanMessages.Scanned page) {
             sent.addAll(page.rows());
           }
         };

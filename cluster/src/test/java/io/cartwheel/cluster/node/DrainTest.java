@@ -12,6 +12,7 @@ import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.VirtualNetwork.Passage;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -175,7 +176,8 @@ class DrainTest extends ClusterWithClients {
     int first = cluster.preferenceList("k").get(0).index;
     Machine drained = cluster.machine(first);
     List<Message> forwards = new ArrayList<>();
-    cluster.onMessage = m -> forwards.addAll(m instanceof Message.Forward ? List.of(m) : List.of());
+    cluster.onMessage =
+        m -> forwards.addAll(m instanceof ForwardMessages.Forward ? List.of(m) : List.of());
 
     await(admin(first)::drain);
     assertNotNull(drained.node.ring().unavailableReason());

@@ -10,7 +10,7 @@ import io.cartwheel.cluster.collection.Elements;
 import io.cartwheel.cluster.kit.Tier;
 import io.cartwheel.cluster.kit.Wire;
 import io.cartwheel.cluster.message.Control;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Failure;

@@ -9,8 +9,9 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -46,7 +47,7 @@ class FailoverTest extends OneCollection {
   void overwriteThatHadBeenExecuted_countsNothingNew() {
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.Merge merge && !merge.replies().isEmpty()) {
+          if (message instanceof MergeMessages.Merge merge && !merge.replies().isEmpty()) {
             cluster.network.mute(nodes.get(0).address(), nodes.get(2).address());
             killFirstOwnerIn(2_000);
             cluster.onMessage = any -> {};
@@ -78,7 +79,7 @@ class FailoverTest extends OneCollection {
     cluster.network.setWeather(
         (from, to, message, fairNanos) ->
             new VirtualNetwork.Passage(
-                isLost[0] && message instanceof Message.CheckElements
+                isLost[0] && message instanceof ReadMessages.CheckElements
                     ? List.of()
                     : List.of(fairNanos),
                 false));

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -377,11 +379,11 @@ class FaultsTest {
     }
 
     private void checkDots(Message message) {
-      if (message instanceof Message.Merge merge) {
+      if (message instanceof MergeMessages.Merge merge) {
         merge.rows().forEach(row -> checkDots(row.row()));
-      } else if (message instanceof Message.RowRead read) {
+      } else if (message instanceof ReadMessages.RowRead read) {
         checkDots(read.row());
-      } else if (message instanceof Message.Merged merged) {
+      } else if (message instanceof MergeMessages.Merged merged) {
         checkDots(merged.held());
       }
     }

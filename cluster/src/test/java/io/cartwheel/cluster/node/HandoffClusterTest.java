@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.handoff.HintsView.Held;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -251,10 +251,10 @@ class HandoffClusterTest {
       cluster.startAll();
       kill(cluster, 2);
       write(cluster, 0, KEYS, "v");
-      List<Message.Merge> handedOn = new ArrayList<>();
+      List<MergeMessages.Merge> handedOn = new ArrayList<>();
       cluster.onMessage =
           message -> {
-            if (message instanceof Message.Merge merge && merge.toDisk()) {
+            if (message instanceof MergeMessages.Merge merge && merge.toDisk()) {
               handedOn.add(merge);
             }
           };

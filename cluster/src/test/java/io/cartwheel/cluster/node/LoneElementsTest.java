@@ -12,7 +12,7 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
@@ -100,7 +100,7 @@ class LoneElementsTest {
         (from, to, message, delayNanos) -> {
           boolean isLost =
               to.equals(nodes.get(2).address())
-                  && (message instanceof Message.RowRead
+                  && (message instanceof ReadMessages.RowRead
                       || new String(Wire.bytes(message), ISO_8859_1)
                           .contains(new String(first.element(), ISO_8859_1)));
           return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);

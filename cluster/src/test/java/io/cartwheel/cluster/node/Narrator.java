@@ -2,7 +2,10 @@ package io.cartwheel.cluster.node;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.replica.RowProbe;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
@@ -62,29 +65,29 @@ final class Narrator {
   }
 
   private String words(Message message) {
-    if (message instanceof Message.Forward forward) {
+    if (message instanceof ForwardMessages.Forward forward) {
       String key = TestUpdates.text(forward.entries().get(0).key());
       String update = TestUpdates.text(forward.update());
       return (update.startsWith("SET ")
               ? "set " + key + " " + update.substring("SET ".length())
               : "delete " + key)
           + (forward.write().retry() ? ", once more" : "");
-    } else if (message instanceof Message.Forwarded answer) {
-      return answer.outcome() == Message.Forwarded.Outcome.DONE
+    } else if (message instanceof ForwardMessages.Forwarded answer) {
+      return answer.outcome() == ForwardMessages.Forwarded.Outcome.DONE
           ? "written"
           : "not written: " + answer.outcome();
-    } else if (message instanceof Message.ReadRow asked) {
+    } else if (message instanceof ReadMessages.ReadRow asked) {
       return "read "
           + TestUpdates.text(asked.entry().key())
           + (asked.versionsOnly() ? ", versions" : "");
-    } else if (message instanceof Message.RowRead read) {
+    } else if (message instanceof ReadMessages.RowRead read) {
       return "it is " + words(read.row()) + (read.current() ? "" : ", perhaps not current");
-    } else if (message instanceof Message.CheckRow check) {
+    } else if (message instanceof ReadMessages.CheckRow check) {
       String only = check.counter() == 0 ? "nothing" : dot(check.actor(), check.counter());
       return "is " + TestUpdates.text(check.entry().key()) + " " + only + "?";
-    } else if (message instanceof Message.RowChecked checked) {
+    } else if (message instanceof ReadMessages.RowChecked checked) {
       return checked.same() ? "yes" : "no";
-    } else if (message instanceof Message.Merge merge) {
+    } else if (message instanceof MergeMessages.Merge merge) {
       return "merge "
           + TestUpdates.text(merge.entry().key())
           + " "
@@ -92,11 +95,11 @@ final class Narrator {
           + (merge.hintFor() == null ? "" : ", and keep it for " + merge.hintFor())
           + (merge.passesOver() ? ", which has passed owners over" : "")
           + (merge.replies().isEmpty() ? "" : ", then it is written");
-    } else if (message instanceof Message.Merged merged) {
+    } else if (message instanceof MergeMessages.Merged merged) {
       return "merged"
           + (merged.held().isEmpty() ? "" : ", beside " + words(merged.held()))
           + (merged.current() ? "" : ", perhaps not current");
-    } else if (message instanceof Message.PassedOver) {
+    } else if (message instanceof MergeMessages.PassedOver) {
       return "a write has passed you over";
     }
     return unfold(message.getClass().getSimpleName());

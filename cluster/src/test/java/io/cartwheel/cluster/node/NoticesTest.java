@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.EventMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.RequestId;
@@ -158,7 +158,7 @@ class NoticesTest {
   @Test
   void whileNobodyWantsAnything_nothingIsSent() {
     start();
-    cluster.onMessage = message -> assertFalse(message instanceof Message.Notify);
+    cluster.onMessage = message -> assertFalse(message instanceof EventMessages.Notify);
     want(0);
     cluster.machine(2).kill();
     cluster.machine(2).start();

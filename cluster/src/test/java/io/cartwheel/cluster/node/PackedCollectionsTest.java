@@ -8,7 +8,9 @@ import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementKind;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.message.ExchangeMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -162,8 +164,8 @@ class PackedCollectionsTest extends OneCollection {
     List<Message> repairs = new ArrayList<>();
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.CompareElements
-              || message instanceof Message.CompareRows) {
+          if (message instanceof ReadMessages.CompareElements
+              || message instanceof ExchangeMessages.CompareRows) {
             repairs.add(message);
           }
         };

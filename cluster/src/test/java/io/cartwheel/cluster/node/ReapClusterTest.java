@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ExchangeMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.PartitionSet;
@@ -173,7 +174,7 @@ class ReapClusterTest {
     boolean[] lost = {false};
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.ForgetDead && !lost[0]) {
+          if (message instanceof ExchangeMessages.ForgetDead && !lost[0]) {
             lost[0] = true;
             cluster.machine(1).kill();
           }
@@ -219,7 +220,7 @@ class ReapClusterTest {
     for (int i = 0; i < 2_000; i++) {
       assertEquals(0, holders("k" + i));
     }
-    long orders = sent.stream().filter(Message.ConfirmDead.class::isInstance).count();
+    long orders = sent.stream().filter(ExchangeMessages.ConfirmDead.class::isInstance).count();
     assertTrue(orders < 400, orders + " requests");
   }
 

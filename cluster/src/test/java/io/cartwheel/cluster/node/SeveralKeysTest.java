@@ -10,7 +10,7 @@ import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.Control;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -220,7 +220,7 @@ class SeveralKeysTest {
     cluster.network.setWeather(
         (from, to, message, delayNanos) -> {
           long place =
-              from.equals(nodes.get(1).address()) && message instanceof Message.ReadRow read
+              from.equals(nodes.get(1).address()) && message instanceof ReadMessages.ReadRow read
                   ? KEYS.indexOf(read.entry().toString())
                   : 0;
           return new VirtualNetwork.Passage(List.of(delayNanos + place * 20_000_000), true);

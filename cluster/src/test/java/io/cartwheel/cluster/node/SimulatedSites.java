@@ -9,6 +9,7 @@ import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
@@ -233,7 +234,7 @@ final class SimulatedSites implements AutoCloseable {
         .write(
             new WriteRequest<>(
                 keys.stream().map(TestUpdates::key).toList(),
-                Message.Write.Kind.READ_MODIFY_WRITE,
+                ForwardMessages.Write.Kind.READ_MODIFY_WRITE,
                 update(command),
                 VersionVector.EMPTY,
                 0),

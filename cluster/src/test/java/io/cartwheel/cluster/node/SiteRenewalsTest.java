@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.version.HyperLogLogs;
 import io.cartwheel.cluster.version.Reading;
@@ -52,7 +52,8 @@ class SiteRenewalsTest extends TwoSites {
           }
         };
     assertNull(
-        site.write(0, "k", Message.Write.Kind.READ_MODIFY_WRITE, expire, VersionVector.EMPTY)
+        site.write(
+                0, "k", ForwardMessages.Write.Kind.READ_MODIFY_WRITE, expire, VersionVector.EMPTY)
             .failure());
     pass(5);
   }

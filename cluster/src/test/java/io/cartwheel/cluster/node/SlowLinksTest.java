@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.kit.Wire;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import java.nio.file.Path;
@@ -174,8 +175,8 @@ class SlowLinksTest {
       assertEquals(
           List.of(false),
           sent.stream()
-              .filter(Message.Merge.class::isInstance)
-              .map(merge -> ((Message.Merge) merge).passesOver())
+              .filter(MergeMessages.Merge.class::isInstance)
+              .map(merge -> ((MergeMessages.Merge) merge).passesOver())
               .distinct()
               .toList());
     }

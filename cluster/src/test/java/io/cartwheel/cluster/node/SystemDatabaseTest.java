@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.SystemMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.request.Failure;
@@ -214,7 +214,7 @@ class SystemDatabaseTest {
     List<Integer> pages = new ArrayList<>();
     cluster.onMessage =
         message -> {
-          if (message instanceof Message.SystemPage page) {
+          if (message instanceof SystemMessages.SystemPage page) {
             pages.add(page.values().size());
           }
         };

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
@@ -47,7 +47,7 @@ class ZonesTest {
             .write(
                 new WriteRequest<>(
                     List.of(TestUpdates.key("k" + i)),
-                    Message.Write.Kind.PLAIN,
+                    ForwardMessages.Write.Kind.PLAIN,
                     TestUpdates.set("v"),
                     VersionVector.EMPTY,
                     0),

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeFreshness;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.replica.rows.RowLimits;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
@@ -46,7 +48,7 @@ class PiggybackedRepliesTest {
                   .calls()
                   .ask(
                       PEER,
-                      call -> new Message.Sync(call, 0, EPOCH),
+                      call -> new MergeMessages.Sync(call, 0, EPOCH),
                       (from, answer) -> answers.add(answer));
           reply = new Forwarded(id, Forwarded.Outcome.DONE, new byte[1], 2, 2, 0);
         });
@@ -65,7 +67,8 @@ class PiggybackedRepliesTest {
         });
     shard.time.advanceMillis(10);
     assertEquals(List.of(reply), answers);
-    assertEquals(List.of(new Message.Merged(7, true, true, List.of(), false, Row.EMPTY)), sent);
+    assertEquals(
+        List.of(new MergeMessages.Merged(7, true, true, List.of(), false, Row.EMPTY)), sent);
     assertEquals("new", text(shard.onDisk(key("a"))));
   }
 
@@ -88,11 +91,11 @@ class PiggybackedRepliesTest {
   }
 
   private Message merge(long epoch, Row row) {
-    return new Message.Merge(
+    return new MergeMessages.Merge(
         7,
         0,
         epoch,
-        List.of(new Message.KeyedRow(key("a"), row)),
+        List.of(new KeyedRow(key("a"), row)),
         shard.clock.now(),
         false,
         null,

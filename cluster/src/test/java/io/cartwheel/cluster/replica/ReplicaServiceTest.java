@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.kit.FakeEngine;
 import io.cartwheel.cluster.message.Control.AskTable;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.RandomKey;
+import io.cartwheel.cluster.message.ScanMessages.RandomKey;
 import io.cartwheel.cluster.replica.count.LiveKeys;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.OneShard;
-import io.cartwheel.cluster.message.Message.CompareRows;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.ExchangeMessages.CompareRows;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;

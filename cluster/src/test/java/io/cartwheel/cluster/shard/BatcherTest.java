@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.kit.FakeEventLoop;
 import io.cartwheel.cluster.kit.SimulatedTime;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.Message.Batch;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,7 @@ class BatcherTest {
           0, loop, (shard, to, message) -> !isQueueFull && sent.add(message), peer -> isReachable);
 
   private static Message small(long id) {
-    return new Message.RowChecked(id, true, true);
+    return new ReadMessages.RowChecked(id, true, true);
   }
 
   private void inTurn(Runnable task) {
@@ -52,7 +54,7 @@ class BatcherTest {
 
   @Test
   void messageThatTravelsAlone_overtakesNothing() {
-    Message alone = new Message.Synced(2);
+    Message alone = new MergeMessages.Synced(2);
     inTurn(
         () -> List.of(small(1), alone, small(3)).forEach(message -> batcher.send(PEER, message)));
     assertEquals(List.of(small(1), alone, small(3)), sent);

@@ -2,8 +2,9 @@ package io.cartwheel.cluster.simulate;
 
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
@@ -41,9 +42,9 @@ final class Merges implements VirtualNetwork.Observer {
 
   @Override
   public void onSent(NodeName from, NodeName to, Message message, boolean arrives) {
-    if (message instanceof Message.Merge merge) {
+    if (message instanceof MergeMessages.Merge merge) {
       onMerge(from, merge.id(), merge.rows(), merge.readTime());
-    } else if (message instanceof Message.Merged) {
+    } else if (message instanceof MergeMessages.Merged) {
       Sent asked = sent.get(((Message.Reply) message).id());
       if (asked != null) {
         asked.rows.forEach(row -> check(from, asked, row));

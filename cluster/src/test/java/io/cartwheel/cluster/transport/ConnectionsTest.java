@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.message.Control;
-import io.cartwheel.cluster.message.Message.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import java.util.List;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
+import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CheckpointTold;
-import io.cartwheel.cluster.message.Message.Count;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.ReadRow;
+import io.cartwheel.cluster.message.ReadMessages.ReadRow;
+import io.cartwheel.cluster.message.ScanMessages.Count;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.transport.frame.Frames;
 import io.cartwheel.cluster.transport.loop.Io;

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.MessageCodec;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.transport.frame.Frames;
@@ -402,13 +404,15 @@ class OutboxTest {
     assertEquals(new Refusal(new Message.Overloaded(77), true), refusal(merge));
     assertEquals(
         new Refusal(new Message.Overloaded(78), false),
-        refusal(new Message.RowRead(78, true, Row.EMPTY)));
+        refusal(new ReadMessages.RowRead(78, true, Row.EMPTY)));
     Refusal forwarded =
-        refusal(new Message.Forwarded(79, Message.Forwarded.Outcome.DONE, new byte[5], 0, 0, 5));
-    Message.Forwarded answer = (Message.Forwarded) forwarded.answer();
+        refusal(
+            new ForwardMessages.Forwarded(
+                79, ForwardMessages.Forwarded.Outcome.DONE, new byte[5], 0, 0, 5));
+    ForwardMessages.Forwarded answer = (ForwardMessages.Forwarded) forwarded.answer();
     assertEquals(79, answer.id());
     assertEquals(
-        Message.Forwarded.Outcome.NO_QUORUM, answer.outcome(), "it may have been executed");
+        ForwardMessages.Forwarded.Outcome.NO_QUORUM, answer.outcome(), "it may have been executed");
     assertNull(refusal(new Control.AskTable()));
   }
 

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.message.AdminMessages.CheckpointTold;
 import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CheckpointTold;
-import io.cartwheel.cluster.message.Message.Forwarded;
-import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.RowRead;
+import io.cartwheel.cluster.message.ReadMessages.RowRead;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.Dot;

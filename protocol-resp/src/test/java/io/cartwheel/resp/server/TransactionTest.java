@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import java.util.concurrent.CompletableFuture;
@@ -321,6 +321,6 @@ class TransactionTest {
   void msetWithinOneSlot_isOnePlainWrite() throws Exception {
     client.send("MSET {k}a 1 {k}b 2 {k}a 3\r\nGET {k}a\r\n").expect("+OK\r\n$1\r\n3\r\n");
     assertEquals(2, server.coordinator.lastWrite.entries().size());
-    assertEquals(Message.Write.Kind.PLAIN, server.coordinator.lastWrite.kind());
+    assertEquals(ForwardMessages.Write.Kind.PLAIN, server.coordinator.lastWrite.kind());
   }
 }

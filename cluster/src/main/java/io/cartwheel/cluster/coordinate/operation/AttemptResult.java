@@ -1,12 +1,13 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Result;
 
 /**
- * How one attempt at a write or a query ended at its coordinator, as in {@link Message.Forwarded}.
- * The update's own result stays with its {@link Requester}.
+ * How one attempt at a write or a query ended at its coordinator, as in {@link
+ * ForwardMessages.Forwarded}. The update's own result stays with its {@link Requester}.
  *
  * @param clock of the node that refused it as late, 0 for this node's
  */
@@ -32,7 +33,7 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
 
   /** What a peer's reply to a forwarded request says. */
   public static AttemptResult of(Message.Reply reply) {
-    if (reply instanceof Message.Forwarded it) {
+    if (reply instanceof ForwardMessages.Forwarded it) {
       return new AttemptResult(it.outcome(), it.answered(), it.needed(), it.clock());
     }
     if (reply instanceof Message.Locked) {
@@ -47,7 +48,7 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
   public Message.Reply toRefusal(long id) {
     return outcome == Outcome.LOCKED
         ? new Message.Locked(id)
-        : new Message.Forwarded(id, outcome, new byte[0], answered, needed, clock);
+        : new ForwardMessages.Forwarded(id, outcome, new byte[0], answered, needed, clock);
   }
 
   public boolean isDone() {

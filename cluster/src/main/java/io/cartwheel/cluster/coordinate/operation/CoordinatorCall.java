@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.shard.Calls;

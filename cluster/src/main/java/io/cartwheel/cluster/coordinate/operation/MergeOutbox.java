@@ -2,8 +2,9 @@ package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.EventLoop.Phase;
 import io.cartwheel.cluster.message.MergeAll;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Merge;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
@@ -139,13 +140,13 @@ public final class MergeOutbox {
 
     @Override
     public boolean awaitsMoreThan(Message.Reply reply) {
-      return reply instanceof Message.MergedAll some && (awaited & ~some.answered()) != 0;
+      return reply instanceof MergeMessages.MergedAll some && (awaited & ~some.answered()) != 0;
     }
 
-    /** Any other reply than a {@link Message.MergedAll} is about the whole message. */
+    /** Any other reply than a {@link MergeMessages.MergedAll} is about the whole message. */
     @Override
     public void onReply(NodeName from, Message.Reply reply) {
-      Message.MergedAll some = reply instanceof Message.MergedAll it ? it : null;
+      MergeMessages.MergedAll some = reply instanceof MergeMessages.MergedAll it ? it : null;
       long answered = some == null ? awaited : awaited & some.answered();
       awaited &= ~answered;
       for (int i = 0; i < parts.size(); i++) {

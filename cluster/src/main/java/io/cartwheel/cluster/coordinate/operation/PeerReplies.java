@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
@@ -72,7 +73,7 @@ public final class PeerReplies {
   }
 
   private void onGone(Message.Reply reply) {
-    if (reply instanceof Message.Forwarded forwarded) {
+    if (reply instanceof ForwardMessages.Forwarded forwarded) {
       release(forwarded.reply());
     }
   }

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
-import io.cartwheel.cluster.message.Message.Forwarded;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import io.cartwheel.cluster.environment.ByteBudget;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded;
 import io.cartwheel.cluster.version.RequestId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

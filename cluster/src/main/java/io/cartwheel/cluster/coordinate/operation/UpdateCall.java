@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.coordinate.operation;
 
 import com.codahale.metrics.Histogram;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -64,7 +65,7 @@ public abstract class UpdateCall<R> extends CoordinatorCall {
   protected final boolean takeResult(NodeName from, Message.Reply reply) {
     AttemptResult how = AttemptResult.of(reply);
     if (how.isDone()) {
-      succeed(how, update.results().decode(((Message.Forwarded) reply).reply()));
+      succeed(how, update.results().decode(((ForwardMessages.Forwarded) reply).reply()));
     }
     return how.isDone();
   }

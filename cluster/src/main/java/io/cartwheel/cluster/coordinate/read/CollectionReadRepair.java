@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -133,7 +134,7 @@ public final class CollectionReadRepair extends QuorumRead {
 
   private Message question(long id) {
     return locker == null
-        ? new Message.CheckElements(id, owners.partition(), owners.epoch(), key.key())
+        ? new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), key.key())
         : new Lock(
             id,
             owners.partition(),
@@ -155,7 +156,7 @@ public final class CollectionReadRepair extends QuorumRead {
     // Also after a refusal: an owner that does not know yet that it is one may hold what nobody
     // else does.
     ahead.add(from);
-    if (!(reply instanceof Message.ElementsChecked checked)) {
+    if (!(reply instanceof ReadMessages.ElementsChecked checked)) {
       return false;
     }
     shard.reports().onTold(owners.partition(), from, checked.current());
@@ -186,7 +187,7 @@ public final class CollectionReadRepair extends QuorumRead {
         && !(isInSync() && shard.time().isBusy(peer));
   }
 
-  private void compare(NodeName from, Message.ElementsChecked checked) {
+  private void compare(NodeName from, ReadMessages.ElementsChecked checked) {
     if (isEnded()) {
       return;
     }
@@ -207,7 +208,7 @@ public final class CollectionReadRepair extends QuorumRead {
     }
   }
 
-  private void onCompared(NodeName from, Message.ElementsChecked checked, boolean isKnown) {
+  private void onCompared(NodeName from, ReadMessages.ElementsChecked checked, boolean isKnown) {
     if (isEnded()) {
       return;
     }

@@ -4,8 +4,11 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.Backoff;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.Copies;
 import io.cartwheel.cluster.request.Coordinator.CopiesRequest;
@@ -111,8 +114,8 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
   private Message question(long id) {
     Key key = span.only();
     return key != null
-        ? new Message.ReadRow(id, owners.partition(), owners.epoch(), key, true)
-        : new Message.Scan(
+        ? new ReadMessages.ReadRow(id, owners.partition(), owners.epoch(), key, true)
+        : new ScanMessages.Scan(
             id,
             owners.partition(),
             owners.epoch(),
@@ -128,12 +131,12 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
       return;
     }
     Key key = span.only();
-    if (reply instanceof Message.RowRead read && key != null) {
+    if (reply instanceof ReadMessages.RowRead read && key != null) {
       onPage(from, List.of(new KeyedRow(key, read.row())));
-    } else if (reply instanceof Message.Scanned page) {
+    } else if (reply instanceof ScanMessages.Scanned page) {
       latest.cut(page.until());
       onPage(from, page.rows().stream().filter(this::isMeant).toList());
-    } else if (reply instanceof Message.Synced) {
+    } else if (reply instanceof MergeMessages.Synced) {
       holders++;
     }
     advance();
@@ -213,7 +216,7 @@ public final class CopiesOperation extends Operation implements Calls.Answer {
     if (!latest.areIn(page, shard.hybrid().expiry().nowMillis())) {
       askAgainSoon(owner);
     } else if (request.onDisk()) {
-      ask(owner, id -> new Message.Sync(id, owners.partition(), owners.epoch()));
+      ask(owner, id -> new MergeMessages.Sync(id, owners.partition(), owners.epoch()));
     } else {
       holders++;
     }

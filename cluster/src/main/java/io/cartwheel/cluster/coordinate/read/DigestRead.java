@@ -5,6 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -112,7 +113,7 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
   }
 
   private Message question(long id) {
-    return new Message.CheckRow(id, owners.partition(), owners.epoch(), entry, actor, counter);
+    return new ReadMessages.CheckRow(id, owners.partition(), owners.epoch(), entry, actor, counter);
   }
 
   /** One more is asked well before anybody is taken for silent: there may be nothing else to do. */
@@ -124,7 +125,7 @@ final class DigestRead extends Operation implements Calls.TimedAnswer {
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    if (!(reply instanceof Message.RowChecked checked)) {
+    if (!(reply instanceof ReadMessages.RowChecked checked)) {
       finish(false);
       return;
     }

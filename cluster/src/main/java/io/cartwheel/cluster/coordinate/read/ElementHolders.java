@@ -4,6 +4,7 @@ import io.cartwheel.cluster.collection.Items;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -66,7 +67,7 @@ final class ElementHolders extends Operation implements Calls.Answer {
         ask(
             fallback,
             id ->
-                new Message.CompareElements(
+                new ReadMessages.CompareElements(
                     id, owners.partition(), owners.epoch(), key, Items.FIRST, Items.END, removed));
       }
     }
@@ -75,7 +76,7 @@ final class ElementHolders extends Operation implements Calls.Answer {
   private void askOwners() {
     round++;
     for (NodeName owner : asked) {
-      ask(owner, id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), key));
+      ask(owner, id -> new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), key));
     }
   }
 
@@ -87,7 +88,7 @@ final class ElementHolders extends Operation implements Calls.Answer {
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.ElementsChecked checked) {
+    if (reply instanceof ReadMessages.ElementsChecked checked) {
       Set<NodeName> alike =
           byDigest.computeIfAbsent(checked.state().digest(), any -> new TreeSet<>());
       alike.add(from);
@@ -106,7 +107,7 @@ final class ElementHolders extends Operation implements Calls.Answer {
   }
 
   private static boolean showsNothing(Message.Reply reply) {
-    return reply instanceof Message.ElementsCompared told && told.parts().isEmpty();
+    return reply instanceof ReadMessages.ElementsCompared told && told.parts().isEmpty();
   }
 
   @Override

@@ -4,7 +4,9 @@ import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExactReadCheck extends ReadCheck {
   private static final AttemptResult UNCONFIRMED =
-      AttemptResult.of(Message.Forwarded.Outcome.UNREAD, 1, Consistency.STRICT_QUORUM);
+      AttemptResult.of(ForwardMessages.Forwarded.Outcome.UNREAD, 1, Consistency.STRICT_QUORUM);
 
   private final LocalElements.Held key;
   private Row head = Row.EMPTY;
@@ -113,13 +115,14 @@ final class ExactReadCheck extends ReadCheck {
       return call(
               node,
               this,
-              id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), key.key()))
+              id ->
+                  new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), key.key()))
           != 0;
     }
 
     @Override
     protected boolean takeAnswer(NodeName from, Message.Reply reply) {
-      if (!(reply instanceof Message.ElementsChecked checked)) {
+      if (!(reply instanceof ReadMessages.ElementsChecked checked)) {
         return false;
       }
       shard.reports().onTold(owners.partition(), from, checked.current());

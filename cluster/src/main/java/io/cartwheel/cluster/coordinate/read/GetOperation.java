@@ -4,7 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -192,7 +192,7 @@ public final class GetOperation {
             .tell(
                 replica,
                 id ->
-                    new Message.Merge(
+                    new MergeMessages.Merge(
                         id,
                         owners.partition(),
                         owners.epoch(),

@@ -11,8 +11,9 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.coordinate.read.ReadCheck.Purpose;
 import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Consistency;
@@ -82,7 +83,7 @@ public final class Queries {
   }
 
   /** A peer forwards a client's query. A duplicate is executed again, unless it is a probe. */
-  public void onQuery(NodeName from, Message.Query query) {
+  public void onQuery(NodeName from, ForwardMessages.Query query) {
     Message refusal = shard.ring().refusal(from, query);
     Update<?> update = refusal == null ? decodeOrNull(query) : null;
     if (update == null) {
@@ -105,7 +106,7 @@ public final class Queries {
    * A late copy of a probe would queue a client that has left, and hold up those behind it. That
    * costs only time, so a probe is executed even if it cannot be remembered.
    */
-  private boolean isDuplicate(Message.Query probe) {
+  private boolean isDuplicate(ForwardMessages.Query probe) {
     long nowNanos = shard.time().nanos();
     boolean isKnown = probes.find(probe.request(), probe.id(), nowNanos, reply -> {});
     if (!isKnown && !probes.isFull()) {
@@ -123,7 +124,7 @@ public final class Queries {
         && !update.isProbe();
   }
 
-  private @Nullable Update<?> decodeOrNull(Message.Query query) {
+  private @Nullable Update<?> decodeOrNull(ForwardMessages.Query query) {
     try {
       boolean isValid = KeyReplicas.areValid(shard.ring(), query.keys(), query.partition());
       return isValid ? decoder.decode(query.update()) : null;

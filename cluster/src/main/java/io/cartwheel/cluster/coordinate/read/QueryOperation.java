@@ -6,8 +6,9 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
 import io.cartwheel.cluster.coordinate.read.Queries.Route;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -122,7 +123,7 @@ public final class QueryOperation<R> extends UpdateCall<R> {
   }
 
   private Message message(long call) {
-    return new Message.Query(
+    return new ForwardMessages.Query(
         call,
         route.partition(),
         route.owners().epoch(),

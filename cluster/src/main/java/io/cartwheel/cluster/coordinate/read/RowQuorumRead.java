@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.version.Row;
@@ -94,7 +95,7 @@ final class RowQuorumRead extends QuorumRead {
   }
 
   private Message readRow(long id, boolean versionsOnly) {
-    return new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly);
+    return new ReadMessages.ReadRow(id, owners.partition(), owners.epoch(), entry, versionsOnly);
   }
 
   private void readOwn() {
@@ -116,7 +117,7 @@ final class RowQuorumRead extends QuorumRead {
 
   @Override
   protected boolean takeAnswer(NodeName from, Message.Reply reply) {
-    if (!(reply instanceof Message.RowRead read)) {
+    if (!(reply instanceof ReadMessages.RowRead read)) {
       return false;
     }
     shard.reports().onTold(owners.partition(), from, read.current());

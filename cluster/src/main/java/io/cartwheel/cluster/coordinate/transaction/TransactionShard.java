@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
 
@@ -32,7 +33,7 @@ record TransactionShard(ExecutorShard executor, LockManager locks, Witness witne
     } else if (message instanceof Inquire asked
         && asked.attempt().isStrict()
         && !executor.strict().vouchesFor(asked.attemptId())) {
-      executor.shard().send(from, new Message.Abstention(asked.id()));
+      executor.shard().send(from, new VoteMessages.Abstention(asked.id()));
     } else if (message instanceof Inquire asked) {
       executor
           .shard()

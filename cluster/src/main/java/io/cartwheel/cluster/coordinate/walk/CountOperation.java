@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.KeyCount;
@@ -109,7 +110,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
   }
 
   private void ask(NodeName node, List<Integer> partitions) {
-    long id = call(node, this, callId -> new Message.Count(callId, partitions));
+    long id = call(node, this, callId -> new ScanMessages.Count(callId, partitions));
     if (id == 0) {
       failed.add(node);
       left.addAll(partitions);
@@ -124,7 +125,7 @@ public final class CountOperation extends Operation implements Calls.TimedAnswer
     if (question == null) {
       return;
     }
-    if (!(reply instanceof Message.Counted counted)) {
+    if (!(reply instanceof ScanMessages.Counted counted)) {
       failed.add(from);
       left.addAll(question.partitions);
     } else if (!counted.isComplete()) {

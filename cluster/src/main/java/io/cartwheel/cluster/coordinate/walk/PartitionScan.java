@@ -3,9 +3,10 @@ package io.cartwheel.cluster.coordinate.walk;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.read.QuorumRead;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.NoLiveKeys;
-import io.cartwheel.cluster.message.Message.ScanIfLive;
-import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.message.ScanMessages;
+import io.cartwheel.cluster.message.ScanMessages.NoLiveKeys;
+import io.cartwheel.cluster.message.ScanMessages.ScanIfLive;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.StorageKey;
@@ -79,8 +80,8 @@ final class PartitionScan extends QuorumRead {
   }
 
   private Message request(long id) {
-    Message.Scan scan =
-        new Message.Scan(
+    ScanMessages.Scan scan =
+        new ScanMessages.Scan(
             id,
             owners.partition(),
             owners.epoch(),

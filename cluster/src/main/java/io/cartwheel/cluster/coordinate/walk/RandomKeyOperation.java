@@ -4,6 +4,7 @@ import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ScanMessages;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Coordinator.GetRequest;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
@@ -93,7 +94,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
     } else if (deadline.hasPassed()) {
       giveUp();
     } else if (!shard.ring().isReachable(node)
-        || call(node, this, id -> new Message.RandomKey(id, database, partitions)) == 0) {
+        || call(node, this, id -> new ScanMessages.RandomKey(id, database, partitions)) == 0) {
       skip(node);
     } else {
       awaitAnswer();
@@ -165,7 +166,7 @@ public final class RandomKeyOperation extends Operation implements Calls.Answer 
 
   @Override
   public void onReply(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.RandomKeyFound found) {
+    if (reply instanceof ScanMessages.RandomKeyFound found) {
       answered.add(from);
       occupied.addAll(found.occupied());
       onNamed(from, found.key());

@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.coordinate.walk;
 
-import io.cartwheel.cluster.message.Message.KeyedRow;
-import io.cartwheel.cluster.message.Message.Scanned;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.StorageKey;

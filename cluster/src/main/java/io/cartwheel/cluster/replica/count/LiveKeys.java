@@ -1,11 +1,11 @@
 package io.cartwheel.cluster.replica.count;
 
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Count;
-import io.cartwheel.cluster.message.Message.Counted;
 import io.cartwheel.cluster.message.Message.Overloaded;
-import io.cartwheel.cluster.message.Message.RandomKey;
-import io.cartwheel.cluster.message.Message.RandomKeyFound;
+import io.cartwheel.cluster.message.ScanMessages.Count;
+import io.cartwheel.cluster.message.ScanMessages.Counted;
+import io.cartwheel.cluster.message.ScanMessages.RandomKey;
+import io.cartwheel.cluster.message.ScanMessages.RandomKeyFound;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.NodeName;

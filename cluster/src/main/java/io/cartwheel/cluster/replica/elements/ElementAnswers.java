@@ -6,9 +6,10 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.ElementPart;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.CheckElements;
-import io.cartwheel.cluster.message.Message.CompareElements;
-import io.cartwheel.cluster.message.Message.ElementsCompared;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ReadMessages.CheckElements;
+import io.cartwheel.cluster.message.ReadMessages.CompareElements;
+import io.cartwheel.cluster.message.ReadMessages.ElementsCompared;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.InSyncState;
@@ -95,7 +96,7 @@ final class ElementAnswers implements ShardService {
     answer(
         to,
         asked.key(),
-        new Message.ElementsChecked(asked.id(), isCurrent, head.row().versionsOnly(), state));
+        new ReadMessages.ElementsChecked(asked.id(), isCurrent, head.row().versionsOnly(), state));
   }
 
   private void compare(NodeName from, CompareElements asked) {

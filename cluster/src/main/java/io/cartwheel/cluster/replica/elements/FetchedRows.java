@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.elements;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
@@ -88,8 +88,7 @@ final class FetchedRows {
 
   private boolean keep(EntryId id, StoredRow row) {
     boolean fits =
-        kept.containsKey(id)
-            || reservation.take(OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, row.row()));
+        kept.containsKey(id) || reservation.take(OVERHEAD_BYTES + KeyedRow.sizeOf(id, row.row()));
     if (fits) {
       kept.put(id, row);
     }

@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica.elements;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.ElementIndex;
 import io.cartwheel.cluster.message.ElementState;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Shard;
@@ -220,10 +220,10 @@ final class PeerDigests {
               .ask(
                   owner,
                   id ->
-                      new Message.CheckElements(
+                      new ReadMessages.CheckElements(
                           id, owners.partition(), owners.epoch(), open.key, true),
                   (from, reply) -> {
-                    if (reply instanceof Message.ElementsChecked told
+                    if (reply instanceof ReadMessages.ElementsChecked told
                         && told.state().digest() == digest) {
                       onSame.accept(from);
                     }

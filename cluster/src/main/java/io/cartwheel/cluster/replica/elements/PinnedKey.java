@@ -7,7 +7,7 @@ import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.collection.tree.LeafRun;
 import io.cartwheel.cluster.collection.tree.Page;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.replica.rows.cache.RecordCache;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
@@ -276,7 +276,7 @@ final class PinnedKey implements LocalElements.Held {
   }
 
   @Override
-  public boolean knows(NodeName peer, Message.ElementsChecked answer) {
+  public boolean knows(NodeName peer, ReadMessages.ElementsChecked answer) {
     StoredRow head = find(open.key, Use.READ);
     if (head == null) {
       throw new CacheMiss();

@@ -5,9 +5,12 @@ import io.cartwheel.cluster.collection.tree.CountedTree;
 import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.message.ElementPart;
 import io.cartwheel.cluster.message.ElementState;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.ElementsChecked;
-import io.cartwheel.cluster.message.Message.ElementsCompared;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ReadMessages.ElementsChecked;
+import io.cartwheel.cluster.message.ReadMessages.ElementsCompared;
 import io.cartwheel.cluster.replica.rows.PeerUpdates;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -131,7 +134,8 @@ final class RangeSync {
   /** Asks for the peer's head, and sees to it that both know what the other does. */
   private void check(Consumer<ElementsChecked> then) {
     ask(
-        id -> new Message.CheckElements(id, owners.partition(), owners.epoch(), open.key, true),
+        id ->
+            new ReadMessages.CheckElements(id, owners.partition(), owners.epoch(), open.key, true),
         ElementsChecked.class,
         checked -> {
           long readTime = shard.hybrid().now();
@@ -175,7 +179,7 @@ final class RangeSync {
   private void give(Row head, long readTime) {
     ask(
         id ->
-            new Message.Merge(
+            new MergeMessages.Merge(
                 id,
                 owners.partition(),
                 owners.epoch(),
@@ -192,7 +196,7 @@ final class RangeSync {
   private void compare(byte[] from, byte[] to, boolean removed) {
     ask(
         id ->
-            new Message.CompareElements(
+            new ReadMessages.CompareElements(
                 id, owners.partition(), owners.epoch(), open.key, from, to, removed),
         ElementsCompared.class,
         told ->
@@ -261,10 +265,10 @@ final class RangeSync {
   private void read(EntryId entry) {
     long askedMillis = shard.hybrid().nowMillis();
     ask(
-        id -> new Message.ReadRow(id, owners.partition(), owners.epoch(), entry, false, true),
-        Message.RowRead.class,
+        id -> new ReadMessages.ReadRow(id, owners.partition(), owners.epoch(), entry, false, true),
+        ReadMessages.RowRead.class,
         read -> {
-          long bytes = Message.KeyedRow.sizeOf(entry, read.row());
+          long bytes = KeyedRow.sizeOf(entry, read.row());
           if (read.row().isEmpty()) {
             onTaskEnded();
           } else if (!new PeerUpdates(open.ports.rows())

@@ -1,6 +1,6 @@
 package io.cartwheel.cluster.replica.elements;
 
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.RowWalk;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.ElementId;
@@ -47,7 +47,7 @@ record Slice(List<RowWalk.Found> found, byte[] until) {
         return new Slice(found, id.element());
       }
       StoredRow stored = Disk.decode(range.value());
-      bytes += Message.KeyedRow.sizeOf(id, stored.row());
+      bytes += KeyedRow.sizeOf(id, stored.row());
       if (wanted.test(stored.row())) {
         found.add(new RowWalk.Found(id, stored));
       }

@@ -8,7 +8,7 @@ import io.cartwheel.cluster.collection.tree.Page;
 import io.cartwheel.cluster.collection.tree.PageTable;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.environment.EventLoop;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.Frontier;
@@ -76,7 +76,7 @@ final class Snapshots {
     if (!all.isEmpty()) {
       keep(
           kept -> kept.keeps(id, before),
-          FetchedRows.OVERHEAD_BYTES + Message.KeyedRow.sizeOf(id, before.row()));
+          FetchedRows.OVERHEAD_BYTES + KeyedRow.sizeOf(id, before.row()));
     }
   }
 

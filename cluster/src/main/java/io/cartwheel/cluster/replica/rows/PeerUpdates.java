@@ -1,7 +1,7 @@
 package io.cartwheel.cluster.replica.rows;
 
 import io.cartwheel.cluster.environment.ByteBudget;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.commit.GroupCommit;
 import io.cartwheel.cluster.replica.rows.load.ColdRows;
 import io.cartwheel.cluster.ring.EntryId;

@@ -13,10 +13,12 @@ import io.cartwheel.cluster.kit.CoordinatorNode;
 import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.FakeRows;
 import io.cartwheel.cluster.kit.SharedPosition;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Scan;
-import io.cartwheel.cluster.message.Message.Scanned;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
+import io.cartwheel.cluster.message.ReadMessages;
+import io.cartwheel.cluster.message.ScanMessages;
+import io.cartwheel.cluster.message.ScanMessages.Scan;
+import io.cartwheel.cluster.message.ScanMessages.Scanned;
 import io.cartwheel.cluster.request.Coordinator.ScanPage;
 import io.cartwheel.cluster.request.Coordinator.ScanRequest;
 import io.cartwheel.cluster.request.Failure;
@@ -159,7 +161,7 @@ class ScansTest {
     all.forEach(key -> cluster.awaitReply(cluster.write(1, key, Kind.PLAIN, "DEL")));
     cluster.restart(2);
     cluster.settle();
-    for (Class<?> late : List.of(Scanned.class, Message.NoLiveKeys.class)) {
+    for (Class<?> late : List.of(Scanned.class, ScanMessages.NoLiveKeys.class)) {
       cluster.extraMillis = message -> late.isInstance(message) ? 5 : 0;
       assertEquals(Set.of(), walk(10));
     }
@@ -193,7 +195,7 @@ class ScansTest {
             .filter(s -> s.is(Scanned.class))
             .mapToLong(s -> ((Scanned) s.message()).rows().size())
             .sum();
-    long ranges = cluster.sentCount(s -> s.is(Scan.class) || s.is(Message.ScanIfLive.class));
+    long ranges = cluster.sentCount(s -> s.is(Scan.class) || s.is(ScanMessages.ScanIfLive.class));
     assertTrue(rows < 3 * 6_000, rows + " rows were sent");
     assertTrue(ranges < 400, ranges + " ranges were asked for");
   }
@@ -226,7 +228,7 @@ class ScansTest {
     page(1, 0, 10);
     cluster.sent.clear();
     page(1, 0, 10);
-    long scans = cluster.sentCount(s -> s.is(Scan.class) || s.is(Message.ScanIfLive.class));
+    long scans = cluster.sentCount(s -> s.is(Scan.class) || s.is(ScanMessages.ScanIfLive.class));
     assertTrue(scans >= 16 && scans <= 32, scans + " scans");
   }
 
@@ -328,7 +330,7 @@ class ScansTest {
   @Test
   void scanThatIsToMissNothing_asksAllWhomAWriteMayHaveMet() {
     CoordinatorCluster weak = new CoordinatorCluster(1, 3, 3, 1, 1);
-    weak.lost = s -> s.is(Message.Merge.class);
+    weak.lost = s -> s.is(MergeMessages.Merge.class);
     weak.awaitReply(weak.set(2, "k", "v"));
     weak.kill(1, 0);
     weak.restart(1);
@@ -382,7 +384,7 @@ class ScansTest {
   @Test
   void count_asksOtherOwnersIfOneIsSilent() {
     fill(80);
-    cluster.lost = sent -> sent.is(Message.Count.class, "n2");
+    cluster.lost = sent -> sent.is(ScanMessages.Count.class, "n2");
     assertEquals(new Result<>(80L, null), count(1));
   }
 
@@ -405,7 +407,7 @@ class ScansTest {
   void count_waitsForWhoIsBusyWhileNobodyIsMissing() {
     fill(5);
     cluster.nodes.values().forEach(node -> node.isWhole = true);
-    cluster.extraMillis = message -> message instanceof Message.Counted ? 2_500 : 0;
+    cluster.extraMillis = message -> message instanceof ScanMessages.Counted ? 2_500 : 0;
     assertEquals(new Result<>(5L, null), count(1));
   }
 
@@ -413,7 +415,7 @@ class ScansTest {
   void randomKey_ofWhomNobodyAnswers_isNotNone() {
     fill(5);
     cluster.part(1, 2);
-    cluster.lost = s -> s.is(Message.ReadRow.class);
+    cluster.lost = s -> s.is(ReadMessages.ReadRow.class);
     assertInstanceOf(Failure.NoQuorum.class, randomKey(1).failure());
   }
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
-import io.cartwheel.cluster.message.Message.Forward;
-import io.cartwheel.cluster.message.Message.Merge;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.request.Result;
 import org.junit.jupiter.api.Test;
 

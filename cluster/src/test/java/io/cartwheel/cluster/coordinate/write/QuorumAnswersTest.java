@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.VersionVector;
@@ -72,7 +72,8 @@ class QuorumAnswersTest {
     cluster.settle();
     rejoin(1);
     long until = cluster.time.monotonicNanos() + 200_000_000L;
-    cluster.lost = s -> s.is(Message.RowRead.class, "n1") && cluster.time.monotonicNanos() < until;
+    cluster.lost =
+        s -> s.is(ReadMessages.RowRead.class, "n1") && cluster.time.monotonicNanos() < until;
     assertEquals("0", reply(setIfNone(1, "b")));
     cluster.settle();
     assertEquals(List.of("a"), cluster.read(2, "lock"));
@@ -121,7 +122,7 @@ class QuorumAnswersTest {
   void readModifyWrite_isTakenToAnOwnerThatHearsEnough() {
     cluster.awaitReply(cluster.set(1, "k", "1"));
     cluster.settle();
-    cluster.lost = s -> s.is(Message.RowRead.class, "n1");
+    cluster.lost = s -> s.is(ReadMessages.RowRead.class, "n1");
     assertEquals("2", cluster.awaitReply(cluster.incr(3, "k")));
   }
 
@@ -161,7 +162,7 @@ class QuorumAnswersTest {
 
   @Test
   void plainWrite_goesOnWithWhatItKnows() {
-    cluster.lost = s -> s.is(Message.ReadRow.class) || s.is(Message.RowRead.class);
+    cluster.lost = s -> s.is(ReadMessages.ReadRow.class) || s.is(ReadMessages.RowRead.class);
     assertEquals("OK", cluster.awaitReply(cluster.set(1, "k", "v")));
   }
 

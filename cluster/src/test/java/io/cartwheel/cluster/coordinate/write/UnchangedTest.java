@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cartwheel.cluster.kit.CoordinatorCluster;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.request.Failure;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +49,7 @@ class UnchangedTest {
     cluster.makeCurrent();
     cluster.disks.get(cluster.names.get(0)).clear();
     cluster.node(1).rows.syncMillis = 50;
-    cluster.lost = sent -> sent.is(Message.Merge.class);
+    cluster.lost = sent -> sent.is(MergeMessages.Merge.class);
     var deleted = cluster.await(cluster.write(1, "k", Kind.PLAIN, "DEL"));
     assertInstanceOf(Failure.NoQuorum.class, deleted.failure());
   }

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.kit.FakeRing;
 import io.cartwheel.cluster.kit.OneShard;
 import io.cartwheel.cluster.message.ElementState;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.ring.ElementId;
@@ -165,8 +166,8 @@ class ClosedKeysTest {
         () ->
             elements
                 .answers(new FakeFreshness())
-                .onMessage(PEER, new Message.CheckElements(1, 0, 1, KEY)));
-    return ((Message.ElementsChecked) sent.remove(0)).state();
+                .onMessage(PEER, new ReadMessages.CheckElements(1, 0, 1, KEY)));
+    return ((ReadMessages.ElementsChecked) sent.remove(0)).state();
   }
 
   /** Opens the key and builds its tree. */

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
+import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.TransactionStorage;
 import io.cartwheel.cluster.version.RequestId;
@@ -146,7 +147,7 @@ public final class Witness {
     if (hasRecord) {
       shard.send(from, new Verdict(asked.id(), true));
     } else if (isForAnotherDirectory(asked.attempt())) {
-      shard.send(from, new Message.Abstention(asked.id()));
+      shard.send(from, new VoteMessages.Abstention(asked.id()));
     } else {
       fences.store(asked.attempt(), () -> shard.send(from, new Verdict(asked.id(), false)));
     }

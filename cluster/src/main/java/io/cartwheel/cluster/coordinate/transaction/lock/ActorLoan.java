@@ -2,7 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.lock;
 
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.Dot;

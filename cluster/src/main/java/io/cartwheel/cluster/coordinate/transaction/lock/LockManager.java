@@ -12,6 +12,7 @@ import io.cartwheel.cluster.message.BulkMessages.ClaimResult;
 import io.cartwheel.cluster.message.BulkMessages.LockAll;
 import io.cartwheel.cluster.message.BulkMessages.Part;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
@@ -253,7 +254,8 @@ public final class LockManager {
     void onLocked() {
       if (asked.isForReplica()) {
         Message check =
-            new Message.CheckElements(asked.id(), asked.partition(), asked.epoch(), asked.key());
+            new ReadMessages.CheckElements(
+                asked.id(), asked.partition(), asked.epoch(), asked.key());
         if (holders.isStrict(asked.attempt().id())) {
           promises.whenSynced(() -> replica.onMessage(from, check));
         } else {

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.transaction.lock;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -93,7 +94,9 @@ final class LockRepair {
       pulling.remove(owner);
       if (hasAll && running.contains(this)) {
         calls.ask(
-            owner, id -> new Message.AskVote(id, owners.partition(), owners.epoch()), this::onVote);
+            owner,
+            id -> new VoteMessages.AskVote(id, owners.partition(), owners.epoch()),
+            this::onVote);
       }
     }
 

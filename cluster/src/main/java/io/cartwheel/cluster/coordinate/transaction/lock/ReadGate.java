@@ -2,6 +2,7 @@ package io.cartwheel.cluster.coordinate.transaction.lock;
 
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
@@ -46,11 +47,11 @@ public final class ReadGate implements ShardService {
   }
 
   private static @Nullable EntryId keyReadBy(Message message) {
-    if (message instanceof Message.CheckRow check) {
+    if (message instanceof ReadMessages.CheckRow check) {
       return check.entry();
-    } else if (message instanceof Message.ReadRow read && !read.ignoresLocks()) {
+    } else if (message instanceof ReadMessages.ReadRow read && !read.ignoresLocks()) {
       return read.entry();
-    } else if (message instanceof Message.CheckElements check && !check.ignoresLocks()) {
+    } else if (message instanceof ReadMessages.CheckElements check && !check.ignoresLocks()) {
       return check.key();
     }
     return null;

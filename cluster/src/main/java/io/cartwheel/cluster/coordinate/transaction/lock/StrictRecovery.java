@@ -6,6 +6,7 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.RecentCalls;
@@ -94,7 +95,7 @@ final class StrictRecovery extends Operation {
   }
 
   private void onExecutor(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.Abstention) {
+    if (reply instanceof VoteMessages.Abstention) {
       hasExecutorAbstained = true;
       askWitnesses();
     } else if (reply instanceof Verdict isAtWork && isAtWork.yes()) {
@@ -113,7 +114,7 @@ final class StrictRecovery extends Operation {
   }
 
   private void onWitness(NodeName from, Message.Reply reply) {
-    if (reply instanceof Message.Abstention) {
+    if (reply instanceof VoteMessages.Abstention) {
       abstained.add(from);
     } else if (reply instanceof Verdict isAtWork && !isAtWork.yes()) {
       denied.add(from);

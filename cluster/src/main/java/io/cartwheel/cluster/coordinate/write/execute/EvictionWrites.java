@@ -5,7 +5,7 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.Requester;
 import io.cartwheel.cluster.message.CacheMessage.Victim;
 import io.cartwheel.cluster.message.CacheMessage.Victim.Fate;
-import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.request.ClusterBus;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.request.WorkingSet;
@@ -60,7 +60,7 @@ public final class EvictionWrites {
                   result == null ? Fate.FAILED : result == EVICTED ? Fate.EVICTED : Fate.OBSOLETE);
             });
     // A blind write: a value that this replica has not seen survives beside the tombstone.
-    writes.submitOwn(List.of(victim.key()), Message.Write.Kind.PLAIN, requests.get(), self);
+    writes.submitOwn(List.of(victim.key()), ForwardMessages.Write.Kind.PLAIN, requests.get(), self);
   }
 
   /** A node that is cut off, or has only just returned, may have missed that a limit was lifted. */

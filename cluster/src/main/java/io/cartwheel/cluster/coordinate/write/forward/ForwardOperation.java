@@ -8,9 +8,9 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.operation.UpdateCall;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
-import io.cartwheel.cluster.message.Message.Write;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -102,7 +102,7 @@ public final class ForwardOperation<R> extends UpdateCall<R> {
     byte[] bytes = update.encode();
     forward(
         call ->
-            new Message.Forward(
+            new ForwardMessages.Forward(
                 call, owners.partition(), owners.epoch(), request.entries(), bytes, write, false),
         millis * NANOS_PER_MILLI);
   }

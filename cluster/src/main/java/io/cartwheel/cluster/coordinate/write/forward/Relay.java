@@ -7,8 +7,9 @@ import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.execute.WritePipeline;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -46,7 +47,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
             to,
             this,
             callId ->
-                new Message.Forward(
+                new ForwardMessages.Forward(
                     callId,
                     owners.partition(),
                     owners.epoch(),
@@ -80,7 +81,7 @@ final class Relay extends Operation implements Calls.TimedAnswer {
 
   @Override
   public void onReply(NodeName peer, Message.Reply reply) {
-    if (reply instanceof Message.Forwarded answer
+    if (reply instanceof ForwardMessages.Forwarded answer
         && answer.outcome() != Outcome.NOT_SERVING
         && answer.outcome() != Outcome.STALLED
         && (answer.outcome() != Outcome.NO_SPACE || AttemptResult.of(answer).tooFewHaveSpace())

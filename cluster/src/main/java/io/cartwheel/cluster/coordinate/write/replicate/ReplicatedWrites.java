@@ -6,8 +6,9 @@ import io.cartwheel.cluster.coordinate.operation.PeerRequester;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ public final class ReplicatedWrites implements Replication.Listener, Replication
       replication.onStored(shard.self());
     }
     if (!piggybacked.isEmpty() && replications[0].isPiggybacking()) {
-      List<Message.Forwarded> replies = new ArrayList<>(piggybacked.size());
+      List<ForwardMessages.Forwarded> replies = new ArrayList<>(piggybacked.size());
       for (PendingWrite write : piggybacked) {
         replies.add(peerOf(write).reply(stored(write, 2)));
       }

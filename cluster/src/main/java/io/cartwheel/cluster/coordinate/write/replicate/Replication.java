@@ -2,8 +2,10 @@ package io.cartwheel.cluster.coordinate.write.replicate;
 
 import io.cartwheel.cluster.coordinate.operation.MergeOutbox;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.KeyedRow;
+import io.cartwheel.cluster.message.MergeMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.KeyedRow;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
 import io.cartwheel.cluster.version.Row;
@@ -97,7 +99,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     forwarder = null;
   }
 
-  void sendHeldBack(List<Message.Forwarded> replies) {
+  void sendHeldBack(List<ForwardMessages.Forwarded> replies) {
     send(Objects.requireNonNull(forwarder), null, replies);
   }
 
@@ -190,13 +192,14 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     }
   }
 
-  private void send(NodeName to, @Nullable NodeName hintFor, List<Message.Forwarded> replies) {
+  private void send(
+      NodeName to, @Nullable NodeName hintFor, List<ForwardMessages.Forwarded> replies) {
     List<KeyedRow> rows = mutation.rowsFor(set, to, hintFor);
     boolean passesOver = owners.ownPlace() != 0;
     MergeOutbox.Envelope envelope =
-        writes.envelopeFor(to, Message.Merge.batchedBytes(rows, replies));
+        writes.envelopeFor(to, MergeMessages.Merge.batchedBytes(rows, replies));
     envelope.add(
-        new Message.Merge(
+        new MergeMessages.Merge(
             envelope.nextId(),
             owners.partition(),
             owners.epoch(),
@@ -222,7 +225,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
       return;
     }
     boolean hadReplies = endPiggybackingTo(from);
-    if (reply instanceof Message.Merged merged) {
+    if (reply instanceof MergeMessages.Merged merged) {
       onMerged(from, merged);
       if (hadReplies) {
         writes.onRepliesDelivered();
@@ -233,7 +236,7 @@ final class Replication extends QuorumWrite implements MergeOutbox.Part {
     writes.onProgress();
   }
 
-  private void onMerged(NodeName from, Message.Merged merged) {
+  private void onMerged(NodeName from, MergeMessages.Merged merged) {
     if (merged.heldMore() && !isOwnLaterWrite(merged.held())) {
       shard.freshness().onMissed(owners.partition());
       learn(merged.held());

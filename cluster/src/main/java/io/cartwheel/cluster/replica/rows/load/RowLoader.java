@@ -3,7 +3,7 @@ package io.cartwheel.cluster.replica.rows.load;
 import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.EventLoop.Phase;
-import io.cartwheel.cluster.message.Message.KeyedRow;
+import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.replica.rows.disk.Disk;
 import io.cartwheel.cluster.replica.rows.disk.StorageMetrics;
 import io.cartwheel.cluster.ring.EntryId;

@@ -11,13 +11,13 @@ import io.cartwheel.cluster.kit.CoordinatorCluster;
 import io.cartwheel.cluster.kit.CoordinatorCluster.Later;
 import io.cartwheel.cluster.kit.CoordinatorNode;
 import io.cartwheel.cluster.kit.TestUpdates;
-import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.Message.Forward;
-import io.cartwheel.cluster.message.Message.Forwarded;
-import io.cartwheel.cluster.message.Message.Forwarded.Outcome;
-import io.cartwheel.cluster.message.Message.Merge;
-import io.cartwheel.cluster.message.Message.Write;
-import io.cartwheel.cluster.message.Message.Write.Kind;
+import io.cartwheel.cluster.message.ForwardMessages;
+import io.cartwheel.cluster.message.ForwardMessages.Forward;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
+import io.cartwheel.cluster.message.ForwardMessages.Write.Kind;
+import io.cartwheel.cluster.message.MergeMessages.Merge;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
@@ -209,8 +209,8 @@ class WriteBudgetTest {
       recent
           .add(write.request(), 0, 0)
           .accept(
-              new Message.Forwarded(
-                  1, Message.Forwarded.Outcome.DONE, new byte[LARGEST_VALUE], 0, 0, 0));
+              new ForwardMessages.Forwarded(
+                  1, ForwardMessages.Forwarded.Outcome.DONE, new byte[LARGEST_VALUE], 0, 0, 0));
       assertTrue(budget.bytes() <= ROOM);
     }
     List<Outcome> outcomes = new ArrayList<>();

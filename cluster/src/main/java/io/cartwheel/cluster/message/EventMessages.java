@@ -1,0 +1,34 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.Reply;
+import io.cartwheel.cluster.message.Message.Request;
+import io.cartwheel.cluster.ring.EntryId;
+import java.util.List;
+
+/** The messages that deliver {@link ClusterEvent}s and subscribe to a key's changes. */
+public final class EventMessages {
+  private EventMessages() {}
+
+  /**
+   * A batch of notices; it is sent again until it is answered.
+   *
+   * @param stream drawn by the sending shard at its start
+   * @param number greater with each batch of the stream
+   */
+  public record Notify(long id, long stream, long number, List<ClusterEvent> notices)
+      implements Message {}
+
+  /** How many clients each of the notices has reached. */
+  public record Notified(long id, List<Integer> receivers) implements Reply {}
+
+  /**
+   * Asks to be told once when an entry changes.
+   *
+   * @param nowMillis the sender's time of expiry: what expires later is a change
+   */
+  public record Track(long id, int partition, long epoch, EntryId entry, long nowMillis)
+      implements Request {}
+
+  /** The sender will tell. */
+  public record Tracked(long id) implements Reply {}
+}

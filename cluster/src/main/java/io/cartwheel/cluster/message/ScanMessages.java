@@ -1,0 +1,79 @@
+package io.cartwheel.cluster.message;
+
+import io.cartwheel.cluster.message.Message.Reply;
+import io.cartwheel.cluster.message.Message.Request;
+import io.cartwheel.cluster.ring.KeyCount;
+import io.cartwheel.cluster.ring.StorageKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The messages that list, count and sample the keys of partitions. */
+public final class ScanMessages {
+  private ScanMessages() {}
+
+  /**
+   * Asks for the keys from one place (inclusive) up to another (exclusive), each with the versions
+   * of its own entry, not with those of its elements.
+   *
+   * @param database of the keys, or {@link io.cartwheel.cluster.ring.Database#ALL}
+   * @param limit about how many keys
+   */
+  public record Scan(
+      long id, int partition, long epoch, int database, StorageKey from, StorageKey to, int limit)
+      implements Request {}
+
+  /**
+   * A page of keys in their order.
+   *
+   * @param until the page is complete up to here: the end that was asked for, or an earlier place
+   */
+  public record Scanned(long id, boolean current, List<KeyedRow> rows, StorageKey until)
+      implements Reply {}
+
+  /**
+   * A {@link Scan} that the receiver may answer with {@link NoLiveKeys} instead of its tombstones.
+   *
+   * @param nowMillis the sender's time, by which expiry is judged
+   */
+  public record ScanIfLive(Scan scan, long nowMillis) implements Request {
+    /** The first cluster version with this request and its reply. */
+    public static final int SINCE = 2;
+
+    @Override
+    public long id() {
+      return scan.id();
+    }
+
+    @Override
+    public int partition() {
+      return scan.partition();
+    }
+
+    @Override
+    public long epoch() {
+      return scan.epoch();
+    }
+  }
+
+  /** The sender's replica of the partition has no live key of the database. */
+  public record NoLiveKeys(long id, boolean current) implements Reply {}
+
+  /** Asks how many live rows the receiver counts in these partitions. */
+  public record Count(long id, List<Integer> partitions) implements Message {}
+
+  /**
+   * @param isComplete false while the sender has not finished counting
+   * @param counts of the databases of clients that have keys
+   */
+  public record Counted(long id, boolean isComplete, List<KeyCount> counts) implements Reply {}
+
+  /** Asks for a live key of a database that the receiver holds in these partitions. */
+  public record RandomKey(long id, int database, List<Integer> partitions) implements Message {}
+
+  /**
+   * @param key a live key, or null if the search has found none within its limit
+   * @param occupied the partitions in which the receiver may hold live keys
+   */
+  public record RandomKeyFound(long id, byte @Nullable [] key, List<Integer> occupied)
+      implements Reply {}
+}
