@@ -85,12 +85,12 @@ public final class MemberRing implements Ring {
 
   @Override
   public boolean isAboutToBeReachable(NodeName peer) {
-    return membership.isHeardAgain(peer);
+    return membership.liveness().isHeardAgain(peer);
   }
 
   @Override
   public long silentNanos(NodeName peer) {
-    return membership.silentNanos(peer);
+    return membership.liveness().silentNanos(peer);
   }
 
   @Override

@@ -11,22 +11,18 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
-import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is there and who is alive, as one node sees it. Passes the transport's events and the peers'
- * messages to {@link Members}, {@link ClusterBootstrap} and {@link Reachability}, stores what they
- * decide, and tells the node and the peers. On the control loop, unless a method says otherwise.
+ * Routes the control loop's events, the transport's and the peers', to the protocols of membership:
+ * {@link ClusterBootstrap}, {@link RingGossip}, {@link Liveness}, and the agreements on keyspaces
+ * and versions. On the control loop, unless a method says otherwise.
  */
 public final class Membership {
   /**
@@ -59,21 +55,6 @@ public final class Membership {
       Executor io,
       VersionStore versions) {}
 
-  /** Told of changes, after the view has changed. */
-  public interface Listener {
-    /** The members or the table have changed. */
-    void onRing();
-
-    /** A peer has become reachable or unreachable. */
-    void onReachability(NodeName peer, boolean reachable);
-
-    /**
-     * The peer had found this node unreachable, and sees it again; it may have done without this
-     * node meanwhile.
-     */
-    void onHadUsDown(NodeName peer);
-  }
-
   private final Settings settings;
   private final EventLoop loop;
   private final Clock clock;
@@ -90,23 +71,18 @@ public final class Membership {
   private final VersionAgreement versions;
   private final DialledAddresses addresses;
   private final Views views;
+  private final Liveness liveness;
+  private final ControlLinks links = new ControlLinks();
   private final MembershipLog log = new MembershipLog(LoggerFactory.getLogger(Membership.class));
-
-  /** Peers whose {@link #onHeard} is on its way to the loop. */
-  private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
 
   /** Whether the ring was stored by a release that did not store keyspaces. */
   private final boolean lacksKeyspaces;
 
-  private volatile MembershipView view;
   private volatile MoveProgress progress = MoveProgress.NONE;
 
-  /** Set by {@link #start}, like the next two fields; before, nothing is sent. */
+  /** Set by {@link #start}, like the next field. */
   @SuppressWarnings("NullAway.Init")
-  private volatile Network.Links links;
-
-  @SuppressWarnings("NullAway.Init")
-  private Listener listener;
+  private MembershipListener listener;
 
   @SuppressWarnings("NullAway.Init")
   private HeldForOthers held;
@@ -183,17 +159,24 @@ public final class Membership {
             self.name(), machine.versions, bootstrap, new GossipHost(), loop, machine.io);
     this.gate = new PeerGate(members, bootstrap, restore, versions);
     this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
-    this.view = views.after(null);
+    this.liveness =
+        new Liveness(
+            new Liveness.Parts(members, heartbeats, reachability, views, keyspaces),
+            links,
+            loop,
+            clock,
+            log);
   }
 
   /**
    * Dials the peers and begins to tick.
    *
-   * @param links of this node, on which nothing has been dialled
+   * @param opened the links of this node, on which nothing has been dialled
    * @param held what this node holds for others, for its heartbeats
    */
-  public void start(Network.Links links, Listener listener, HeldForOthers held) {
-    this.links = links;
+  public void start(Network.Links opened, MembershipListener listener, HeldForOthers held) {
+    links.open(opened);
+    liveness.start(listener, held);
     this.listener = listener;
     this.held = held;
     if (bootstrap.table() == null) {
@@ -205,18 +188,18 @@ public final class Membership {
       keyspaces.onPublished();
       listener.onRing();
     }
-    addresses.dialAll(links);
+    addresses.dialAll(opened);
     tick();
   }
 
   /** What is known now; from any thread. */
   public MembershipView view() {
-    return view;
+    return views.current();
   }
 
   /** As {@link Network.Links#refusals}; from any thread. */
   public List<String> refusals() {
-    return links == null ? List.of() : links.refusals();
+    return links.isOpen() ? links.opened().refusals() : List.of();
   }
 
   /** Decides which peers may connect. */
@@ -250,50 +233,17 @@ public final class Membership {
     }
     heartbeats.reports().onConnected(peer.name());
     gossip.change(() -> bootstrap.onConnected(peer));
-    send(peer.name(), gossip.greeting());
+    links.send(peer.name(), gossip.greeting());
     keyspaces.onConnected(peer.name());
-    if (heartbeats.isDrained(members.self().name())) {
-      // Until it hears otherwise, the peer sends writes here, where they are held up.
-      sendHeartbeats(new TreeSet<>(Set.of(peer.name())));
-    }
-    announce(reachability.onConnected(peer.name(), clock.monotonicNanos()));
+    liveness.onConnected(peer.name());
     formIfPossible();
   }
 
   /** As {@link io.cartwheel.cluster.transport.Transport.Listener#onDisconnected}. */
   public void onDisconnected(NodeName peer) {
     bootstrap.onDisconnected(peer);
-    members.onGone(peer);
-    clocks.onDisconnected(peer);
-    announce(reachability.onDisconnected(peer));
+    liveness.onDisconnected(peer);
     formIfPossible();
-  }
-
-  /** Something has arrived from a peer; from any thread. */
-  public void onHeard(NodeName peer) {
-    if (!view.reachable().contains(peer)) {
-      heardAgain.add(peer);
-      loop.execute(
-          () -> {
-            announce(reachability.onHeard(peer, clock.monotonicNanos()));
-            heardAgain.remove(peer);
-          });
-    }
-  }
-
-  /** As {@link io.cartwheel.cluster.shard.Ring#isAboutToBeReachable}; from any thread. */
-  boolean isHeardAgain(NodeName peer) {
-    return heardAgain.contains(peer);
-  }
-
-  /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
-  long silentNanos(NodeName peer) {
-    return links == null ? Long.MAX_VALUE : discount(links.silentNanos(peer));
-  }
-
-  /** As {@link LocalHealth#discount}. */
-  public long discount(long silentNanos) {
-    return reachability.health().discount(silentNanos);
   }
 
   boolean isConverged() {
@@ -303,14 +253,7 @@ public final class Membership {
   /** A peer tells or asks something. */
   public void onMessage(NodeName from, Control message) {
     if (message instanceof Heartbeat heartbeat) {
-      boolean wasDrained = heartbeats.isDrained(from);
-      if (heartbeats.onHeartbeat(heartbeat)) {
-        listener.onHadUsDown(heartbeat.from());
-      }
-      if (wasDrained != heartbeat.isDrained()) {
-        // The peer holds writes up until it knows that it was heard.
-        sendHeartbeats(new TreeSet<>(Set.of(from)));
-      }
+      liveness.onHeartbeat(from, heartbeat);
       gossip.onDigest(from, heartbeat.ring());
       keyspaces.onReport(from, heartbeat.keyspaces());
     } else if (message instanceof Control.TellKeyspaces told) {
@@ -318,43 +261,18 @@ public final class Membership {
     } else if (message instanceof Control.TellVersion told) {
       versions.onTold(from, told);
     } else if (message instanceof Control.AskAddresses asked) {
-      send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
+      links.send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
     } else if (message instanceof Control.TellAddresses told) {
-      addresses.onTold(told, links);
+      addresses.onTold(told, links.opened());
     } else {
       gossip.onMessage(from, message);
       formIfPossible();
     }
   }
 
-  /**
-   * Tells the peers at once that this node is about to end; on the control loop.
-   *
-   * @return whether there are any
-   */
-  public boolean sayStopping() {
-    heartbeats.onStopping();
-    SortedSet<NodeName> connected = reachability.connected();
-    if (!connected.isEmpty()) {
-      sendHeartbeats(connected);
-    }
-    return !connected.isEmpty();
-  }
-
-  /**
-   * Tells the peers at once whether this node is drained.
-   *
-   * @return tells whether all reachable peers have heard it
-   */
-  public BooleanSupplier sayDrained(boolean isDrained) {
-    long nowNanos = clock.monotonicNanos();
-    heartbeats.onDrained(isDrained);
-    if (links != null) {
-      sendHeartbeats(reachability.connected());
-    }
-    return () ->
-        reachability.reachable().stream()
-            .allMatch(peer -> heartbeats.reports().hasHeard(peer, nowNanos));
+  /** Who is alive. */
+  public Liveness liveness() {
+    return liveness;
   }
 
   /** How the members change their keyspaces together. */
@@ -370,20 +288,6 @@ public final class Membership {
   /** What the members tell of themselves. */
   public Heartbeats heartbeats() {
     return heartbeats;
-  }
-
-  /**
-   * Whether any peer holds rows of the partition for others, by their last heartbeats; from any
-   * thread.
-   */
-  public boolean isAnyPeerHandingOn(int partition) {
-    for (Member member : view.members()) {
-      if (!member.name().equals(members.self().name())
-          && heartbeats.reports().isHandingOn(member.name(), partition)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** How far the present moves are; from any thread. */
@@ -419,7 +323,7 @@ public final class Membership {
       log.onFormed(bootstrap.identity(), settings.partitions(), bootstrap.members());
       versions.onFounded();
     } else if (bootstrap.table() == null) {
-      publish();
+      views.publish();
     }
   }
 
@@ -436,47 +340,30 @@ public final class Membership {
   }
 
   private void publishRing() {
-    gate.onRing(links);
+    gate.onRing(links.opened());
     closeRing();
-    SortedSet<NodeName> before = view.reachable().inOrder();
-    publish();
+    SortedSet<NodeName> before = views.current().reachable().inOrder();
+    views.publish();
     PartitionTable table = bootstrap.table();
     if (table != null) {
       progress = progress.with(table, clock.monotonicNanos());
     }
-    addresses.onRing(bootstrap.seats(), links);
+    addresses.onRing(bootstrap.seats(), links.opened());
     keyspaces.onPublished();
     listener.onRing();
-    // Who becomes a member, or is one no more, may be connected all the time.
-    SortedSet<NodeName> now = view.reachable().inOrder();
-    before.stream().filter(peer -> !now.contains(peer)).forEach(this::tellReachability);
-    now.stream().filter(peer -> !before.contains(peer)).forEach(this::tellReachability);
-  }
-
-  private void tellReachability(NodeName peer) {
-    listener.onReachability(peer, view.reachable().contains(peer));
-  }
-
-  private void publish() {
-    view = views.after(view);
-  }
-
-  private void send(NodeName peer, Control message) {
-    if (links != null) {
-      links.send(Share.CONTROL, peer, message);
-    }
+    liveness.onRing(before);
   }
 
   /** What the gossip needs of this node. */
   private final class GossipHost implements RingGossip.Host {
     @Override
     public MembershipView view() {
-      return view;
+      return views.current();
     }
 
     @Override
     public void publish() {
-      Membership.this.publish();
+      views.publish();
     }
 
     @Override
@@ -491,81 +378,33 @@ public final class Membership {
 
     @Override
     public void send(NodeName peer, Control message) {
-      Membership.this.send(peer, message);
+      links.send(peer, message);
     }
 
     @Override
     public void disconnect(NodeName peer, String reason) {
-      links.disconnect(peer, reason);
+      links.opened().disconnect(peer, reason);
     }
   }
 
   private void tick() {
     long now = clock.monotonicNanos();
-    clocks.onTick();
-    reachability.health().onSample(clock.runnableThreadsPerCore());
     SortedSet<NodeName> connected = reachability.connected();
-    sendHeartbeats(connected);
-    for (NodeName peer : connected) {
-      long silentNanos = links.silentNanos(peer);
-      if (silentNanos != Long.MAX_VALUE) {
-        reachability.onSign(peer, now - silentNanos);
-      }
-    }
-    announce(reachability.onTick(now));
-    for (NodeName peer : reachability.deaf(now)) {
-      links.disconnect(peer, "silent");
-    }
+    liveness.onTick(now);
     for (NodeName peer : bootstrap.silentPeers()) {
-      send(peer, bootstrap.identity().isCopy() ? bootstrap.statement() : new AskTable());
+      links.send(peer, bootstrap.identity().isCopy() ? bootstrap.statement() : new AskTable());
     }
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
-    convergence.onTick(view, held, now);
+    convergence.onTick(views.current(), held, now);
     keyspaces.onTick(versions.own().stored().active());
     versions.onTick();
-    addresses.onTick(view.seats(), connected, links);
-    if (view.isFirst(members.self().name())) {
+    addresses.onTick(views.current().seats(), connected, links.opened());
+    if (views.current().isFirst(members.self().name())) {
       gossip.mendPlan();
     }
-    log.onTick(view.notReadyReason());
+    log.onTick(views.current().notReadyReason());
     loop.schedule(settings.heartbeatIntervalMillis(), this::tick);
-  }
-
-  private void sendHeartbeats(SortedSet<NodeName> peers) {
-    // In this order: a node that has finished a step has made the hints that belong to it.
-    Control.KeyspaceReport report = keyspaces.report();
-    byte[] handingOn = held.handingOn();
-    for (NodeName peer : peers) {
-      send(
-          peer,
-          heartbeats.to(
-              peer,
-              reachability.losses(peer),
-              held.hintsFor(peer),
-              handingOn,
-              view.digest().all(),
-              report));
-    }
-  }
-
-  private void announce(List<Reachability.Change> changes) {
-    if (changes.isEmpty()) {
-      return;
-    }
-    SortedSet<NodeName> before = view.reachable().inOrder();
-    publish();
-    for (Reachability.Change change : changes) {
-      if (change.reachable()) {
-        members.onBack(change.peer());
-      } else {
-        members.onGone(change.peer());
-      }
-      log.onReachability(change);
-      if (before.contains(change.peer()) != view.reachable().contains(change.peer())) {
-        tellReachability(change.peer());
-      }
-    }
   }
 
   /** As {@link Members#directoryOf}; from any thread. */

@@ -26,6 +26,7 @@ final class Views {
   private final Reachability reachability;
   private final Clock clock;
   private final Keyspaces configured;
+  private volatile MembershipView current;
 
   Views(
       NodeName self,
@@ -38,6 +39,16 @@ final class Views {
     this.reachability = reachability;
     this.clock = clock;
     this.configured = configured;
+    this.current = after(null);
+  }
+
+  /** The view that was published last; from any thread. */
+  MembershipView current() {
+    return current;
+  }
+
+  void publish() {
+    current = after(current);
   }
 
   /**
@@ -45,7 +56,7 @@ final class Views {
    *
    * @param last the view until now; null at the start
    */
-  MembershipView after(@Nullable MembershipView last) {
+  private MembershipView after(@Nullable MembershipView last) {
     List<Member> all = List.copyOf(bootstrap.members());
     List<Member> lasting = List.copyOf(bootstrap.lasting());
     NodeNames reachable = new NodeNames(reachableOf(all));

@@ -5,9 +5,10 @@
  * <p>Four classes decide, without ports or time of their own: {@code Members} (names, addresses,
  * data directories), {@code ClusterBootstrap} (seeds, first table, tables of peers), {@code
  * Reachability} (connections, heartbeats, own pauses) and {@code ClockVerdict}. {@code Membership}
- * passes events to them. {@code RingGossip} stores what they decide, and the nodes tell each other
- * through it. {@code Views} sums up what is known, and the shards see that as their ring, through
- * {@code MemberRing}. {@code MembershipLog} tells the operator.
+ * passes events to them, and {@code Liveness} runs the heartbeats. {@code RingGossip} stores what
+ * they decide, and the nodes tell each other through it. {@code Views} sums up what is known, and
+ * the shards see that as their ring, through {@code MemberRing}. {@code MembershipLog} tells the
+ * operator.
  *
  * <p>{@code PeerGate} keeps out nodes of other clusters. A checkpoint does not inherit its cluster:
  * {@code Restore} decides whether it rejoins the original or forms a new one with other copies.

@@ -78,7 +78,7 @@ final class NodeDrain implements DrainAdmin {
     isDrained = true;
     isWarmingUp = needsWarmUp;
     parts.membership.heartbeats().holdWrites(true);
-    parts.membership.sayDrained(true);
+    parts.membership.liveness().sayDrained(true);
     long begunNanos = ports.clock().monotonicNanos();
     Runnable then = () -> returnOnceWarm(begunNanos);
     if (parts.mark.isSet()) {
@@ -202,7 +202,7 @@ final class NodeDrain implements DrainAdmin {
 
   /** A peer that does not answer for so long has this node for down, and sends it nothing. */
   private void announce(boolean drained, Runnable then) {
-    awaitPeers(parts.membership.sayDrained(drained), timeouts.heartbeatTimeout(), then);
+    awaitPeers(parts.membership.liveness().sayDrained(drained), timeouts.heartbeatTimeout(), then);
   }
 
   /**
@@ -214,7 +214,7 @@ final class NodeDrain implements DrainAdmin {
     look(
         () ->
             condition.getAsBoolean()
-                || parts.membership.discount(ports.clock().monotonicNanos() - begunNanos)
+                || parts.membership.liveness().discount(ports.clock().monotonicNanos() - begunNanos)
                     >= maxMillis * 1_000_000L,
         then);
   }

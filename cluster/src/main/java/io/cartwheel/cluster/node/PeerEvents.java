@@ -42,7 +42,7 @@ final class PeerEvents implements Transport.Listener {
 
   @Override
   public void onMessage(int shard, NodeName from, Message message) {
-    membership.onHeard(from);
+    membership.liveness().onHeard(from);
     // The shard tells more quickly than the message, which would be asked for all that it is.
     if (shard == Share.CONTROL && message instanceof Control control) {
       onControl(() -> membership.onMessage(from, control));

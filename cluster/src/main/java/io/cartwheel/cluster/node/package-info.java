@@ -9,7 +9,8 @@
  * io.cartwheel.cluster.node.NettyNode} is a production node, with its loops, sockets, threads and
  * engine. The tests run whole clusters of {@code Node}s in one thread under virtual time.
  *
- * <p>May import everything of the cluster. Start with {@link io.cartwheel.cluster.node.Node}, then
- * {@code ShardAssembly}.
+ * <p>May import everything of the cluster. Start with {@link io.cartwheel.cluster.node.Node}, which
+ * assembles its layers in order: {@code ControlPlane}, {@code LocalData}, {@code NodeServices} and
+ * {@code AdminServices}.
  */
 package io.cartwheel.cluster.node;

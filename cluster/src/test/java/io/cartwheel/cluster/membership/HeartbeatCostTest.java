@@ -90,7 +90,7 @@ class HeartbeatCostTest {
   }
 
   /** All that surrounds the membership: peers that are never silent, and a node without hints. */
-  private static final class Peers implements Network.Links, Membership.Listener, HeldForOthers {
+  private static final class Peers implements Network.Links, MembershipListener, HeldForOthers {
     long messages;
     long bytes;
 

@@ -171,8 +171,8 @@ final class SimulatedMember {
         }
       };
 
-  private Membership.Listener listener() {
-    return new Membership.Listener() {
+  private MembershipListener listener() {
+    return new MembershipListener() {
       @Override
       public void onRing() {
         events.add("ring");
@@ -194,7 +194,7 @@ final class SimulatedMember {
     return new Transport.Listener() {
       @Override
       public void onMessage(int shard, NodeName from, Message message) {
-        membership.onHeard(from);
+        membership.liveness().onHeard(from);
         membership.onMessage(from, (Control) message);
       }
 

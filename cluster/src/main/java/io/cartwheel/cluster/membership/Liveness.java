@@ -1,0 +1,226 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.environment.Clock;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.Control;
+import io.cartwheel.cluster.message.Control.Heartbeat;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the failure detector: sends heartbeats, feeds {@link Reachability} with the peers' signs of
+ * life, and announces its verdicts. On the control loop, unless a method says otherwise.
+ */
+public final class Liveness {
+  /** The state that it shares with the rest of membership. */
+  record Parts(
+      Members members,
+      Heartbeats heartbeats,
+      Reachability reachability,
+      Views views,
+      KeyspaceAgreement keyspaces) {}
+
+  private final Members members;
+  private final Heartbeats heartbeats;
+  private final Reachability reachability;
+  private final Views views;
+  private final KeyspaceAgreement keyspaces;
+  private final ControlLinks links;
+  private final EventLoop loop;
+  private final Clock clock;
+  private final MembershipLog log;
+
+  /** Peers whose {@link #onHeard} is on its way to the loop. */
+  private final Set<NodeName> heardAgain = Collections.synchronizedSet(new TreeSet<>());
+
+  /** Set by {@link #start}, like the next field. */
+  @SuppressWarnings("NullAway.Init")
+  private MembershipListener listener;
+
+  @SuppressWarnings("NullAway.Init")
+  private HeldForOthers held;
+
+  Liveness(Parts parts, ControlLinks links, EventLoop loop, Clock clock, MembershipLog log) {
+    this.members = parts.members;
+    this.heartbeats = parts.heartbeats;
+    this.reachability = parts.reachability;
+    this.views = parts.views;
+    this.keyspaces = parts.keyspaces;
+    this.links = links;
+    this.loop = loop;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  void start(MembershipListener listener, HeldForOthers held) {
+    this.listener = listener;
+    this.held = held;
+  }
+
+  void onConnected(NodeName peer) {
+    if (heartbeats.isDrained(members.self().name())) {
+      // Until it hears otherwise, the peer sends writes here, where they are held up.
+      sendHeartbeats(new TreeSet<>(Set.of(peer)));
+    }
+    announce(reachability.onConnected(peer, clock.monotonicNanos()));
+  }
+
+  void onDisconnected(NodeName peer) {
+    members.onGone(peer);
+    heartbeats.clocks().onDisconnected(peer);
+    announce(reachability.onDisconnected(peer));
+  }
+
+  void onHeartbeat(NodeName from, Heartbeat heartbeat) {
+    boolean wasDrained = heartbeats.isDrained(from);
+    if (heartbeats.onHeartbeat(heartbeat)) {
+      listener.onHadUsDown(heartbeat.from());
+    }
+    if (wasDrained != heartbeat.isDrained()) {
+      // The peer holds writes up until it knows that it was heard.
+      sendHeartbeats(new TreeSet<>(Set.of(from)));
+    }
+  }
+
+  void onTick(long now) {
+    heartbeats.clocks().onTick();
+    reachability.health().onSample(clock.runnableThreadsPerCore());
+    SortedSet<NodeName> connected = reachability.connected();
+    sendHeartbeats(connected);
+    for (NodeName peer : connected) {
+      long silentNanos = links.opened().silentNanos(peer);
+      if (silentNanos != Long.MAX_VALUE) {
+        reachability.onSign(peer, now - silentNanos);
+      }
+    }
+    announce(reachability.onTick(now));
+    for (NodeName peer : reachability.deaf(now)) {
+      links.opened().disconnect(peer, "silent");
+    }
+  }
+
+  /** The members have changed; {@code before} were reachable until then. */
+  void onRing(SortedSet<NodeName> before) {
+    // Who becomes a member, or is one no more, may be connected all the time.
+    SortedSet<NodeName> now = views.current().reachable().inOrder();
+    before.stream().filter(peer -> !now.contains(peer)).forEach(this::tellReachability);
+    now.stream().filter(peer -> !before.contains(peer)).forEach(this::tellReachability);
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
+  long silentNanos(NodeName peer) {
+    return links.isOpen() ? discount(links.opened().silentNanos(peer)) : Long.MAX_VALUE;
+  }
+
+  /** Something has arrived from a peer; from any thread. */
+  public void onHeard(NodeName peer) {
+    if (!views.current().reachable().contains(peer)) {
+      heardAgain.add(peer);
+      loop.execute(
+          () -> {
+            announce(reachability.onHeard(peer, clock.monotonicNanos()));
+            heardAgain.remove(peer);
+          });
+    }
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#isAboutToBeReachable}; from any thread. */
+  boolean isHeardAgain(NodeName peer) {
+    return heardAgain.contains(peer);
+  }
+
+  /** As {@link LocalHealth#discount}. */
+  public long discount(long silentNanos) {
+    return reachability.health().discount(silentNanos);
+  }
+
+  /**
+   * Tells the peers at once that this node is about to end; on the control loop.
+   *
+   * @return whether there are any
+   */
+  public boolean sayStopping() {
+    heartbeats.onStopping();
+    SortedSet<NodeName> connected = reachability.connected();
+    if (!connected.isEmpty()) {
+      sendHeartbeats(connected);
+    }
+    return !connected.isEmpty();
+  }
+
+  /**
+   * Tells the peers at once whether this node is drained.
+   *
+   * @return tells whether all reachable peers have heard it
+   */
+  public BooleanSupplier sayDrained(boolean isDrained) {
+    long nowNanos = clock.monotonicNanos();
+    heartbeats.onDrained(isDrained);
+    if (links.isOpen()) {
+      sendHeartbeats(reachability.connected());
+    }
+    return () ->
+        reachability.reachable().stream()
+            .allMatch(peer -> heartbeats.reports().hasHeard(peer, nowNanos));
+  }
+
+  /**
+   * Whether any peer holds rows of the partition for others, by their last heartbeats; from any
+   * thread.
+   */
+  public boolean isAnyPeerHandingOn(int partition) {
+    for (Member member : views.current().members()) {
+      if (!member.name().equals(members.self().name())
+          && heartbeats.reports().isHandingOn(member.name(), partition)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void sendHeartbeats(SortedSet<NodeName> peers) {
+    // In this order: a node that has finished a step has made the hints that belong to it.
+    Control.KeyspaceReport report = keyspaces.report();
+    byte[] handingOn = held.handingOn();
+    for (NodeName peer : peers) {
+      links.send(
+          peer,
+          heartbeats.to(
+              peer,
+              reachability.losses(peer),
+              held.hintsFor(peer),
+              handingOn,
+              views.current().digest().all(),
+              report));
+    }
+  }
+
+  private void announce(List<Reachability.Change> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    SortedSet<NodeName> before = views.current().reachable().inOrder();
+    views.publish();
+    for (Reachability.Change change : changes) {
+      if (change.reachable()) {
+        members.onBack(change.peer());
+      } else {
+        members.onGone(change.peer());
+      }
+      log.onReachability(change);
+      if (before.contains(change.peer()) != views.current().reachable().contains(change.peer())) {
+        tellReachability(change.peer());
+      }
+    }
+  }
+
+  private void tellReachability(NodeName peer) {
+    listener.onReachability(peer, views.current().reachable().contains(peer));
+  }
+}

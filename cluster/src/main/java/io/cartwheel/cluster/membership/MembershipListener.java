@@ -1,0 +1,18 @@
+package io.cartwheel.cluster.membership;
+
+import io.cartwheel.cluster.ring.NodeName;
+
+/** Told of changes of the membership, after the view has changed. */
+public interface MembershipListener {
+  /** The members or the table have changed. */
+  void onRing();
+
+  /** A peer has become reachable or unreachable. */
+  void onReachability(NodeName peer, boolean reachable);
+
+  /**
+   * The peer had found this node unreachable, and sees it again; it may have done without this node
+   * meanwhile.
+   */
+  void onHadUsDown(NodeName peer);
+}

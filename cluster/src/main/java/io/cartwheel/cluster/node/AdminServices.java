@@ -1,0 +1,82 @@
+package io.cartwheel.cluster.node;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.inspect.Inspector;
+import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.ShardService;
+import java.util.List;
+
+/** Assembles what operators see of a node, and what they can ask it to do. */
+final class AdminServices {
+  final OwnLoad load;
+  final Inspector inspector;
+  final WarmUp warmUp;
+  final NodeDrain drain;
+  final Checkpoints checkpoints;
+  final NodeRing ring;
+
+  AdminServices(
+      ControlPlane control, LocalData data, NodeServices services, MetricRegistry metrics) {
+    NodeSettings settings = control.settings;
+    NodePorts ports = control.ports;
+    Membership membership = control.membership;
+    int requestMillis = settings.timeouts().request();
+    this.load =
+        new OwnLoad(
+            ports.control(),
+            data.disk,
+            data.replica,
+            control.clock.expiry(),
+            membership.heartbeats());
+    this.inspector = new Inspector(data.shards, data.replica, settings.partitions(), requestMillis);
+    metrics.register(NodeMetrics.CONFLICTS, (Gauge<Long>) inspector::conflictCount);
+    this.warmUp =
+        new WarmUp(
+            control.ring, data.disk, data.replica.roots(), membership.heartbeats().reports());
+    this.drain =
+        new NodeDrain(
+            ports,
+            settings.timeouts(),
+            new NodeDrain.Parts(
+                control.ring,
+                membership,
+                services.requests.coordinators,
+                data.freshness,
+                new DrainMark(control.store, ports.io()),
+                warmUp));
+    this.checkpoints = new Checkpoints(data.shards.get(0), requestMillis, control::memberNames);
+    this.ring =
+        new NodeRing(
+            settings.clusterName(),
+            control.ring,
+            membership,
+            actions(control, services, metrics),
+            services.maintenance.handoff,
+            services.maintenance.antiEntropy,
+            inspector,
+            data.reclaimer::compact);
+  }
+
+  private NodeAdmin actions(ControlPlane control, NodeServices services, MetricRegistry metrics) {
+    NodeName self = control.self.name();
+    EventLoop loop = control.ports.control();
+    return new NodeAdmin(
+        self,
+        control.membership,
+        loop,
+        control.ports.clock(),
+        services.snapshots,
+        new NodeKeyspaces(control.membership, loop, control.settings.keyspaces()),
+        drain,
+        new NodeUpgrade(self, control.membership, loop, metrics),
+        services.sites == null ? null : services.sites.admin(),
+        services.requests.transactions);
+  }
+
+  List<ShardService> ofShard() {
+    return List.of(inspector, checkpoints.part());
+  }
+}

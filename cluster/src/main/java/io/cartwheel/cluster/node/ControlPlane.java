@@ -1,0 +1,132 @@
+package io.cartwheel.cluster.node;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.cluster.membership.HeldForOthers;
+import io.cartwheel.cluster.membership.MemberRing;
+import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.membership.Restore;
+import io.cartwheel.cluster.membership.VersionStore;
+import io.cartwheel.cluster.replica.eviction.CheckpointCaches;
+import io.cartwheel.cluster.replica.rows.disk.FreeSpace;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.site.SiteView;
+import io.cartwheel.cluster.version.HybridClock;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+
+/** Claims the data directory, and assembles what a node knows of itself and of its cluster. */
+final class ControlPlane {
+  final NodeSettings settings;
+  final NodePorts ports;
+  final HybridClock clock;
+  final FreeSpace space;
+  final NodeStore store;
+  final Member self;
+  final Membership membership;
+  final SiteView siteView;
+  final Ring ring;
+
+  /**
+   * @param system is assembled later, and not asked before the node starts
+   */
+  ControlPlane(
+      NodeSettings settings,
+      NodePorts ports,
+      Supplier<SystemDatabase> system,
+      MetricRegistry metrics) {
+    this.settings = settings;
+    this.ports = ports;
+    this.clock = new HybridClock(ports.clock());
+    this.space =
+        new FreeSpace(
+            ports.space().leaving(ports.engine()::compactionRoomBytes),
+            ports.engine()::waitingBytes,
+            ports.io(),
+            ports.control(),
+            metrics);
+    this.store = NodeStore.open(ports.engine(), settings.partitions(), ports.random()::nextLong);
+    VersionStore versions = new VersionStore(store, ports.build());
+    Restore restore =
+        new Restore(
+            settings.restore(), settings.limits().tombstoneGraceMillis(), store, ports.clock());
+    this.self = self(store, restore);
+    this.membership = membership(store, restore, versions);
+    store.raiseFormat();
+    versions.claim();
+    if (restore.isRejoining()) {
+      CheckpointCaches.drop(ports.engine(), membership.view().keyspaceChange().to());
+    }
+    metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
+    metrics.register(
+        NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
+    this.siteView =
+        new SiteView(
+            () -> system.get().contents(),
+            () -> membership.gate().identity().id(),
+            () -> membership.view().keyspaces(),
+            settings.partitions(),
+            ports.clock());
+    this.ring = new MemberRing(self.name(), membership, siteView);
+  }
+
+  /**
+   * Whether any member, this node among them, holds rows of a partition for others. While the
+   * keyspaces change, former owners do so before they have made hints.
+   */
+  IntPredicate isAnyHandingOn(HeldForOthers own) {
+    return partition ->
+        own.isHandingOn(partition)
+            || membership.view().keyspaceChange().isUnderWay()
+            || membership.liveness().isAnyPeerHandingOn(partition);
+  }
+
+  List<NodeName> memberNames() {
+    MembershipView view = membership.view();
+    return view.table() == null ? List.of() : view.members().stream().map(Member::name).toList();
+  }
+
+  private long clockAheadMillis() {
+    Long ahead = membership.heartbeats().clocks().aheadMillis(self.name());
+    return ahead == null ? 0 : ahead;
+  }
+
+  private Member self(NodeStore store, Restore restore) {
+    NodeSettings.Self told = settings.self();
+    restore.claim(
+        new DirectoryOwner(settings.clusterName(), told.name()), ports.random()::nextLong);
+    return new Member(
+        told.name(),
+        restore.dataId(store.dataId()),
+        told.peerAnnounce(),
+        told.respAnnounce(),
+        told.clusterAnnounce(),
+        told.rack(),
+        told.weight(),
+        told.tlsAnnounce());
+  }
+
+  private Membership membership(NodeStore store, Restore restore, VersionStore versions) {
+    int partitions = settings.partitions();
+    return new Membership(
+        new Membership.Settings(
+            settings.peering().seeds(),
+            partitions,
+            settings.keyspaces(),
+            settings.timeouts().heartbeatInterval(),
+            settings.timeouts().heartbeatTimeout(),
+            settings.limits().clockToleranceMillis()),
+        self,
+        store,
+        restore,
+        ports.control(),
+        new Membership.Machine(ports.clock(), clock.expiry(), space::isLow, ports.io(), versions));
+  }
+}

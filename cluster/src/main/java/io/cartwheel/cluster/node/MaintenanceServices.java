@@ -1,0 +1,52 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.antientropy.AntiEntropy;
+import io.cartwheel.cluster.antientropy.RepairShard;
+import io.cartwheel.cluster.antientropy.VoteKeeper;
+import io.cartwheel.cluster.handoff.Handoff;
+import io.cartwheel.cluster.handoff.HandoffShard;
+import io.cartwheel.cluster.handoff.OwnershipShard;
+import io.cartwheel.cluster.reap.ExpiryShard;
+import io.cartwheel.cluster.reap.ReapShard;
+import io.cartwheel.cluster.shard.ShardService;
+import java.util.List;
+
+/** Assembles the services that move, repair and remove rows in the background. */
+final class MaintenanceServices {
+  final Handoff handoff;
+  final List<VoteKeeper> votes;
+  final List<ReapShard> reapers;
+  final AntiEntropy antiEntropy;
+
+  private final List<List<? extends ShardService>> services;
+
+  MaintenanceServices(
+      ControlPlane control, LocalData data, ShardAssembly assembly, RequestServices requests) {
+    List<HandoffShard> handoffs = assembly.handoffs(data.hints);
+    this.votes = assembly.voteKeepers();
+    List<OwnershipShard> successions = assembly.successions(data.hints, votes);
+    this.handoff =
+        new Handoff(
+            handoffs,
+            successions,
+            control.settings.partitions(),
+            requests.transactions::hasOverdueRecords);
+    this.reapers = assembly.reapers(control.isAnyHandingOn(handoff));
+    List<ExpiryShard> expiries = assembly.expiries(requests.notices, requests.coordinators);
+    List<RepairShard> exchanges = assembly.exchanges(control.ports.random());
+    this.antiEntropy = new AntiEntropy(exchanges, data.freshness, control.membership, data.common);
+    List<KeyspaceWork> keyspaceWork =
+        assembly.keyspaceWork(requests.coordinators, successions, requests.transactions);
+    control
+        .membership
+        .keyspaces()
+        .awaitWork(
+            change -> keyspaceWork.stream().mapToInt(work -> work.partitionsLeft(change)).sum());
+    this.services =
+        List.of(handoffs, successions, reapers, expiries, exchanges, votes, keyspaceWork);
+  }
+
+  List<ShardService> ofShard(int i) {
+    return services.stream().<ShardService>map(byShard -> byShard.get(i)).toList();
+  }
+}

@@ -1,0 +1,94 @@
+package io.cartwheel.cluster.node;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.coordinate.ServingCoordinator;
+import io.cartwheel.cluster.coordinate.ShardedCoordinator;
+import io.cartwheel.cluster.eviction.Evictor;
+import io.cartwheel.cluster.replica.rows.disk.SystemTable;
+import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.site.SiteMetrics;
+import io.cartwheel.cluster.site.Sites;
+import io.cartwheel.cluster.system.SystemReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles the protocols that run on a node's shards. */
+final class NodeServices {
+  final RequestServices requests;
+  final MaintenanceServices maintenance;
+  final SystemReplica system;
+  final @Nullable Sites sites;
+  final SnapshotAdmin snapshots;
+  final ServingCoordinator coordinator;
+
+  private final LocalData data;
+  private final Evictor evictor;
+
+  NodeServices(
+      ControlPlane control, LocalData data, Update.Decoder decoder, MetricRegistry metrics) {
+    NodePorts ports = control.ports;
+    ShardAssembly assembly =
+        new ShardAssembly(control.settings, data.shards, data.replica, data.freshness, metrics);
+    this.data = data;
+    this.requests = new RequestServices(ports, data, assembly, decoder);
+    this.maintenance = new MaintenanceServices(control, data, assembly, requests);
+    this.system = assembly.system(new SystemTable(ports.engine(), data.disk), control::memberNames);
+    this.sites = sites(control, assembly, metrics);
+    this.snapshots =
+        assembly.snapshots(ports.io(), requests.hold, requests.transactions, data.disk);
+    this.evictor = assembly.evictor(requests.coordinators, maintenance.reapers, data.disk);
+    this.coordinator =
+        new ServingCoordinator(
+            new ShardedCoordinator(requests.coordinators, control.ring, control.clock),
+            requests.transactions,
+            data.common,
+            requests.hold,
+            evictor,
+            () -> control.membership.view().notReadyReason());
+  }
+
+  private @Nullable Sites sites(
+      ControlPlane control, ShardAssembly assembly, MetricRegistry metrics) {
+    NodePorts ports = control.ports;
+    if (ports.site() == null) {
+      SiteMetrics.registerZeros(metrics);
+      return null;
+    }
+    IntPredicate isAnyHandingOn = control.isAnyHandingOn(maintenance.handoff);
+    return new Sites(
+        ports.site(),
+        control.siteView,
+        assembly.sitePorts(requests.coordinators, requests.hold, isAnyHandingOn, ports.memory()),
+        system,
+        control.membership.gate(),
+        metrics);
+  }
+
+  /**
+   * Routes messages to these services, and to further ones that {@code admin} gives for each shard.
+   */
+  Shards router(Supplier<List<ShardService>> admin) {
+    List<List<ShardService>> all = new ArrayList<>();
+    for (int i = 0; i < data.shards.size(); i++) {
+      List<ShardService> services = new ArrayList<>(requests.ofShard(i));
+      services.addAll(maintenance.ofShard(i));
+      services.add(data.replica.liveKeys(i));
+      services.add(requests.notices.part(i));
+      services.addAll(admin.get());
+      if (i == 0) {
+        // The first shard gets the messages that name no partition.
+        services.addAll(List.of(system, evictor));
+      }
+      if (sites != null) {
+        services.addAll(sites.services(i));
+      }
+      all.add(List.copyOf(services));
+    }
+    return new Shards(data.shards, all);
+  }
+}

@@ -1,0 +1,77 @@
+package io.cartwheel.cluster.node;
+
+import io.cartwheel.cluster.environment.EventLoop;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Batcher;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.site.Sites;
+import io.cartwheel.cluster.transport.Network;
+import io.cartwheel.cluster.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a shard's messages on their way: to this node, to a peer in a batch, or to another site.
+ */
+final class Outbox {
+  private final NodeName self;
+  private final List<EventLoop> loops;
+  private final List<Batcher> batchers = new ArrayList<>();
+
+  /** Set by {@link #routeTo}, because the shards are made with this outbox. */
+  @SuppressWarnings("NullAway.Init")
+  private Shards shards;
+
+  private @Nullable Sites sites;
+
+  /** Null before the start. */
+  private volatile Network.@Nullable Links links;
+
+  Outbox(Ring ring, List<EventLoop> loops) {
+    this.self = ring.self();
+    this.loops = loops;
+    for (EventLoop loop : loops) {
+      batchers.add(new Batcher(batchers.size(), loop, this::transmit, ring::isReachable));
+    }
+  }
+
+  /** Before the first message. */
+  void routeTo(Shards shards, @Nullable Sites sites) {
+    this.shards = shards;
+    this.sites = sites;
+  }
+
+  void open(Network.Links opened) {
+    links = opened;
+  }
+
+  void close() {
+    Network.Links opened = links;
+    if (opened != null) {
+      opened.close();
+    }
+  }
+
+  boolean send(int shard, NodeName to, Message message) {
+    if (to.equals(self)) {
+      int receiver = Transport.shardOf(message, loops.size());
+      loops.get(receiver).execute(() -> shards.onMessage(receiver, to, message));
+      return true;
+    }
+    if (sites != null && sites.isRemote(to)) {
+      return sites.send(shard, to, message);
+    }
+    return shard == Share.CONTROL
+        ? transmit(shard, to, message)
+        : batchers.get(shard).send(to, message);
+  }
+
+  private boolean transmit(int shard, NodeName to, Message message) {
+    Network.Links opened = links;
+    return opened != null && opened.send(shard, to, message);
+  }
+}
