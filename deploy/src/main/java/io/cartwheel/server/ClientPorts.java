@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import io.cartwheel.cluster.transport.tls.TlsAcceptor;
 import io.cartwheel.resp.server.RespServer;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.InetSocketAddress;

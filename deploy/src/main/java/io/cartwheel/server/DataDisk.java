@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.environment.DiskSpace;
+import io.cartwheel.server.settings.Reserve;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

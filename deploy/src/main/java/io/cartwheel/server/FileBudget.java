@@ -2,6 +2,7 @@ package io.cartwheel.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.cartwheel.resp.server.RespServer;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.lang.management.ManagementFactory;
 

@@ -1,6 +1,7 @@
 package io.cartwheel.server;
 
 import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.server.settings.Settings;
 import java.util.Map;
 
 /** Divides the heap between the node's total, the storage engines and the JVM. */

@@ -13,6 +13,8 @@ import io.cartwheel.server.http.HttpServer;
 import io.cartwheel.server.http.Router;
 import io.cartwheel.server.monitoring.Health;
 import io.cartwheel.server.monitoring.MetricsEndpoint;
+import io.cartwheel.server.settings.BindAddress;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -8,6 +8,8 @@ import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.transport.tls.TlsContext.ClientAuth;
 import io.cartwheel.cluster.transport.tls.TlsHandshakes;
 import io.cartwheel.cluster.transport.tls.TlsMetrics;
+import io.cartwheel.server.settings.SecuritySettings;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.server.tls.TlsFileException;
 import io.cartwheel.server.tls.TlsFiles;

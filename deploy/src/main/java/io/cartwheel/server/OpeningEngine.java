@@ -3,6 +3,7 @@ package io.cartwheel.server;
 import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,7 @@ import io.cartwheel.resp.sentinel.SentinelServer;
 import io.cartwheel.resp.sentinel.SentinelSettings;
 import io.cartwheel.resp.server.Backend;
 import io.cartwheel.resp.server.flow.ServerLimits;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.membership.DirectoryOwner;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.storage.DataDirectory;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;

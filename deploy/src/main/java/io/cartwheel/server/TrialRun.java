@@ -3,6 +3,8 @@ package io.cartwheel.server;
 import static java.util.stream.Collectors.joining;
 
 import io.cartwheel.server.cli.Cli;
+import io.cartwheel.server.settings.SettingSources;
+import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

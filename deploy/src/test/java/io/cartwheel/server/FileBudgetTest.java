@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

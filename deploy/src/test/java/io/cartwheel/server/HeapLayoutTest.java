@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.memory.CacheMemory;
 import io.cartwheel.cluster.memory.NodeMemory;
+import io.cartwheel.server.settings.Settings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
 import java.net.InetAddress;

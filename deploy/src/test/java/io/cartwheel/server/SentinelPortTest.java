@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cartwheel.cluster.membership.DirectoryOwner;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.server.settings.Settings;
 import io.cartwheel.server.support.UserError;
 import io.cartwheel.storage.DataDirectory;
 import io.cartwheel.storage.StorageEngine;

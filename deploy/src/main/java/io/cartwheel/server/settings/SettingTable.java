@@ -1,15 +1,15 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
-import static io.cartwheel.server.Setting.Kind.BIND;
-import static io.cartwheel.server.Setting.Kind.CHOICE;
-import static io.cartwheel.server.Setting.Kind.DURATION;
-import static io.cartwheel.server.Setting.Kind.LIST;
-import static io.cartwheel.server.Setting.Kind.MEMORY;
-import static io.cartwheel.server.Setting.Kind.NUMBER;
-import static io.cartwheel.server.Setting.Kind.RESERVE;
-import static io.cartwheel.server.Setting.Kind.SECRET;
-import static io.cartwheel.server.Setting.Kind.SIZE;
-import static io.cartwheel.server.Setting.Kind.TEXT;
+import static io.cartwheel.server.settings.Setting.Kind.BIND;
+import static io.cartwheel.server.settings.Setting.Kind.CHOICE;
+import static io.cartwheel.server.settings.Setting.Kind.DURATION;
+import static io.cartwheel.server.settings.Setting.Kind.LIST;
+import static io.cartwheel.server.settings.Setting.Kind.MEMORY;
+import static io.cartwheel.server.settings.Setting.Kind.NUMBER;
+import static io.cartwheel.server.settings.Setting.Kind.RESERVE;
+import static io.cartwheel.server.settings.Setting.Kind.SECRET;
+import static io.cartwheel.server.settings.Setting.Kind.SIZE;
+import static io.cartwheel.server.settings.Setting.Kind.TEXT;
 
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All settings except those of storage engines, which have names of their own. */
-final class SettingTable {
+public final class SettingTable {
   private static final long DAY_MILLIS = 86_400_000L;
   private static final long YEAR_MILLIS = 366 * DAY_MILLIS;
 
   /** The settings of a node, in the order in which they are explained. */
-  static final List<Setting> ALL =
+  public static final List<Setting> ALL =
       withTls(
           text(
               "node.name", "", "the node's name, fixed at the first start; resp.announce if empty"),
@@ -486,7 +486,7 @@ final class SettingTable {
    * The settings of one keyspace, below {@code keyspaces.<prefix>.}; the defaults are those of
    * {@code default}.
    */
-  static final List<Setting> KEYSPACE =
+  public static final List<Setting> KEYSPACE =
       List.of(
           clusterWide(number("n", 3, 1, 32, "number of copies of each key")),
           clusterWide(number("r", 2, 1, 32, "replicas that must answer a read")),

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param written name or number, IPv4 or IPv6, {@code *} or {@code ::*} for all; with {@code -} in
  *     front it is skipped if this machine has no such address
  */
-record BindAddress(String written) {
+public record BindAddress(String written) {
   private static final Pattern FORM = Pattern.compile("-?([\\w.:%][\\w.:%-]*|\\*|::\\*)");
 
   /** Every address of this machine, of IPv4 as well. */
@@ -54,7 +54,7 @@ record BindAddress(String written) {
    * Whether only this machine can connect to it; a name that does not resolve counts as reachable
    * by others.
    */
-  boolean isLoopback() {
+  public boolean isLoopback() {
     InetAddress address = resolve();
     return address != null && address.isLoopbackAddress();
   }

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * The values that CONFIG SET is given: read as Redis reads them, and refused in Redis's words. Pure
  * functions.
  */
-final class ConfigValues {
+public final class ConfigValues {
   private ConfigValues() {}
 
   /** To Redis, 1k is 1000 and 1kb is 1024; in a file of settings both are 1024. */
-  static String ownSpelling(Setting setting, String value) {
+  public static String ownSpelling(Setting setting, String value) {
     String lower = value.toLowerCase(Locale.ROOT);
     return switch (setting.kind()) {
       case CHOICE -> lower;
@@ -27,7 +27,7 @@ final class ConfigValues {
   }
 
   /** What Redis says about a wrong value; null if it is right. */
-  static @Nullable String wrong(Setting setting, String value) {
+  public static @Nullable String wrong(Setting setting, String value) {
     return switch (setting.kind()) {
       case NUMBER -> wrongNumber(setting, value);
       case CHOICE ->

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.node.NettyNode;
 import io.cartwheel.cluster.site.Site;
@@ -12,23 +12,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of the port on which a node meets other sites. */
-record SiteSettings(Settings node) {
-  int port() {
+public record SiteSettings(Settings node) {
+  public int port() {
     return node.number("site.port");
   }
 
-  String address() {
+  public String address() {
     return node.announce("site", port());
   }
 
-  boolean requiresTls() {
+  public boolean requiresTls() {
     return port() != 0 && node.yes("site.tls");
   }
 
   /**
    * @throws UserError if there is a port, and the other settings do not fit it
    */
-  void check() {
+  public void check() {
     if (port() == 0) {
       return;
     }
@@ -58,7 +58,7 @@ record SiteSettings(Settings node) {
   }
 
   /** Null if there is no port. */
-  NettyNode.@Nullable SiteEndpoint endpoint(PeerSecurity peers) {
+  public NettyNode.@Nullable SiteEndpoint endpoint(PeerSecurity peers) {
     if (port() == 0) {
       return null;
     }

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Which storage engines a node has, for which keys, and what each is told. */
-final class EngineChoice {
+public final class EngineChoice {
   /** The name of a keyspace's setting. */
   static final String SETTING = "engine";
 
@@ -82,12 +82,12 @@ final class EngineChoice {
         });
   }
 
-  boolean isOnlyRocksDb() {
+  public boolean isOnlyRocksDb() {
     return names.equals(List.of(ROCKSDB));
   }
 
   /** What the engines' write buffers may take of the heap. */
-  long writeBufferBytes(long heapBytes) {
+  public long writeBufferBytes(long heapBytes) {
     long bytes = 0;
     for (String name : names) {
       Map<String, String> own = settings.getOrDefault(name, Map.of());
@@ -105,7 +105,7 @@ final class EngineChoice {
    * @param filesEach how many files an engine may keep open, unless its settings say otherwise
    * @param beforeConversion reads a directory of an earlier release, and may throw to keep it so
    */
-  StorageEngine open(
+  public StorageEngine open(
       @Nullable Path plugins,
       Path directory,
       List<Table> tables,
@@ -162,7 +162,7 @@ final class EngineChoice {
   }
 
   /** How many files and connections the engines keep open at most, if opened with this share. */
-  long openFiles(int filesEach) {
+  public long openFiles(int filesEach) {
     long files = 0;
     for (String engine : names) {
       Map<String, String> own = settingsOf(engine, filesEach);

@@ -1,6 +1,6 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
-import io.cartwheel.server.Setting.Kind;
+import io.cartwheel.server.settings.Setting.Kind;
 import java.util.List;
 
 /** The settings of TLS. They have Redis's names where Redis has them. */

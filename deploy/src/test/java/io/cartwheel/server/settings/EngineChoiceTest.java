@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;

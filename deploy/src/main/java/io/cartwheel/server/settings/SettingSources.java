@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
@@ -13,27 +13,27 @@ import java.util.TreeMap;
  * Where settings come from: the file, the environment, and {@code -Dkey=value} after the
  * subcommand; the later win. Gives texts by path; what they mean is {@link Settings}' business.
  */
-final class SettingSources {
+public final class SettingSources {
   private final Map<String, String> texts = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
 
   /** Texts by path below {@code cartwheel.}, quoted as in HOCON; in order of paths. */
-  Map<String, String> texts() {
+  public Map<String, String> texts() {
     return texts;
   }
 
   /** What was ignored, or is probably a mistake; a line each. */
-  List<String> warnings() {
+  public List<String> warnings() {
     return warnings;
   }
 
   /** Takes a HOCON file, as {@link FileSettings#read} does. */
-  void addFile(Path file) {
+  public void addFile(Path file) {
     texts.putAll(FileSettings.read(file, warnings::add));
   }
 
   /** Takes environment variables, as {@link EnvironmentSettings#read} does. */
-  void addEnvironment(Map<String, String> environment) {
+  public void addEnvironment(Map<String, String> environment) {
     texts.putAll(EnvironmentSettings.read(environment, warnings::add));
   }
 
@@ -42,7 +42,7 @@ final class SettingSources {
    *
    * @throws UserError if it has another form
    */
-  void addOverride(String assignment) {
+  public void addOverride(String assignment) {
     String option = "option '-D" + assignment.replaceFirst("(?s)[^\\w.-].*", "") + "'";
     int equals = assignment.indexOf('=');
     if (equals < 1) {

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * ends it at a comment sign. A text setting, such as a password, keeps its value as typed or is
  * refused.
  */
-final class FileSettings {
+public final class FileSettings {
   static final String ROOT = "cartwheel";
 
   /** The settings of storage engines that are known to be texts, besides secrets. */
@@ -41,7 +41,7 @@ final class FileSettings {
    *
    * @throws UserError if the file cannot be read, or holds anything outside {@code cartwheel}
    */
-  static Map<String, String> read(Path file, Consumer<String> warnings) {
+  public static Map<String, String> read(Path file, Consumer<String> warnings) {
     FileSettings settings = new FileSettings(file, new HoconReader(warnings));
     settings.reader.read(file).forEach(settings::addTop);
     if (settings.texts.isEmpty()) {

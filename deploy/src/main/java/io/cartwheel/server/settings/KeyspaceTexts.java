@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;

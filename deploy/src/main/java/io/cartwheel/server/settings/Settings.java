@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.collection.Pack;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a node, checked one by one and together. Immutable. */
-final class Settings {
+public final class Settings {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> texts;
   private final EngineChoice engines;
@@ -34,7 +34,7 @@ final class Settings {
    * @throws UserError naming the first setting that is unknown or wrong, its value, and what is
    *     allowed
    */
-  Settings(Map<String, String> texts) {
+  public Settings(Map<String, String> texts) {
     this.texts = new TreeMap<>(texts);
     for (Setting setting : SettingTable.ALL) {
       values.put(setting.name(), setting.parse(setting.defaultText()));
@@ -71,46 +71,46 @@ final class Settings {
   }
 
   /** The same settings but for one. */
-  Settings with(String name, String text) {
+  public Settings with(String name, String text) {
     Map<String, String> changed = new TreeMap<>(texts);
     changed.put(name, text);
     return new Settings(changed);
   }
 
-  String text(String name) {
+  public String text(String name) {
     return (String) Setting.value(values, name);
   }
 
-  int number(String name) {
+  public int number(String name) {
     return Math.toIntExact((Long) Setting.value(values, name));
   }
 
-  List<?> list(String name) {
+  public List<?> list(String name) {
     return (List<?>) Setting.value(values, name);
   }
 
-  long bytes(String name) {
+  public long bytes(String name) {
     return (Long) Setting.value(values, name);
   }
 
-  Reserve minFreeDisk() {
+  public Reserve minFreeDisk() {
     return (Reserve) Setting.value(values, "node.min-free-disk");
   }
 
-  boolean yes(String name) {
+  public boolean yes(String name) {
     return text(name).equals("yes");
   }
 
-  Keyspaces keyspaces() {
+  public Keyspaces keyspaces() {
     return keyspaces;
   }
 
-  EngineChoice engines() {
+  public EngineChoice engines() {
     return engines;
   }
 
   /** The port for clients from which the other ports and the node's name follow by default. */
-  int mainPort() {
+  public int mainPort() {
     return hasPlainPort() ? number("resp.port") : number("tls-port");
   }
 
@@ -119,7 +119,7 @@ final class Settings {
   }
 
   /** The TLS port for clients of Redis Cluster; 0 if they have none of their own. */
-  int tlsClusterPort() {
+  public int tlsClusterPort() {
     return portBeside("tls-port", "tls-cluster-port");
   }
 
@@ -131,7 +131,7 @@ final class Settings {
   }
 
   /** Without a plain port, {@code resp.announce} and {@code resp.cluster-announce} mean TLS. */
-  Member.TlsAddresses tlsAnnounce() {
+  public Member.TlsAddresses tlsAnnounce() {
     if (number("tls-port") == 0) {
       return Member.TlsAddresses.NONE;
     }
@@ -147,50 +147,50 @@ final class Settings {
   }
 
   /** The setting; if it is empty, the host of another address with this port, or its own for 0. */
-  String announceBeside(String name, String other, int port) {
+  public String announceBeside(String name, String other, int port) {
     if (!text(name).isEmpty()) {
       return text(name);
     }
     return port == 0 ? other : other.substring(0, other.lastIndexOf(':') + 1) + port;
   }
 
-  int peerPort() {
+  public int peerPort() {
     int port = number("peer.port");
     return port != 0 ? port : mainPort() + 10_000;
   }
 
   /** Whether only this machine can reach the peer port. */
-  boolean peersAreLocal() {
+  public boolean peersAreLocal() {
     return bind("peer").stream().allMatch(BindAddress::isLoopback);
   }
 
-  String respAnnounce() {
+  public String respAnnounce() {
     return announce("resp", mainPort());
   }
 
-  String peerAnnounce() {
+  public String peerAnnounce() {
     return announce("peer", peerPort());
   }
 
   /** The port for clients of Redis Cluster; 0 if they have none of their own. */
-  int clusterPort() {
+  public int clusterPort() {
     return portBeside("resp.port", "resp.cluster-port");
   }
 
   /** What clients of Redis Cluster are told. */
-  String clusterAnnounce() {
+  public String clusterAnnounce() {
     return hasPlainPort()
         ? announceBeside("resp.cluster-announce", respAnnounce(), clusterPort())
         : tlsAnnounce().cluster();
   }
 
   /** Whether a number that may be left empty has a value. */
-  boolean isSet(String name) {
+  public boolean isSet(String name) {
     return values.get(name) != null;
   }
 
   /** The port for HTTP; 0 for none, also where the default is out of range or otherwise in use. */
-  int httpPort() {
+  public int httpPort() {
     if (isSet("http.port")) {
       return number("http.port");
     }
@@ -207,11 +207,11 @@ final class Settings {
     return port > 65535 || isOwn ? 0 : port;
   }
 
-  String nodeName() {
+  public String nodeName() {
     return text("node.name").isEmpty() ? respAnnounce() : text("node.name");
   }
 
-  int loops() {
+  public int loops() {
     int loops = number("node.loops");
     return loops != 0 ? loops : Runtime.getRuntime().availableProcessors();
   }
@@ -221,7 +221,7 @@ final class Settings {
    *
    * @throws UserError if versions were given more than the heap can spare
    */
-  void checkFits(long heapBytes) {
+  public void checkFits(long heapBytes) {
     long spareBytes = Math.max(0, heapBytes / 2 - (Long) Setting.value(values, "row-cache-size"));
     if ((Long) Setting.value(values, "version-cache-size") > spareBytes) {
       throw wrong(
@@ -238,7 +238,7 @@ final class Settings {
    * is taken from that, down to one eighth, so that a larger version cache does not raise the sum
    * of the budgets.
    */
-  long waitingBytes(long heapBytes) {
+  public long waitingBytes(long heapBytes) {
     long eighth = heapBytes / 8;
     return Math.max(eighth, 3 * eighth - (Long) Setting.value(values, "version-cache-size"));
   }
@@ -246,7 +246,7 @@ final class Settings {
   /**
    * @param waitingBytes how much peers and writes may make the node keep on its heap
    */
-  NodeSettings toNodeSettings(long waitingBytes, PeerSecurity security) {
+  public NodeSettings toNodeSettings(long waitingBytes, PeerSecurity security) {
     List<String> seeds = new ArrayList<>();
     list("cluster.seeds").forEach(seed -> seeds.add(String.valueOf(seed)));
     return new NodeSettings(
@@ -286,7 +286,7 @@ final class Settings {
             (Long) Setting.value(values, "reap.floor")));
   }
 
-  Map<String, String> shown() {
+  public Map<String, String> shown() {
     return shown(keyspaces);
   }
 
@@ -295,7 +295,7 @@ final class Settings {
    *
    * @param present the cluster's keyspaces, which need not be those of these settings
    */
-  Map<String, String> shown(Keyspaces present) {
+  public Map<String, String> shown(Keyspaces present) {
     Map<String, String> shown = new TreeMap<>();
     for (Setting setting : SettingTable.ALL) {
       if (setting.kind() != Setting.Kind.SECRET) {
@@ -443,7 +443,7 @@ final class Settings {
    *
    * @throws UserError if it has none of the addresses
    */
-  List<String> hosts(String side) {
+  public List<String> hosts(String side) {
     List<String> hosts = BindAddress.hosts(bind(side));
     if (hosts.isEmpty()) {
       throw wrong(side + ".bind", "at least one address that this machine has");
@@ -451,7 +451,7 @@ final class Settings {
     return hosts;
   }
 
-  UserError wrong(String name, String allowed) {
+  public UserError wrong(String name, String allowed) {
     String value = Setting.withoutCredentials(shown(values.get(name)));
     return UserError.usage(
         "setting cartwheel." + name + " is '" + value + "'; allowed: " + allowed);

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.transport.tls.TlsContext;
 import io.cartwheel.cluster.transport.tls.TlsContext.ClientAuth;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of certificates and of the cluster's secret, which can change together. Immutable.
  */
-final class SecuritySettings {
-  static final String SECRET = "cluster.secret";
+public final class SecuritySettings {
+  public static final String SECRET = "cluster.secret";
   static final String OLD_SECRET = "cluster.old-secret";
 
-  static final List<String> NAMES =
+  public static final List<String> NAMES =
       List.of(
           OLD_SECRET,
           SECRET,
@@ -32,7 +32,7 @@ final class SecuritySettings {
           "tls-protocols");
 
   /** In deploy/conf/cartwheel.conf, so everybody knows it. */
-  static final String SAMPLE_SECRET = "change-me";
+  public static final String SAMPLE_SECRET = "change-me";
 
   /** For the ports, which are fixed at the start. */
   private final Settings node;
@@ -49,12 +49,12 @@ final class SecuritySettings {
     this.acceptsNoSecret = acceptsNoSecret;
   }
 
-  static SecuritySettings of(Settings node) {
+  public static SecuritySettings of(Settings node) {
     return new SecuritySettings(node, Map.of(), false);
   }
 
   /** A new secret makes the present one the old secret, unless that is given too. */
-  SecuritySettings with(Map<String, String> changes) {
+  public SecuritySettings with(Map<String, String> changes) {
     Map<String, String> next = new HashMap<>(texts);
     next.putAll(changes);
     if (changes.containsKey(OLD_SECRET)) {
@@ -66,42 +66,42 @@ final class SecuritySettings {
     return new SecuritySettings(node, next, text(SECRET).isEmpty());
   }
 
-  String text(String name) {
+  public String text(String name) {
     return texts.getOrDefault(name, node.text(name));
   }
 
   /** What CONFIG REWRITE writes. */
-  Map<String, String> changes() {
+  public Map<String, String> changes() {
     return Map.copyOf(texts);
   }
 
-  List<String> secrets() {
+  public List<String> secrets() {
     boolean hasOld = acceptsNoSecret || !text(OLD_SECRET).isEmpty();
     return Stream.of(text(SECRET), text(hasOld ? OLD_SECRET : SECRET)).distinct().toList();
   }
 
-  boolean requiresPeerTls() {
+  public boolean requiresPeerTls() {
     return text("tls-cluster").equals("yes");
   }
 
-  ClientAuth clientAuth() {
+  public ClientAuth clientAuth() {
     return ClientAuth.valueOf(text("tls-auth-clients").toUpperCase(Locale.ROOT));
   }
 
-  List<String> protocols() {
+  public List<String> protocols() {
     return List.of(text("tls-protocols").strip().replaceAll("(?i)tlsv", "TLSv").split("[\\s,]+"));
   }
 
-  SiteSettings site() {
+  public SiteSettings site() {
     return new SiteSettings(node);
   }
 
-  String peerAddress() {
+  public String peerAddress() {
     return node.peerAnnounce();
   }
 
   /** Why these settings do not fit together, in one line; null if they do. */
-  @Nullable String conflict() {
+  public @Nullable String conflict() {
     boolean servesClients =
         node.number("tls-port") != 0
             || (node.number("sentinel.port") != 0 && node.yes("sentinel.tls"));
@@ -126,14 +126,14 @@ final class SecuritySettings {
   }
 
   /** Why the secret must not be changed to this one; null if it may. */
-  @Nullable String weakSecret() {
+  public @Nullable String weakSecret() {
     return !node.peersAreLocal() && List.of("", SAMPLE_SECRET).contains(text(SECRET))
         ? "peer.bind is beyond loopback, so the secret must be neither empty nor the sample file's"
         : null;
   }
 
   /** Null if the node has no certificate. */
-  @Nullable TlsFiles readFiles() throws TlsFileException {
+  public @Nullable TlsFiles readFiles() throws TlsFileException {
     return text("tls-cert-file").isEmpty()
         ? null
         : new TlsFiles(

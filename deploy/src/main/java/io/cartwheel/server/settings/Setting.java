@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 import io.cartwheel.server.support.Address;
 import io.cartwheel.server.support.UserError;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterWide whether all nodes must agree on it
  * @param description one line
  */
-record Setting(
+public record Setting(
     String name,
     Kind kind,
     String defaultText,
@@ -35,7 +35,7 @@ record Setting(
     String description) {
 
   /** How a setting's text is read. */
-  enum Kind {
+  public enum Kind {
     TEXT,
     /** As TEXT, but never shown. */
     SECRET,
@@ -114,7 +114,7 @@ record Setting(
    *
    * @throws UserError naming setting, value and what is allowed
    */
-  @Nullable Object parse(String text) {
+  public @Nullable Object parse(String text) {
     switch (kind) {
       case NUMBER:
         return text.isEmpty() && defaultText.isEmpty()

@@ -1,4 +1,4 @@
-package io.cartwheel.server;
+package io.cartwheel.server.settings;
 
 /**
  * How much of a disk is to be left free.
@@ -6,11 +6,11 @@ package io.cartwheel.server;
  * @param bytes if it is given as a size, else 0
  * @param percent if it is given as a share of the disk, else 0
  */
-record Reserve(long bytes, int percent) {
+public record Reserve(long bytes, int percent) {
   private static final int ALL = 100;
 
   /** In bytes, of a disk of this size. */
-  long of(long diskBytes) {
+  public long of(long diskBytes) {
     return bytes + diskBytes / ALL * percent;
   }
 
