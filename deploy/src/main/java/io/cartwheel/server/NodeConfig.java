@@ -1,7 +1,6 @@
 package io.cartwheel.server;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cartwheel.cluster.message.Refusal;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
@@ -12,133 +11,20 @@ import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.command.ServerConfig;
 import io.cartwheel.resp.push.EventFilter;
 import io.cartwheel.server.settings.ConfigFile;
-import io.cartwheel.server.settings.ConfigValues;
-import io.cartwheel.server.settings.SecuritySettings;
-import io.cartwheel.server.settings.Setting;
-import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings as CONFIG shows them, and those that may change while the node runs. Of Redis's
- * settings it has those that clients ask for. Each of them can be changed at run time, is read at
- * the start, or has one value by nature.
- */
+/** The values of the settings in a running node, which CONFIG shows, changes and saves. */
 final class NodeConfig implements ServerConfig {
-  private static final String IMMUTABLE = "can't set immutable config";
-
-  /** Settings of ours that {@link #set} takes. */
-  private static final List<String> CHANGEABLE =
-      withEncodingLimits(
-          "acl-pubsub-default",
-          "acllog-max-len",
-          "busy-reply-threshold",
-          "client-output-buffer-limit",
-          "client-query-buffer-limit",
-          "clients.max-memory",
-          "clients.stall-timeout",
-          "latency-monitor-threshold",
-          "maxclients",
-          "notify-keyspace-events",
-          "proto-max-bulk-len",
-          "protected-mode",
-          "requirepass",
-          "slowlog-log-slower-than",
-          "slowlog-max-len",
-          "tcp-keepalive",
-          "timeout");
-
-  /** Those of them that are numbers, and concern nothing here. */
-  private static final List<String> NUMBERS =
-      withEncodingLimits(
-          "acllog-max-len",
-          "busy-reply-threshold",
-          "client-query-buffer-limit",
-          "latency-monitor-threshold",
-          "proto-max-bulk-len",
-          "slowlog-log-slower-than",
-          "slowlog-max-len",
-          "tcp-keepalive");
-
-  /** Further names that Redis has for settings of ours. */
-  private static final Map<String, String> ALIASES =
-      Map.of(
-          "lua-time-limit",
-          "busy-reply-threshold",
-          "maxmemory-clients",
-          "clients.max-memory",
-          "hash-max-ziplist-entries",
-          "hash-max-listpack-entries",
-          "hash-max-ziplist-value",
-          "hash-max-listpack-value",
-          "zset-max-ziplist-entries",
-          "zset-max-listpack-entries",
-          "zset-max-ziplist-value",
-          "zset-max-listpack-value",
-          "list-max-ziplist-size",
-          "list-max-listpack-size");
-
-  /**
-   * Redis's settings for replication, which does not exist here: they are kept, and have no effect.
-   */
-  private static final List<String> KEPT = List.of("masterauth", "masteruser");
-
-  /** Never shown. */
-  private static final List<String> SECRET =
-      List.of(
-          "acl-recovery-password",
-          "cluster.old-secret",
-          "cluster.secret",
-          "masterauth",
-          "requirepass",
-          "sentinel.password",
-          "site.old-secret",
-          "site.secret",
-          "tls-key-file-pass");
-
-  /** Redis's names for settings of ours that are read at the start. */
-  private static final Map<String, String> READ_AT_START =
-      Map.of(
-          "appendfsync",
-          "keyspaces.default.fsync",
-          "bind",
-          "resp.bind",
-          "dir",
-          "node.data-dir",
-          "port",
-          "resp.port");
-
-  /** Redis's settings that cannot have another value here. */
-  private static final Map<String, String> BY_NATURE =
-      Map.of(
-          "appendonly",
-          "yes",
-          "cluster-enabled",
-          "yes",
-          "latency-tracking",
-          "yes",
-          "maxmemory",
-          "0",
-          "maxmemory-policy",
-          "noeviction",
-          "enable-debug-command",
-          "no",
-          "save",
-          "");
-
   private final Settings settings;
   private final NodeSecurity security;
   private final Supplier<Keyspaces> keyspaces;
@@ -198,7 +84,7 @@ final class NodeConfig implements ServerConfig {
     this.clientLimit = clientLimit;
     this.settings = settings;
     this.file = file;
-    NUMBERS.forEach(name -> setNumber(name, settings.bytes(name)));
+    ConfigNames.NUMBERS.forEach(name -> setNumber(name, settings.bytes(name)));
     encodingLimits = EncodingLimits.of(this::number);
     maxValueSizeBytes = settings.number("max-value-size");
     password = settings.text("requirepass").getBytes(StandardCharsets.UTF_8);
@@ -216,7 +102,7 @@ final class NodeConfig implements ServerConfig {
   public synchronized Map<String, String> all() {
     Keyspaces present = keyspaces.get();
     Map<String, String> all = new TreeMap<>(settings.shown(present));
-    all.putAll(BY_NATURE);
+    all.putAll(ConfigNames.BY_NATURE);
     all.put("appendfsync", appendFsync(present));
     all.put("bind", all.getOrDefault("resp.bind", "").replace(',', ' '));
     all.put("dir", settings.text("node.data-dir"));
@@ -228,88 +114,37 @@ final class NodeConfig implements ServerConfig {
     all.put("client-output-buffer-limit", outputLimits.toString());
     all.put("clients.max-memory", Long.toString(clientsMaxMemoryBytes));
     all.put("clients.stall-timeout", stallTimeoutMillis + "ms");
-    ALIASES.forEach((alias, name) -> all.put(alias, all.get(name)));
+    ConfigNames.ALIASES.forEach((alias, name) -> all.put(alias, all.get(name)));
     all.put("notify-keyspace-events", keyspaceEvents.toString());
     all.putAll(security.settings().changes());
-    SECRET.forEach(all::remove);
+    ConfigNames.SECRET.forEach(all::remove);
     return all;
   }
 
   @Override
   public boolean knows(String name) {
-    return SECRET.contains(name) || isSlowToSet(name) || all().containsKey(name);
+    return ConfigNames.SECRET.contains(name) || isSlowToSet(name) || all().containsKey(name);
   }
 
   @Override
   public @Nullable String immutable(String name, String value) {
-    boolean sameByNature = value.equals(BY_NATURE.get(name));
-    if (CHANGEABLE.contains(ownName(name))
-        || isSlowToSet(name)
-        || KEPT.contains(name)
-        || sameByNature) {
-      return null;
-    }
-    if (BY_NATURE.containsKey(name)) {
-      String instead =
-          name.startsWith("maxmemory")
-              ? "; to evict keys, use RING KEYSPACE SET prefix MAX-SIZE size"
-              : "";
-      return IMMUTABLE + ": it is always '" + BY_NATURE.get(name) + "' here" + instead;
-    }
-    if (name.startsWith("keyspaces.")) {
-      return IMMUTABLE + ": change it with RING KEYSPACE SET";
-    }
-    boolean clusterWide =
-        SettingTable.ALL.stream().anyMatch(s -> s.name().equals(name) && s.clusterWide());
-    if (clusterWide) {
-      return IMMUTABLE
-          + ": it must be the same on all nodes; change it in their settings and restart them";
-    }
-    return IMMUTABLE
-        + ": it is read at the start; change cartwheel."
-        + READ_AT_START.getOrDefault(name, name)
-        + " and restart the node";
+    return ConfigNames.immutable(name, value);
   }
 
   @Override
   public boolean isSlowToSet(String name) {
-    return SecuritySettings.NAMES.contains(name) || name.equals(SavedSecret.CONFIRMATION);
+    return ConfigNames.isSlowToSet(name);
   }
 
   /** Takes no lock while it waits for files and peers, because the loops need it for CONFIG GET. */
   @Override
   public @Nullable Refusal set(Map<String, String> values) {
-    Map<String, String> ofSecurity = new LinkedHashMap<>();
-    Map<String, String> plain = new HashMap<>();
-    for (Map.Entry<String, String> entry : values.entrySet()) {
-      String name = ownName(entry.getKey());
-      String value = entry.getValue();
-      if (name.equals(SavedSecret.CONFIRMATION)) {
-        if (!value.equalsIgnoreCase("yes")) {
-          return new Refusal(name, "argument must be 'yes'");
-        }
-        continue;
-      }
-      if (CHANGEABLE.contains(name) || isSlowToSet(name)) {
-        Setting setting = setting(name);
-        value = ConfigValues.ownSpelling(setting, value);
-        String wrong = ConfigValues.wrong(setting, value);
-        if (wrong == null && name.equals("maxclients") && Integer.parseInt(value) > clientLimit) {
-          wrong =
-              "The operating system is not able to handle the specified number of clients, try with "
-                  + clientLimit;
-        }
-        if (wrong != null) {
-          return new Refusal(entry.getKey(), wrong);
-        }
-      }
-      if (isSlowToSet(name)) {
-        byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
-        ofSecurity.put(name, new String(bytes, StandardCharsets.UTF_8));
-      } else {
-        plain.put(name, value);
-      }
+    ConfigChange change = new ConfigChange(clientLimit);
+    Refusal refusal = change.add(values);
+    if (refusal != null) {
+      return refusal;
     }
+    Map<String, String> ofSecurity = change.ofSecurity;
     String problem = ofSecurity.isEmpty() ? null : security.change(ofSecurity);
     if (problem != null) {
       return new Refusal(ofSecurity.keySet().iterator().next(), problem);
@@ -317,7 +152,7 @@ final class NodeConfig implements ServerConfig {
     if (values.containsKey(SavedSecret.CONFIRMATION)) {
       security.savedSecret().confirm();
     }
-    apply(plain);
+    apply(change.plain);
     return null;
   }
 
@@ -341,12 +176,12 @@ final class NodeConfig implements ServerConfig {
       case "clients.stall-timeout" -> stallTimeoutMillis = parsed(name, value);
       case "client-output-buffer-limit" -> outputLimits = outputLimits.with(value);
       default -> {
-        if (NUMBERS.contains(name)) {
+        if (ConfigNames.NUMBERS.contains(name)) {
           setNumber(name, parsed(name, value));
         }
       }
     }
-    if (!SECRET.contains(name)) {
+    if (!ConfigNames.SECRET.contains(name)) {
       changed.put(name, value);
     }
   }
@@ -354,15 +189,7 @@ final class NodeConfig implements ServerConfig {
   /** The value of a setting that cannot be left empty. */
   @SuppressWarnings("NullAway")
   private static long parsed(String name, String value) {
-    return (Long) setting(name).parse(value);
-  }
-
-  private static String ownName(String name) {
-    return ALIASES.getOrDefault(name, name);
-  }
-
-  private static List<String> withEncodingLimits(String... names) {
-    return Stream.concat(Stream.of(names), EncodingLimits.NAMES.stream()).toList();
+    return (Long) ConfigNames.setting(name).parse(value);
   }
 
   @Override
@@ -489,7 +316,7 @@ final class NodeConfig implements ServerConfig {
       return "The server is running without a config file";
     }
     Map<String, String> kept = new TreeMap<>(changed);
-    kept.keySet().retainAll(CHANGEABLE);
+    kept.keySet().retainAll(ConfigNames.CHANGEABLE);
     kept.putAll(security.settings().changes());
     kept.computeIfPresent("client-output-buffer-limit", (name, value) -> outputLimits.toString());
     if (passwordChanged) {
@@ -516,10 +343,6 @@ final class NodeConfig implements ServerConfig {
   @Override
   public long idleTimeoutMillis() {
     return idleTimeoutMillis;
-  }
-
-  private static Setting setting(String name) {
-    return SettingTable.ALL.stream().filter(s -> s.name().equals(name)).findFirst().orElseThrow();
   }
 
   private static String appendFsync(Keyspaces keyspaces) {
