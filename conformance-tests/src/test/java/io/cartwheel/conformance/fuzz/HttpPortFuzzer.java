@@ -3,8 +3,8 @@ package io.cartwheel.conformance.fuzz;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.code_intelligence.jazzer.api.BugDetectors;
-import io.cartwheel.conformance.Await;
 import io.cartwheel.conformance.bench.server.FreePorts;
+import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.server.Main;
 import java.io.IOException;
 import java.net.InetAddress;

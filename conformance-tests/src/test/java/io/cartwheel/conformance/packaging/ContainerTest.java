@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.conformance.Await;
+import io.cartwheel.conformance.kit.Await;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cartwheel.conformance.SeaweedFs;
+import io.cartwheel.conformance.backup.SeaweedFs;
 import io.cartwheel.server.backup.store.Store.Use;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,0 +1,2 @@
+/** The protocol and the commands, on a cluster of real processes. */
+package io.cartwheel.conformance.commands;

@@ -1,0 +1,83 @@
+package io.cartwheel.conformance.differential;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.conformance.kit.RawClient;
+import io.cartwheel.conformance.kit.RealRedis;
+import io.cartwheel.conformance.kit.SharedCluster;
+import io.cartwheel.conformance.kit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The same commands at a real {@code redis-server} and at a cluster, each command at another of its
+ * nodes: the replies are the same bytes. The commands stand in {@code redis-scripts.txt}.
+ */
+@ExtendWith(SharedCluster.class)
+@Timeout(120)
+class RedisDifferentialTest {
+  /** What these do to a connection shows on it alone, so they all go to one. */
+  private static final List<String> OF_CONNECTION = List.of("CLIENT", "HELLO", "RESET", "AUTH");
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"2", "3"})
+  void replies_areThoseOfRedisAtWhicheverNode(int protocol, TestCluster cluster) throws Exception {
+    List<String> differences = new ArrayList<>();
+    int compared = 0;
+    try (RealRedis redis = RealRedis.reference(directory);
+        RawClient theirs = new RawClient(redis.port());
+        RawClient a = new RawClient(cluster.node(0).port());
+        RawClient b = new RawClient(cluster.node(1).port());
+        RawClient c = new RawClient(cluster.node(2).port())) {
+      List<RawClient> ours = List.of(a, b, c);
+      for (RawClient client : List.of(theirs, a, b, c)) {
+        client.call("HELLO", Integer.toString(protocol));
+      }
+      for (String line : Script.lines("redis-scripts.txt")) {
+        String[] words = Script.words(line.replace("@", "diff" + protocol + ":"));
+        String expected = theirs.call(words);
+        boolean ofConnection = OF_CONNECTION.contains(words[0]);
+        String found = ours.get(ofConnection ? 0 : compared % 3).call(words);
+        compared++;
+        if (!expected.equals(found)) {
+          differences.add(
+              line
+                  + "\n  redis:     "
+                  + RawClient.shown(expected)
+                  + "\n  cartwheel: "
+                  + RawClient.shown(found));
+        }
+      }
+    }
+    System.out.println("compared " + compared + " replies with protocol " + protocol);
+    assertTrue(differences.isEmpty(), () -> String.join("\n", differences));
+  }
+
+  @Test
+  void commandsOfLaterVersions_answerAsWasRecorded(TestCluster cluster) throws IOException {
+    try (RawClient client = new RawClient(cluster.node(0).port())) {
+      for (String line : Script.lines("redis-transcript.txt")) {
+        String command = line.substring(0, line.indexOf(" => "));
+        assertEquals(
+            line, command + " => " + client.ask(Script.words(command.replace("@", "later:"))));
+      }
+    }
+  }
+
+  @Test
+  void words_areSplitAsWritten() {
+    assertEquals(
+        List.of("SET", "", "a b", "\r\n\u00ff"), List.of(Script.words("SET '' 'a b' \\r\\n\\xff")));
+  }
+}

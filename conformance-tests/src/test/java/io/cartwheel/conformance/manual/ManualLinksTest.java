@@ -1,0 +1,102 @@
+package io.cartwheel.conformance.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.conformance.kit.LocalCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import org.junit.jupiter.api.Test;
+
+/** Checks the manual's links. Of a link to the web it checks only the form, so it runs offline. */
+class ManualLinksTest {
+  @Test
+  void links_leadToFilesAndHeadingsThatExist() throws IOException {
+    List<String> broken = new ArrayList<>();
+    int checked = 0;
+    for (ManualPage page : ManualPage.all()) {
+      broken.addAll(brokenLinks(page));
+      checked += links(page).size();
+    }
+    assertEquals(List.of(), broken);
+    assertTrue(checked > 100, "only " + checked + " links were found");
+  }
+
+  @Test
+  void missingFilesAndHeadings_areFound() throws IOException {
+    ManualPage page =
+        new ManualPage(
+            "docs/sample.md",
+            """
+            # `WAIT`, pub/sub and read-modify-write
+            [a](#wait-pubsub-and-read-modify-write) [b](../README.md#licence) [c](../LICENSE)
+            [d](#wait) [e](../README.md#none) [f](none.md) [g](../LICENSE#licence)
+            """);
+    assertEquals(
+        List.of(
+            "docs/sample.md: #wait",
+            "docs/sample.md: ../README.md#none",
+            "docs/sample.md: none.md",
+            "docs/sample.md: ../LICENSE#licence"),
+        brokenLinks(page));
+  }
+
+  @Test
+  void readme_linksToEveryPage() throws IOException {
+    ManualPage readme = ManualPage.read("README.md");
+    List<String> unlinked = new ArrayList<>();
+    ManualPage.all().stream().skip(1).forEach(page -> unlinked.add(page.name()));
+    links(readme).forEach(link -> unlinked.remove(link.getPath()));
+    assertEquals(List.of(), unlinked);
+  }
+
+  private static List<URI> links(ManualPage page) {
+    return page.find("]\\(([^)]*)\\)").stream().map(link -> URI.create(link.group(1))).toList();
+  }
+
+  private static List<String> brokenLinks(ManualPage page) throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (URI link : links(page)) {
+      if (!resolves(page, link)) {
+        broken.add(page + ": " + link);
+      }
+    }
+    return broken;
+  }
+
+  private static boolean resolves(ManualPage page, URI link) throws IOException {
+    if (link.isAbsolute()) {
+      return link.getScheme().equals("https") && link.getHost() != null;
+    }
+    if (link.getPath().isEmpty()) {
+      return anchors(page).contains(link.getFragment());
+    }
+    Path target = page.file().resolveSibling(link.getPath()).normalize();
+    return target.startsWith(LocalCluster.CHECKOUT)
+        && Files.exists(target)
+        && (link.getFragment() == null
+            || anchors(ManualPage.read(target.toString())).contains(link.getFragment()));
+  }
+
+  /** The anchors that GitHub gives to a page's headings; it numbers repeated ones. */
+  private static Set<String> anchors(ManualPage page) {
+    Set<String> anchors = new HashSet<>();
+    for (MatchResult heading : page.find("(?m)^#+ (.+)$")) {
+      String base =
+          heading.group(1).toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+      String anchor = base;
+      for (int repeat = 1; !anchors.add(anchor); repeat++) {
+        anchor = base + "-" + repeat;
+      }
+    }
+    return anchors;
+  }
+}

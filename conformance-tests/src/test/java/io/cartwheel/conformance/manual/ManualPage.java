@@ -1,0 +1,62 @@
+package io.cartwheel.conformance.manual;
+
+import io.cartwheel.conformance.kit.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The README, or a page under {@code docs}.
+ *
+ * @param name its path in the checkout
+ */
+public record ManualPage(String name, String text) {
+  private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\\n(.*?)^ *```$");
+
+  public static ManualPage read(String name) throws IOException {
+    return new ManualPage(name, Files.readString(LocalCluster.CHECKOUT.resolve(name)));
+  }
+
+  /** The README, then the other pages by name. */
+  static List<ManualPage> all() throws IOException {
+    List<ManualPage> pages = new ArrayList<>(List.of(read("README.md")));
+    try (Stream<Path> files = Files.walk(LocalCluster.CHECKOUT.resolve("docs"))) {
+      for (Path file : files.filter(f -> f.toString().endsWith(".md")).sorted().toList()) {
+        pages.add(read(LocalCluster.CHECKOUT.relativize(file).toString()));
+      }
+    }
+    return pages;
+  }
+
+  Path file() {
+    return LocalCluster.CHECKOUT.resolve(name);
+  }
+
+  /** The matches of a pattern outside code blocks. */
+  List<MatchResult> find(String regex) {
+    return Pattern.compile(regex)
+        .matcher(CODE_BLOCK.matcher(text).replaceAll(""))
+        .results()
+        .toList();
+  }
+
+  /** The lines of the code blocks in one language, without the blocks' indentation. */
+  public List<String> codeLines(String language) {
+    return CODE_BLOCK
+        .matcher(text)
+        .results()
+        .filter(block -> block.group(1).equals(language))
+        .flatMap(block -> block.group(2).stripTrailing().stripIndent().lines())
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,2 @@
+/** Checks the manual's links, names and examples. */
+package io.cartwheel.conformance.manual;

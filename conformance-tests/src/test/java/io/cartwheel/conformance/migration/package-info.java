@@ -1,0 +1,2 @@
+/** Import, export and verification against real servers. Start with {@code MigrationKit}. */
+package io.cartwheel.conformance.migration;

@@ -1,0 +1,199 @@
+package io.cartwheel.conformance.operating;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.LocalCluster;
+import io.cartwheel.conformance.kit.RawClient;
+import io.cartwheel.conformance.kit.TestCluster;
+import io.cartwheel.conformance.kit.TestNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** A real Prometheus scrapes three nodes, with the shipped alert rules and dashboard. */
+@Tag("long")
+@Tag("console")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PrometheusTest {
+  private static final Path MONITORING = LocalCluster.CHECKOUT.resolve("deploy/monitoring");
+  private static final String PASSWORD = "scrape-me";
+
+  private static TestCluster cluster;
+  private static Process prometheus;
+  private static String prometheusAddress;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster =
+        TestCluster.start(3, "cartwheel.log.format=json", "cartwheel.requirepass=" + PASSWORD);
+    for (TestNode node : cluster.nodes()) {
+      try (RawClient client = new RawClient(node.port())) {
+        client.call("AUTH", PASSWORD);
+        client.call("SET", "key", "value");
+        client.call("INCR", "key");
+        client.call("CLIENT", "ID");
+      }
+    }
+    Path config = cluster.directory().resolve("prometheus.yml");
+    Files.writeString(
+        config,
+        """
+        global: {scrape_interval: 1s, evaluation_interval: 1s}
+        rule_files: [%s]
+        scrape_configs:
+          - job_name: cartwheel
+            basic_auth: {username: default, password: %s}
+            static_configs:
+              - targets: %s
+        """
+            .formatted(
+                MONITORING.resolve("alerts.yml"),
+                PASSWORD,
+                cluster.nodes().stream().map(node -> "'" + node.httpAddress() + "'").toList()));
+    prometheusAddress = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
+    prometheus =
+        new ProcessBuilder(
+                "prometheus",
+                "--config.file=" + config,
+                "--storage.tsdb.path=" + cluster.directory().resolve("tsdb"),
+                "--web.listen-address=" + prometheusAddress,
+                "--log.level=warn")
+            .redirectErrorStream(true)
+            .redirectOutput(Path.of("target", "prometheus.log").toFile())
+            .start();
+    Await.until("three ready nodes", 90_000, () -> query("cartwheel_ready == 1").size() == 3);
+  }
+
+  @AfterAll
+  static void stop() throws InterruptedException {
+    if (prometheus != null) {
+      prometheus.destroyForcibly().waitFor();
+    }
+    cluster.close();
+  }
+
+  private static String fetch(String address, String path) throws IOException {
+    try (InputStream in = URI.create("http://" + address + path).toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  private static List<JsonElement> query(String expression) throws IOException {
+    String path = "/api/v1/query?query=" + URLEncoder.encode(expression, UTF_8);
+    JsonObject answer = JsonParser.parseString(fetch(prometheusAddress, path)).getAsJsonObject();
+    return answer.getAsJsonObject("data").getAsJsonArray("result").asList();
+  }
+
+  private static void assertPromtoolAccepts(String input, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of("promtool", "check"));
+    command.addAll(List.of(arguments));
+    Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (OutputStream in = promtool.getOutputStream()) {
+      in.write(input.getBytes(UTF_8));
+    }
+    String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, promtool.waitFor(), output);
+  }
+
+  @Test
+  void promtool_acceptsMetricsAndRules() throws Exception {
+    assertPromtoolAccepts(fetch(cluster.node(0).httpAddress(), "/metrics"), "metrics");
+    assertPromtoolAccepts("", "rules", MONITORING.resolve("alerts.yml").toString());
+  }
+
+  @Test
+  void everyQueryOfTheDashboard_returnsData() throws IOException {
+    String dashboard =
+        Files.readString(MONITORING.resolve("dashboard.json"))
+            .replace("$job", "cartwheel")
+            .replace("$instance", ".*")
+            .replace("$__rate_interval", "1m");
+    List<String> expressions = new ArrayList<>();
+    for (JsonElement panel :
+        JsonParser.parseString(dashboard).getAsJsonObject().getAsJsonArray("panels")) {
+      if (panel.getAsJsonObject().has("targets")) {
+        for (JsonElement target : panel.getAsJsonObject().getAsJsonArray("targets")) {
+          expressions.add(target.getAsJsonObject().get("expr").getAsString());
+        }
+      }
+    }
+
+    assertFalse(expressions.isEmpty());
+    for (String expression : expressions) {
+      Await.quietly(expression, 30_000, () -> !query(expression).isEmpty());
+    }
+  }
+
+  @Test
+  void drainedNode_raisesNoCriticalAlert() throws IOException {
+    String pending = "ALERTS{alertname='CartwheelLeftDrained', alertstate='pending'}";
+
+    ring("DRAIN");
+    try {
+      Await.until("a pending warning", 60_000, () -> query(pending).size() == 1);
+      assertEquals(List.of(), query("ALERTS{alertname='CartwheelNotReady'}"));
+    } finally {
+      ring("UNDRAIN");
+    }
+  }
+
+  private static void ring(String subcommand) throws IOException {
+    try (RawClient client = new RawClient(cluster.node(1).port())) {
+      client.call("AUTH", PASSWORD);
+      assertEquals("+OK", client.ask("RING", subcommand));
+    }
+  }
+
+  @Test
+  void everyLineOfTheLog_isJson() {
+    // The JVM writes its own warnings, which begin with its uptime in brackets.
+    List<String> lines =
+        cluster.node(0).log().lines().filter(line -> !line.startsWith("[")).toList();
+
+    assertTrue(lines.stream().anyMatch(line -> line.contains("serving")), lines::toString);
+    for (String line : lines) {
+      assertTrue(assertDoesNotThrow(() -> JsonParser.parseString(line), line).isJsonObject(), line);
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void killedNode_firesAnAlert_thatEndsWithItsReturn() throws IOException {
+    String firing = "ALERTS{alertstate='firing'}";
+    assertEquals(List.of(), query(firing));
+    TestNode victim = cluster.node(2);
+
+    victim.kill();
+    Await.until("an alert", 120_000, () -> !query(firing).isEmpty());
+
+    JsonObject labels = query(firing).get(0).getAsJsonObject().getAsJsonObject("metric");
+    assertEquals("CartwheelNodeDown", labels.get("alertname").getAsString());
+    assertEquals(victim.httpAddress(), labels.get("instance").getAsString());
+    assertEquals(2, query("ALERTS{alertname='CartwheelMembersUnreachable'}").size());
+    assertEquals("ok\n", fetch(cluster.node(0).httpAddress(), "/health/ready"));
+
+    victim.start().awaitServing();
+    Await.until("the alert's end", 60_000, () -> query(firing).isEmpty());
+  }
+}

@@ -1,0 +1,2 @@
+/** TLS, secrets, users and protected mode. */
+package io.cartwheel.conformance.security;

@@ -1,0 +1,2 @@
+/** Linked clusters. Start with {@code SitesTest}. */
+package io.cartwheel.conformance.sites;

@@ -1,0 +1,240 @@
+package io.cartwheel.conformance.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.node.Node;
+import io.cartwheel.cluster.replica.rows.disk.NodeStore;
+import io.cartwheel.conformance.backup.BackupTool;
+import io.cartwheel.conformance.faults.KillTest;
+import io.cartwheel.conformance.injection.FaultyCluster;
+import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.RawClient;
+import io.cartwheel.conformance.kit.RealRedis;
+import io.cartwheel.conformance.kit.TestCluster;
+import io.cartwheel.conformance.kit.TestNode;
+import io.cartwheel.conformance.migration.ImportControl;
+import io.cartwheel.conformance.migration.MigrationKit;
+import io.cartwheel.storage.StorageEngine;
+import io.cartwheel.storage.StorageEngines;
+import io.cartwheel.storage.StorageIterator;
+import io.cartwheel.storage.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * This build opens the data directories and backups that the {@link PreviousRelease} writes. The
+ * keys are imported from a real Redis, which then serves as the oracle.
+ */
+@Tag("long")
+@Tag("upgrade")
+@Timeout(1_200)
+class ReleaseDataTest {
+  private static final int WRITERS = 24;
+  private static final int MAX_KILLS = 5;
+
+  /** The first byte of a packed collection's record. */
+  private static final int PACKED = 2;
+
+  @TempDir private Path directory;
+
+  /** For each writer, the count that its last acknowledged transaction has answered. */
+  private final Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
+
+  private PreviousRelease release;
+
+  @BeforeEach
+  void build() throws Exception {
+    release = PreviousRelease.build();
+  }
+
+  @Test
+  void directoriesOfKilledNodes_keepTheirData_andTheirTransactionsAndImportFinish()
+      throws Exception {
+    try (RealRedis source = startSource();
+        TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT)) {
+      ImportControl job = startAndFill(cluster, source);
+      killWithCommitRecord(cluster);
+      assertTrue(stores(cluster, NodeStore.ROWS, row -> row[0] == PACKED), "no key is packed");
+      MigrationKit.ask(source.port(), "RPUSH list:0 7", "DEL string:9");
+
+      cluster.nodes().forEach(node -> node.withOwnClasses().start());
+      FaultyCluster.awaitWhole(cluster);
+
+      assertTransactionsAreWhole(cluster);
+      for (TestNode node : cluster.nodes()) {
+        assertDefinitionsWork(node);
+      }
+      Await.until(
+          "the import goes on",
+          MigrationKit.WAIT_MILLIS,
+          () -> cluster.node(0).ask("EXISTS", "string:9").equals(":0"));
+      assertEquals(List.of(), job.differencesFrom(source));
+
+      PreviousRelease.finalizeUpgrade(cluster);
+      MigrationKit.changeEveryType(source, false);
+      job.cutOver(0);
+      assertEquals(List.of(), job.differencesFrom(source));
+      assertEquals(1, MigrationKit.statistic(source, "sync_full"), "a resync would hide lost keys");
+    }
+  }
+
+  @Test
+  void backup_isRestoredIntoANewCluster() throws Exception {
+    Path backups = directory.resolve("backups");
+    try (RealRedis source = startSource()) {
+      try (TestCluster old = TestCluster.prepare(1, KillTest.PATIENT)) {
+        startAndFill(old, source).cutOver(0);
+        try (BackupTool.Running tool =
+            BackupTool.start(
+                release.jars(),
+                Map.of(),
+                "backup",
+                "create",
+                backups,
+                "--port",
+                old.node(0).port())) {
+          tool.await().ok();
+        }
+      }
+      try (TestCluster cluster = TestCluster.start(1, KillTest.PATIENT)) {
+        BackupTool.succeed("backup", "verify", backups);
+        BackupTool.succeed("restore", backups, "--port", cluster.node(0).port());
+
+        assertDefinitionsWork(cluster.node(0));
+        assertEquals(List.of(), new ImportControl(cluster.node(0)).differencesFrom(source));
+      }
+    }
+  }
+
+  private RealRedis startSource() {
+    return RealRedis.start(directory, "--repl-diskless-sync-delay", "0");
+  }
+
+  /** Returns the import, which still follows the source. */
+  private ImportControl startAndFill(TestCluster cluster, RealRedis source) throws IOException {
+    release.start(cluster);
+    MigrationKit.fill(source, false);
+    TestNode node = cluster.node(0);
+    ImportControl job = new ImportControl(node);
+    job.start(MigrationKit.url(source));
+    job.awaitFollowing();
+    assertEquals("$8 counting", node.ask("FUNCTION", "LOAD", FeatureClients.LIBRARY));
+    MigrationKit.ask(node.port(), "ACL SETUSER ann on >secret ~ann:* +@all");
+    return job;
+  }
+
+  private static void assertDefinitionsWork(TestNode node) throws IOException {
+    try (RawClient client = new RawClient(node.port())) {
+      assertEquals("+OK", client.ask("AUTH", "ann", "secret"));
+      assertTrue(client.ask("GET", "string:1").startsWith("-NOPERM"));
+      assertEquals(":1", client.ask("FCALL", "count", "1", "ann:calls"));
+      assertEquals(":1", client.ask("DEL", "ann:calls"));
+    }
+  }
+
+  /** A record is stored only for a moment, so a kill may find none. */
+  private void killWithCommitRecord(TestCluster cluster) throws Exception {
+    killDuringTransactions(cluster);
+    for (int kills = 1; !stores(cluster, NodeStore.RECORDS, chunk -> true); kills++) {
+      assertTrue(kills < MAX_KILLS, "no kill has left a commit record");
+      release.start(cluster);
+      killDuringTransactions(cluster);
+    }
+  }
+
+  private void killDuringTransactions(TestCluster cluster) throws InterruptedException {
+    acknowledged.clear();
+    List<Thread> writers =
+        IntStream.range(0, WRITERS)
+            .mapToObj(i -> new Thread(() -> transact(cluster.node(i % cluster.size()), i)))
+            .toList();
+    writers.forEach(Thread::start);
+    Await.until("all writers commit", 60_000, () -> acknowledged.size() == WRITERS);
+    cluster.nodes().forEach(TestNode::destroy);
+    cluster.nodes().forEach(TestNode::awaitEnd);
+    for (Thread writer : writers) {
+      writer.join();
+    }
+  }
+
+  private void transact(TestNode node, int writer) {
+    try (RawClient client = new RawClient(node.port())) {
+      while (true) {
+        client.call("MULTI");
+        client.call("INCR", "count:" + writer);
+        client.call("RPUSH", "journal:" + writer, "entry");
+        String reply = client.call("EXEC");
+        if (reply.startsWith("*2")) {
+          acknowledged.put(writer, number(RawClient.elements(reply).get(0)));
+        }
+      }
+    } catch (IOException expected) {
+      // The node has been killed.
+    }
+  }
+
+  /** Deletes the writers' keys afterwards, because the source does not have them. */
+  private void assertTransactionsAreWhole(TestCluster cluster) throws IOException {
+    Await.until(
+        "a commit record is delivered",
+        60_000,
+        () ->
+            cluster.nodes().stream()
+                .anyMatch(
+                    node ->
+                        node.ask("INFO", "everything")
+                            .matches("(?s).*transaction_recovered:[1-9].*")));
+    try (RawClient client = new RawClient(cluster.node(0).port())) {
+      for (int writer = 0; writer < WRITERS; writer++) {
+        long count = number(client.call("GET", "count:" + writer));
+        assertEquals(count, number(client.call("LLEN", "journal:" + writer)));
+        assertTrue(count >= acknowledged.get(writer), "writer " + writer + " has lost a commit");
+        assertEquals(":2", client.ask("DEL", "count:" + writer, "journal:" + writer));
+      }
+    }
+  }
+
+  private static long number(String reply) {
+    return Long.parseLong(RawClient.text(reply));
+  }
+
+  /** Whether any node stores such a value. Reads copies, because opening a directory changes it. */
+  private boolean stores(TestCluster cluster, Table table, Predicate<byte[]> wanted)
+      throws IOException {
+    for (TestNode node : cluster.nodes()) {
+      try (StorageEngine engine =
+              StorageEngines.open("rocksdb", copyOf(node.dataDirectory()), Node.TABLES, Map.of());
+          StorageIterator values = engine.iterate(table, null, null)) {
+        while (values.next()) {
+          if (wanted.test(values.value())) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private Path copyOf(Path data) throws IOException {
+    Path copy = Files.createTempDirectory(directory, "copy").resolve("data");
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(data.relativize(file)));
+      }
+    }
+    return copy;
+  }
+}

@@ -1,0 +1,213 @@
+package io.cartwheel.conformance.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.conformance.faults.KillTest;
+import io.cartwheel.conformance.injection.FaultyCluster;
+import io.cartwheel.conformance.kit.Await;
+import io.cartwheel.conformance.kit.KeyspaceAdmin;
+import io.cartwheel.conformance.kit.TestCluster;
+import io.cartwheel.conformance.kit.TestNode;
+import io.cartwheel.conformance.workload.ScanningClient;
+import io.cartwheel.conformance.workload.StrictLoad;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The rolling upgrade from the {@link PreviousRelease} to this build, under clients that accept no
+ * error. The finalized cluster then uses each new feature.
+ */
+@Tag("long")
+@Tag("upgrade")
+@Timeout(1_200)
+class ReleaseUpgradeTest {
+  private static final String SCANNED = "scanned:";
+  private static final int SCANNED_KEYS = 200;
+  private static final int SITE_PORT_OFFSET = 3_000;
+  private static final String CACHE_SIZE = "200kb";
+
+  private final TestCluster cluster = TestCluster.prepare(3, KillTest.PATIENT);
+  private final Map<TestNode, FeatureClients> features = new HashMap<>();
+  private final List<StrictLoad> loads = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void upgradeRollbackAndFinalize_failNoRequestAtTheOtherNodes() throws Exception {
+    PreviousRelease release = PreviousRelease.build();
+    release.start(cluster);
+    prepareClients();
+    underLoad(cluster.nodes(), load -> {});
+
+    for (TestNode node : cluster.nodes()) {
+      restart(node.withOwnClasses());
+    }
+    restart(cluster.node(1).withJars(release.jars()));
+    restart(cluster.node(1).withOwnClasses());
+    PreviousRelease.awaitStatus(cluster, "version=" + PreviousRelease.CLUSTER_VERSION + " state=");
+    assertJsonWritesAnswer("-ERR JSON needs cluster version 2");
+    underLoad(cluster.nodes(), load -> PreviousRelease.finalizeUpgrade(cluster));
+    assertJsonWritesAnswer("+OK");
+    useJson();
+    useLevel("transactional");
+    useLevel("linearizable");
+    useCache();
+    useSites();
+
+    for (StrictLoad load : loads) {
+      load.verify(cluster.nodes());
+    }
+    for (TestNode node : cluster.nodes()) {
+      assertFalse(node.log().contains("it sent a message of type"), node::log);
+    }
+    if (DataFormat.SUPPORTED.newest() > PreviousRelease.CLUSTER_VERSION) {
+      TestNode node = cluster.node(0);
+      node.stop();
+      assertEquals(1, node.without("site.").withJars(release.jars()).start().awaitEnd());
+      assertTrue(node.log().contains("start a release that supports version"), node::log);
+    }
+  }
+
+  private void assertJsonWritesAnswer(String expected) {
+    String script = "return redis.pcall('JSON.SET', 'document', '$', '1')";
+    for (TestNode node : cluster.nodes()) {
+      for (String reply :
+          List.of(
+              node.ask("JSON.SET", "document", "$", "1"),
+              node.ask("EVAL", script, "1", "document"),
+              node.ask("EVAL", script, "0"))) {
+        assertTrue(reply.startsWith(expected), reply);
+      }
+    }
+  }
+
+  private void useJson() {
+    assertEquals("+OK", cluster.node(0).ask("JSON.SET", "document", "$", "[1]"));
+    assertEquals(":2", cluster.node(1).ask("JSON.ARRAPPEND", "document", ".", "2"));
+    assertEquals("$5 [1,2]", cluster.node(2).ask("JSON.GET", "document"));
+  }
+
+  /** Raises the level under load, also of a key that the previous release has written. */
+  private void useLevel(String level) throws IOException {
+    try (StrictLoad load = new StrictLoad(level + ":", cluster.nodes())) {
+      loads.add(load);
+      KeyspaceAdmin.set(cluster.nodes(), level + ":", "CONSISTENCY", level);
+      load.awaitProgress();
+      load.stopAndVerify(cluster.nodes());
+    }
+    assertEquals(":42", cluster.node(1).ask("INCR", level + ":old"));
+  }
+
+  /** Writes three times the limit. */
+  private void useCache() {
+    KeyspaceAdmin.set(cluster.nodes(), "lru:", "MAX-SIZE", CACHE_SIZE);
+    List<String> exists = new ArrayList<>(List.of("EXISTS"));
+    for (int i = 0; i < 150; i++) {
+      exists.add("lru:" + i);
+      assertEquals(
+          "+OK", cluster.node(i % cluster.size()).ask("SET", "lru:" + i, "x".repeat(4_096)));
+    }
+    Await.until(
+        "the cache is over half full, and within its limit",
+        60_000,
+        () -> {
+          int left =
+              Integer.parseInt(cluster.node(0).ask(exists.toArray(String[]::new)).substring(1));
+          return left > 25 && left <= 50;
+        });
+  }
+
+  /** A new site gets the previous release's data, and sends a write back. */
+  private void useSites() {
+    for (TestNode node : cluster.nodes()) {
+      node.awaitSafeToStop();
+      node.stop();
+      asSite("east", node).start();
+      FaultyCluster.awaitWhole(cluster);
+    }
+    try (TestCluster other = TestCluster.prepare(1, KillTest.PATIENT)) {
+      TestNode east = cluster.node(0);
+      TestNode west = asSite("west", other.node(0)).start().awaitServing();
+      PreviousRelease.awaitStatus(other, "state=finalized");
+      KeyspaceAdmin.set(other.nodes(), "lru:", "MAX-SIZE", CACHE_SIZE);
+      String id = west.ask("RING", "SITE", "STATUS").replaceFirst("(?s).*? id=(\\w+).*", "$1");
+      assertEquals(
+          "+OK", east.ask("RING", "SITE", "ADD", "west", id, siteAddress(west), "SIBLINGS"));
+      assertEquals("+OK", west.ask("RING", "SITE", "JOIN", siteAddress(east), "SIBLINGS"));
+      Await.until(
+          "the new site is filled",
+          120_000,
+          () -> west.ask("RING", "SITE", "STATUS").contains("state=active local=yes"));
+      for (int i = 0; i < SCANNED_KEYS; i++) {
+        assertEquals("$5 value", west.ask("GET", SCANNED + i));
+      }
+      assertEquals("+OK", west.ask("SET", SCANNED + 0, "west"));
+      Await.until(
+          "the write has crossed", 60_000, () -> east.ask("GET", SCANNED + 0).equals("$4 west"));
+    }
+  }
+
+  private static TestNode asSite(String name, TestNode node) {
+    return node.with(
+        "site.name=" + name, "site.secret=shared", "site.port=" + (node.port() + SITE_PORT_OFFSET));
+  }
+
+  private static String siteAddress(TestNode node) {
+    return "127.0.0.1:" + (node.port() + SITE_PORT_OFFSET);
+  }
+
+  private void prepareClients() {
+    assertEquals(":41", cluster.node(0).ask("INCRBY", "transactional:old", "41"));
+    assertEquals(":41", cluster.node(0).ask("INCRBY", "linearizable:old", "41"));
+    assertEquals("$8 counting", cluster.node(0).ask("FUNCTION", "LOAD", FeatureClients.LIBRARY));
+    for (int i = 0; i < SCANNED_KEYS; i++) {
+      assertEquals("+OK", cluster.node(0).ask("SET", SCANNED + i, "value"));
+    }
+    for (int i = 0; i < cluster.size(); i++) {
+      features.put(cluster.node(i), new FeatureClients(cluster.node(i), i + 1));
+    }
+  }
+
+  /** The steps of the manual. */
+  private void restart(TestNode node) throws IOException {
+    underLoad(
+        cluster.nodes().stream().filter(other -> other != node).toList(),
+        load -> {
+          node.awaitSafeToStop();
+          node.stop();
+          load.awaitProgress();
+          node.start();
+          FaultyCluster.awaitWhole(cluster);
+        });
+  }
+
+  /** Messages and SCAN cursors go from each of the nodes to the next, and so between the builds. */
+  private void underLoad(List<TestNode> nodes, Consumer<StrictLoad> action) throws IOException {
+    ScanningClient scans = new ScanningClient(SCANNED, SCANNED_KEYS, nodes);
+    try (scans;
+        StrictLoad load = new StrictLoad("load" + loads.size() + ":", nodes)) {
+      loads.add(load);
+      for (int i = 0; i < nodes.size(); i++) {
+        features.get(nodes.get(i)).addTo(load, nodes.get((i + 1) % nodes.size()));
+      }
+      load.awaitProgress();
+      action.accept(load);
+      load.awaitProgress();
+      load.stopAndVerify(cluster.nodes());
+    }
+  }
+}
