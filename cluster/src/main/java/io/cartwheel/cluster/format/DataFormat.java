@@ -56,7 +56,7 @@ public enum DataFormat {
   public static final int FIRST_VERSION = 1;
 
   /** The cluster versions that this build supports. */
-  public static final VersionRange SUPPORTED = new VersionRange(1, 2);
+  public static final VersionRange SUPPORTED = new VersionRange(1, 3);
 
   @SuppressWarnings("ImmutableEnumChecker") // Never written, and never handed out.
   private final int[] byVersion;
