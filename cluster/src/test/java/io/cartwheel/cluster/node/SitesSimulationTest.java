@@ -16,8 +16,8 @@ class SitesSimulationTest {
 
   @Test
   void sites_convergeUnderFaults() {
-    long first = Long.getLong("sites.first", 0);
-    long count = Long.getLong("sites.seeds", Tier.isRelease() ? 2_000 : Tier.isLong() ? 200 : 4);
+    long first = Long.getLong("sites.first", Tier.firstSeed(0));
+    long count = Long.getLong("sites.seeds", Tier.size(4, 200, 2_000));
     assertAll(LongStream.range(first, first + count).mapToObj(seed -> () -> run(seed)));
   }
 
