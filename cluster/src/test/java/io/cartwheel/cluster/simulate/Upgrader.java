@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.simulate;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.SimulatedTime;
 import io.cartwheel.cluster.node.UpgradeAdmin;
@@ -12,8 +13,7 @@ import java.util.function.Consumer;
  * are at work. It has random numbers of its own.
  */
 final class Upgrader implements Machine.Releases {
-  private static final VersionRange OLD = new VersionRange(1, 1);
-  private static final VersionRange NEW = new VersionRange(1, 2);
+  private static final VersionRange NEW = DataFormat.SUPPORTED;
   private static final long MILLI = 1_000_000;
   private static final int MAX_GAP_MILLIS = 600;
   private static final int MAX_DOWN_MILLIS = 200;
@@ -28,6 +28,7 @@ final class Upgrader implements Machine.Releases {
   private final Consumer<String> log;
   private final VersionOracle oracle;
   private final SplittableRandom random;
+  private final VersionRange oldBuild;
   private final VersionRange[] installed;
 
   /** Until then every rollback must work. */
@@ -44,15 +45,23 @@ final class Upgrader implements Machine.Releases {
     this.log = log;
     this.oracle = new VersionOracle(run.plan(), machines);
     this.random = new SplittableRandom(run.plan().seed() ^ 0x3956_c25b_f348_b538L);
+    this.oldBuild = drawOldBuild(random);
     this.installed = new VersionRange[machines.size()];
     for (Machine machine : machines) {
-      installed[machine.index] = mayRestart(machine) && random.nextInt(3) > 0 ? OLD : NEW;
+      installed[machine.index] = mayRestart(machine) && random.nextInt(3) > 0 ? oldBuild : NEW;
       machine.releases = this;
     }
     // A ring is founded at the newest version that its members support.
     mayBeFinalized =
         run.plan().has(Fault.LOST_DISK)
             || machines.stream().limit(run.plan().nodes()).noneMatch(this::isOld);
+  }
+
+  /** Mostly the previous release; an upgrade from an earlier one skips cluster versions. */
+  private static VersionRange drawOldBuild(SplittableRandom random) {
+    int newest =
+        random.nextBoolean() ? NEW.newest() - 1 : random.nextInt(NEW.oldest(), NEW.newest());
+    return new VersionRange(NEW.oldest(), newest);
   }
 
   VersionOracle oracle() {
@@ -86,7 +95,8 @@ final class Upgrader implements Machine.Releases {
   /** Upgrades the rest; before the faults end. */
   void end() {
     hasEnded = true;
-    if (machines.stream().anyMatch(one -> one.isRunning() && admin(one).active() > 1)) {
+    if (machines.stream()
+        .anyMatch(one -> one.isRunning() && admin(one).active() > oldBuild.newest())) {
       counts.add(Fault.FINALIZED);
     }
     machines.stream().filter(this::isOld).toList().forEach(machine -> install(machine, NEW));
@@ -132,7 +142,7 @@ final class Upgrader implements Machine.Releases {
   private void rollBack() {
     Machine machine = anyOf(machines);
     if (!hasEnded && mayRestart(machine) && !isOld(machine)) {
-      install(machine, OLD);
+      install(machine, oldBuild);
     }
   }
 
@@ -152,7 +162,7 @@ final class Upgrader implements Machine.Releases {
   }
 
   private boolean isOld(Machine machine) {
-    return installed[machine.index].equals(OLD);
+    return installed[machine.index].equals(oldBuild);
   }
 
   private Machine anyOf(List<Machine> some) {

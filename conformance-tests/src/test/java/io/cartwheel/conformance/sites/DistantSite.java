@@ -52,8 +52,12 @@ final class DistantSite implements AutoCloseable {
       node.start();
     }
     cluster.nodes().forEach(TestNode::awaitServing);
-    Await.until(
-        "cluster version 2", 60_000, () -> ask("RING", "UPGRADE", "STATUS").contains("version=2"));
+    for (TestNode node : cluster.nodes()) {
+      Await.until(
+          "the newest cluster version is active",
+          60_000,
+          () -> node.ask("RING", "UPGRADE", "STATUS").contains("state=finalized"));
+    }
   }
 
   private static InetSocketAddress loopback(int port) {

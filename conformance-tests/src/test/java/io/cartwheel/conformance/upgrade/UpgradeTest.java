@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.Node;
 import io.cartwheel.cluster.replica.rows.disk.NodeStore;
 import io.cartwheel.conformance.faults.KillTest;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Upgrades a cluster from this build to the {@link NextRelease}, while clients write and read. */
 @Timeout(600)
 class UpgradeTest {
+  private static final int CURRENT = DataFormat.SUPPORTED.newest();
+  private static final int NEXT = CURRENT + 1;
   private static final int OPERATIONS = 200;
   private static final int OLD_HINT_BYTES = 12;
   private static final int NEW_HINT_BYTES = 10;
@@ -58,10 +61,10 @@ class UpgradeTest {
       FaultyCluster.awaitWhole(cluster);
       restartUnderLoad(upgraded(0));
       restartUnderLoad(upgraded(1));
-      PreviousRelease.awaitStatus(cluster, "version=2 state=mixed target=3");
+      PreviousRelease.awaitStatus(cluster, status(CURRENT, "mixed"));
       assertTrue(ask(0, "RING", "UPGRADE", "FINALIZE").contains("upgrade them"));
       restartUnderLoad(upgraded(2));
-      PreviousRelease.awaitStatus(cluster, "version=2 state=ready target=3");
+      PreviousRelease.awaitStatus(cluster, status(CURRENT, "ready"));
       assertTrue(ask(0, "INFO", "ring").contains("upgrade_pending:1"));
       assertEquals(Set.of(OLD_HINT_BYTES), stopWithHints());
       cluster.node(0).start();
@@ -69,13 +72,13 @@ class UpgradeTest {
       FaultyCluster.awaitWhole(cluster);
 
       restartUnderLoad(cluster.node(1).withOwnClasses());
-      PreviousRelease.awaitStatus(cluster, "version=2 state=mixed target=3");
+      PreviousRelease.awaitStatus(cluster, status(CURRENT, "mixed"));
       restartUnderLoad(upgraded(1));
 
       Load load = startLoad(cluster.nodes());
       assertEquals("+OK", ask(1, "RING", "UPGRADE", "FINALIZE"));
       finish(load);
-      PreviousRelease.awaitStatus(cluster, "version=3 state=finalized");
+      PreviousRelease.awaitStatus(cluster, status(NEXT, "finalized"));
       assertEquals(Set.of(NEW_HINT_BYTES), stopWithHints());
 
       assertOldBuildRefusesToStart(cluster.node(0));
@@ -83,7 +86,7 @@ class UpgradeTest {
       assertOldBuildCannotJoin(cluster.node(2));
       upgraded(2).start();
       FaultyCluster.awaitWhole(cluster);
-      PreviousRelease.awaitStatus(cluster, "version=3 state=finalized");
+      PreviousRelease.awaitStatus(cluster, status(NEXT, "finalized"));
       for (TestNode node : cluster.nodes()) {
         assertFalse(node.log().contains("it sent a message of type"), node.log());
         for (Load earlier : loads) {
@@ -93,6 +96,10 @@ class UpgradeTest {
     } finally {
       loads.forEach(Load::close);
     }
+  }
+
+  private static String status(int active, String state) {
+    return "version=" + active + " state=" + state + " target=" + NEXT;
   }
 
   private TestNode upgraded(int index) {
@@ -152,7 +159,7 @@ class UpgradeTest {
   private static void assertOldBuildRefusesToStart(TestNode node) throws IOException {
     Map<Path, String> before = files(node.dataDirectory());
     assertEquals(1, node.withOwnClasses().start().awaitEnd());
-    assertTrue(node.log().contains("start a release that supports version 3"), node.log());
+    assertTrue(node.log().contains("start a release that supports version " + NEXT), node.log());
     assertEquals(before, files(node.dataDirectory()));
   }
 
@@ -163,7 +170,8 @@ class UpgradeTest {
     Await.quietly(
         "the old build says why it cannot join",
         60_000,
-        () -> ask(index, "INFO", "ring").contains("supports 1..2; upgrade "));
+        () ->
+            ask(index, "INFO", "ring").contains("supports " + DataFormat.SUPPORTED + "; upgrade "));
     node.stop();
   }
 
