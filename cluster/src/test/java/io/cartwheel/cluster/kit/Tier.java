@@ -15,7 +15,7 @@ public final class Tier {
     return Boolean.getBoolean("cartwheel.release");
   }
 
-  /** A number of rounds, seeds or keys for each tier. */
+  /** A number of rounds, seeds or keys for each tier; the group {@code safety} takes the first. */
   public static int size(int quick, int inLongRun, int inRelease) {
     return isRelease() ? inRelease : isLong() ? inLongRun : quick;
   }
@@ -25,7 +25,7 @@ public final class Tier {
     return size(inLongRun, inLongRun, inRelease);
   }
 
-  /** The first seed of this run: new for each long run, and {@code fixed} in the quick tier. */
+  /** The first seed of this run: new for each long run, and {@code fixed} in the quick tier and the group {@code safety}. */
   public static int firstSeed(int fixed) {
     return Integer.getInteger("cartwheel.seed", fixed);
   }

@@ -116,6 +116,7 @@ class SimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("safety")
   void mixedVersions_keepAllPromises() throws InterruptedException {
     Fault.Counts reached = new Fault.Counts();
     new Seeds(Plan.Given.NOTHING, Backing.IN_MEMORY, false, Run.SILENT, Set.of(Change.UPGRADES))
@@ -138,6 +139,7 @@ class SimulationTest {
   /** So few plain seeds remove a node that any change could leave a run without one. */
   @Test
   @Tag("long")
+  @Tag("safety")
   void removalOfADeadNode_keepsAllPromises() {
     Seeds moves = new Seeds(new Plan.Given(0, 0, true), Backing.IN_MEMORY, false, Run.SILENT);
     for (long seed = 0; seed < 2_000; seed++) {

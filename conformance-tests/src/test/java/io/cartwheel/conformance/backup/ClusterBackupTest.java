@@ -1,5 +1,7 @@
 package io.cartwheel.conformance.backup;
 
+import io.cartwheel.conformance.injection.FaultyCluster;
+import io.cartwheel.conformance.faults.KillTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -135,6 +137,34 @@ class ClusterBackupTest {
   }
 
   @Test
+  @Tag("safety")
+  void bankUnderLoad_isRestoredFromBeforeAndAfterAKill() throws Exception {
+    Map<String, long[]> acknowledgedBefore = new LinkedHashMap<>();
+    Map<String, String> quietKeys;
+    try (TestCluster source = TestCluster.start(3, KillTest.PATIENT);
+        RawClient client = new RawClient(source.node(0).port(), 120_000)) {
+      FaultyCluster.awaitWhole(source);
+      openAccounts(client);
+      writeQuietKeys(client, "early");
+      try (Tellers tellers = new Tellers(source.nodes().subList(0, 2))) {
+        long[] counts = tellers.awaitProgress();
+        acknowledgedBefore.put(create(source.node(0)).id(), counts);
+        source.node(2).kill();
+        counts = tellers.awaitProgress();
+        writeQuietKeys(client, "late");
+        acknowledgedBefore.put(create(source.node(1)).id(), counts);
+      }
+      quietKeys = contents(client, "quiet:*");
+    }
+
+    try (TestCluster target = TestCluster.start(1, KillTest.PATIENT);
+        RawClient client = new RawClient(target.node(0).port())) {
+      restoreEach(target.node(0), acknowledgedBefore);
+      assertEquals(quietKeys, contents(client, "quiet:*"));
+    }
+  }
+
+  @Test
   void bankUnderLoadWithANodeDown_isRestoredIntoOneNodeAndIntoFive() throws Exception {
     Map<String, long[]> acknowledgedBefore = new LinkedHashMap<>();
     Map<String, String> quietKeys;
@@ -178,11 +208,7 @@ class ClusterBackupTest {
             TestCluster.start(
                 1, "cartwheel.storage.engine=mvstore", "cartwheel.cluster.partitions=64");
         RawClient client = new RawClient(one.node(0).port())) {
-      for (Map.Entry<String, long[]> backup : acknowledgedBefore.entrySet()) {
-        BackupTool.succeed(
-            "restore", backups, backup.getKey(), "--replace", "--port", one.node(0).port());
-        assertBanksAreWhole(client, backup.getKey(), backup.getValue());
-      }
+      restoreEach(one.node(0), acknowledgedBefore);
       assertEquals(quietKeys, contents(client, "quiet:*"));
       inOneNode = contents(client, "*");
     }
@@ -243,6 +269,16 @@ class ClusterBackupTest {
         }
       }
       assertEquals(List.of(), s3.keys("bank/locks/"));
+    }
+  }
+
+  /** Restores one backup over the other, and audits each. */
+  private void restoreEach(TestNode target, Map<String, long[]> acknowledgedBefore) throws Exception {
+    try (RawClient client = new RawClient(target.port())) {
+      for (Map.Entry<String, long[]> backup : acknowledgedBefore.entrySet()) {
+        BackupTool.succeed("restore", backups, backup.getKey(), "--replace", "--port", target.port());
+        assertBanksAreWhole(client, backup.getKey(), backup.getValue());
+      }
     }
   }
 

@@ -57,6 +57,7 @@ class BankTest {
   @Test
   @Tag("long")
   @Tag("faults")
+  @Tag("safety")
   void total_holdsWhileOneNodeIsKilledAndSuspended() throws Exception {
     run(3, 1);
   }

@@ -32,6 +32,7 @@ class HistoryTest {
 
   @Test
   @Tag("long")
+  @Tag("safety")
   void whatClientsSeeInBadWeather_keepsThePromises() throws IOException {
     Path file = Path.of("target", "history-" + seed + ".txt").toAbsolutePath();
     System.out.println(

@@ -60,6 +60,7 @@ class RandomCommandsTest {
   @Test
   @Timeout(3600)
   @Tag("long")
+  @Tag("safety")
   void replies_areThoseOfRedis(@TempDir Path directory) throws Exception {
     Grammar grammar = new Grammar(Script.lines("redis-grammar.txt"));
     long begunNanos = System.nanoTime();

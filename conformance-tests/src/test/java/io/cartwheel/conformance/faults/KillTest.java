@@ -103,6 +103,7 @@ public class KillTest {
 
   @Test
   @Tag("long")
+  @Tag("safety")
   void allKilled_nothingAcknowledgedIsMissingInAnyFsyncMode() throws IOException {
     int[] ports = cluster.nodes().stream().mapToInt(TestNode::port).toArray();
     for (int round = 0; round < Tier.size(1, 2, 8); round++) {
@@ -128,8 +129,10 @@ public class KillTest {
 
   @Test
   @Tag("long")
+  @Tag("safety")
   void twoOfThreeKilled_answerNoQuorumInTimeAndComeBack() throws IOException {
     try (TestCluster own = TestCluster.start(3)) {
+      FaultyCluster.awaitWhole(own);
       try (RawClient client = new RawClient(own.node(0).port())) {
         for (int i = 0; i < 50; i++) {
           assertEquals("+OK", client.ask("SET", "two:" + i, "v" + i, "W", "3"));

@@ -165,6 +165,7 @@ class LauncherTest {
   @Test
   @Tag("long")
   @Tag("packaging")
+  @Tag("safety")
   void local_keepsItsDataOverARestart() throws Exception {
     int port = TestCluster.freePorts(1).get(0);
     List<String> options =

@@ -91,6 +91,7 @@ class PowerLossTest {
    */
   @Test
   @Tag("long")
+  @Tag("safety")
   void allAtOnce_nothingAcknowledgedWithAlwaysIsMissing() throws IOException {
     cutAll(
         Tier.size(1, 5, 20),

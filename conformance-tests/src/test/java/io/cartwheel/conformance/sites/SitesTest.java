@@ -31,6 +31,7 @@ class SitesTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("safety")
   void sites_serveThroughACut_andOutliveOneOfThem() throws Exception {
     LocalAuthority files = new LocalAuthority(directory);
     files.prepare();

@@ -65,6 +65,7 @@ class CommandSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("safety")
   void linearizableKeys_areStrictlySerializable() throws IOException {
     runSeeds(
         "linearizable",

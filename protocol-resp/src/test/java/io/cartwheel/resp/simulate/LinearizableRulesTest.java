@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Tag("simulation")
+@Tag("safety")
 class LinearizableRulesTest {
   private static final String APPLY = "Apply.*";
   private static final String REPAIR = "Compare(Roots|Rows)|Merge";
