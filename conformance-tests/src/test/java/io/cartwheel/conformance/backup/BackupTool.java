@@ -80,7 +80,7 @@ public record BackupTool(int exitCode, String output) {
   }
 
   /** The ID of the backup that was made or restored. */
-  String id() {
+  public String id() {
     return text().replaceAll("(?s).*backup: (\\w+).*", "$1");
   }
 

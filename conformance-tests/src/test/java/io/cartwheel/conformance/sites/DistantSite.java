@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A cluster of three processes whose site ports are 80 ms away, there and back. */
-final class DistantSite implements AutoCloseable {
+public final class DistantSite implements AutoCloseable {
   static final long ROUND_TRIP_MILLIS = 80;
 
   /** Where Sentinel and TLS clients would be served, so these ports are known to be free. */
@@ -24,11 +24,11 @@ final class DistantSite implements AutoCloseable {
 
   private static final int PROXY_OFFSET = 4_000;
 
-  final TestCluster cluster;
+  public final TestCluster cluster;
   private final String name;
   private final List<LinkProxy> proxies = new ArrayList<>();
 
-  DistantSite(String name, Consumer<TestNode> prepare) {
+  public DistantSite(String name, Consumer<TestNode> prepare) {
     this.name = name;
     this.cluster =
         TestCluster.prepare(
@@ -64,7 +64,7 @@ final class DistantSite implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
-  String ask(String... words) {
+  public String ask(String... words) {
     return cluster.node(0).ask(words);
   }
 
@@ -79,7 +79,7 @@ final class DistantSite implements AutoCloseable {
   }
 
   /** Returns once this site is filled. */
-  void join(DistantSite other) {
+  public void join(DistantSite other) {
     beginJoin(other);
     for (TestNode node : cluster.nodes()) {
       try {
@@ -100,7 +100,7 @@ final class DistantSite implements AutoCloseable {
   }
 
   /** Returns once the other site has all writes so far. */
-  void awaitShipped() {
+  public void awaitShipped() {
     Await.until(
         "the writes of " + name + " have crossed",
         120_000,
