@@ -25,7 +25,10 @@ public final class Tier {
     return size(inLongRun, inLongRun, inRelease);
   }
 
-  /** The first seed of this run: new for each long run, and {@code fixed} in the quick tier and the group {@code safety}. */
+  /**
+   * The first seed of this run: new for each long run, and {@code fixed} in the quick tier and the
+   * group {@code safety}.
+   */
   public static int firstSeed(int fixed) {
     return Integer.getInteger("cartwheel.seed", fixed);
   }

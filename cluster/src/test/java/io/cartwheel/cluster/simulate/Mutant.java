@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,10 +106,26 @@ public record Mutant(
     return sources;
   }
 
-  /** Of the changed sources, so it changes with the patch and with the files that it patches. */
+  /** The name of the class that is to catch it: its test, or the simulator. */
+  String catcher() {
+    String test = test();
+    return test == null
+        ? Simulate.class.getName()
+        : TestRunner.fullName(test).replaceFirst("#.*", "");
+  }
+
+  /**
+   * Changes with the patch, its options, the files that it patches, and all test code of its {@link
+   * #catcher}: a more lenient oracle or a milder workload can let it survive.
+   */
   String checksum(Path root) {
     CRC32 checksum = new CRC32();
-    applied(root).values().forEach(source -> checksum.update(source.getBytes(UTF_8)));
+    Stream.of(
+            options,
+            applied(root).values(),
+            new TestSources(root).reachableFrom(catcher()).values())
+        .flatMap(Collection::stream)
+        .forEach(text -> checksum.update(text.getBytes(UTF_8)));
     return "%08x".formatted(checksum.getValue());
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ class MutantTest {
   @MethodSource("mutants")
   void everyMutant_appliesToTheSources(Mutant mutant) throws IOException {
     assertTrue(mutant.breaks().endsWith("."), mutant.breaks());
+    assertTrue(Files.exists(new TestSources(ROOT).fileOf(mutant.catcher())), mutant.catcher());
     var sources = mutant.applied(ROOT);
     assertTrue(!sources.isEmpty());
     for (String path : sources.keySet()) {
@@ -68,6 +70,40 @@ class MutantTest {
     assertTrue(read.wasCaught("kept", "0a"));
     assertFalse(read.wasCaught("kept", "0b"));
     assertNull(read.get("deleted"));
+  }
+
+  @Test
+  void checksum_changesWithTheOracleAndTheOptions_butNotWithOtherTests(@TempDir Path root)
+      throws IOException {
+    writeTestClass(root, "io.a.CatchTest", "new Workload();");
+    writeTestClass(root, "io.a.Workload", "import static io.b.Judge.check; CatchTest owner;");
+    writeTestClass(root, "io.b.Judge", "strict");
+    String caught = checksum(root, "io.a.CatchTest#one");
+
+    writeTestClass(root, "io.a.OtherTest", "new Workload();");
+    assertEquals(caught, checksum(root, "io.a.CatchTest#one"));
+    assertNotEquals(caught, checksum(root, "io.a.CatchTest#two"));
+    writeTestClass(root, "io.b.Judge", "lenient");
+    assertNotEquals(caught, checksum(root, "io.a.CatchTest#one"));
+  }
+
+  @Test
+  void sourcesOfTheSimulator_includeItsOraclesAndExcuses() {
+    var sources = new TestSources(ROOT).reachableFrom(Simulate.class.getName());
+
+    for (Class<?> part : List.of(Oracle.class, VersionOracle.class, Excuse.class)) {
+      assertTrue(sources.containsKey(part.getName()), part.getName());
+    }
+  }
+
+  private static String checksum(Path root, String test) {
+    return new Mutant("any", "nothing.", List.of("--test", test), new TreeMap<>()).checksum(root);
+  }
+
+  private static void writeTestClass(Path root, String name, String source) throws IOException {
+    Path file = new TestSources(root).fileOf(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, source);
   }
 
   @Test

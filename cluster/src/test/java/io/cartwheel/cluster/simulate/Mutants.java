@@ -109,7 +109,7 @@ public final class Mutants {
     return allCaught;
   }
 
-  /** Whether the patch, or a file that it patches, has changed since its catch was recorded. */
+  /** Whether its {@link Mutant#checksum} has changed since its catch was recorded. */
   boolean hasChanged(Mutant mutant) {
     return !recorded.wasCaught(mutant.name(), mutant.checksum(root));
   }

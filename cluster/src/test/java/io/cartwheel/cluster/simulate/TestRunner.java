@@ -13,13 +13,17 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 public final class TestRunner {
   private TestRunner() {}
 
+  static String fullName(String test) {
+    return test.startsWith("io.") ? test : "io.cartwheel.cluster." + test;
+  }
+
   /**
    * @param arguments one: {@code package.Class#method}, in full or relative to {@code
    *     io.cartwheel.cluster}
    */
   public static void main(String[] arguments) {
     Seeds.silence();
-    String test = (arguments[0].startsWith("io.") ? "" : "io.cartwheel.cluster.") + arguments[0];
+    String test = fullName(arguments[0]);
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(

@@ -1,12 +1,12 @@
 package io.cartwheel.conformance.backup;
 
-import io.cartwheel.conformance.injection.FaultyCluster;
-import io.cartwheel.conformance.faults.KillTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.kit.Tier;
+import io.cartwheel.conformance.faults.KillTest;
+import io.cartwheel.conformance.injection.FaultyCluster;
 import io.cartwheel.conformance.kit.Await;
 import io.cartwheel.conformance.kit.RawClient;
 import io.cartwheel.conformance.kit.TestCluster;
@@ -273,10 +273,12 @@ class ClusterBackupTest {
   }
 
   /** Restores one backup over the other, and audits each. */
-  private void restoreEach(TestNode target, Map<String, long[]> acknowledgedBefore) throws Exception {
+  private void restoreEach(TestNode target, Map<String, long[]> acknowledgedBefore)
+      throws Exception {
     try (RawClient client = new RawClient(target.port())) {
       for (Map.Entry<String, long[]> backup : acknowledgedBefore.entrySet()) {
-        BackupTool.succeed("restore", backups, backup.getKey(), "--replace", "--port", target.port());
+        BackupTool.succeed(
+            "restore", backups, backup.getKey(), "--replace", "--port", target.port());
         assertBanksAreWhole(client, backup.getKey(), backup.getValue());
       }
     }
