@@ -182,6 +182,14 @@ groups:
         annotations:
           summary: A node's clock is off by more than clock.tolerance
           description: Fix NTP on the node that RING NODES names.
+      - alert: CartwheelSettingsDiffer
+        # Long enough for a rolling change of a setting.
+        expr: max by (job) (cartwheel_settings_differing) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The members differ in a cluster-wide setting
+          description: cartwheel doctor and the logs name the setting and the nodes. Give all nodes one value.
       - alert: CartwheelUpgradeNotFinalized
         expr: max by (job) (cartwheel_upgrade_pending) > 0
         for: 3d

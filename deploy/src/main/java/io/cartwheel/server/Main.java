@@ -4,15 +4,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cartwheel.server.cli.Cli;
 import io.cartwheel.server.settings.SecuritySettings;
-import io.cartwheel.server.settings.Setting;
 import io.cartwheel.server.settings.SettingSources;
 import io.cartwheel.server.settings.SettingTable;
 import io.cartwheel.server.settings.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /** The entry point of the process: gives the command line a way to start a node, and runs it. */
@@ -22,19 +19,12 @@ public final class Main {
   public static void main(String[] args) throws Exception {
     NameCache.keepShort();
     int code =
-        new Cli(Main.class, Main::startNode, Main::startScratchNode, Main::clusterWideSettings)
+        new Cli(Main.class, Main::startNode, Main::startScratchNode, SettingTable::clusterWideNames)
             .run(args);
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {
       System.exit(code);
     }
-  }
-
-  private static Set<String> clusterWideSettings() {
-    return SettingTable.ALL.stream()
-        .filter(Setting::clusterWide)
-        .map(Setting::name)
-        .collect(Collectors.toSet());
   }
 
   /** Its log would mix with the command's output, so only errors are shown. */

@@ -8,6 +8,7 @@ import io.cartwheel.storage.StorageEngine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpeningEngine {
   private final CompletableFuture<StorageEngine> engine;
+  private final BooleanSupplier isDurable;
 
-  private OpeningEngine(CompletableFuture<StorageEngine> engine) {
+  private OpeningEngine(CompletableFuture<StorageEngine> engine, BooleanSupplier isDurable) {
+    this.isDurable = isDurable;
     this.engine = engine;
   }
 
@@ -37,7 +40,13 @@ final class OpeningEngine {
                         settings.keyspaces(),
                         filesEach,
                         old -> Preflight.checkOwner(settings, old, isCheckpoint)),
-            task -> new Thread(task, "open-engine").start()));
+            task -> new Thread(task, "open-engine").start()),
+        () -> settings.engines().areDurable(pluginsDirectory));
+  }
+
+  /** Whether its rows outlast a restart. */
+  boolean isDurable() {
+    return isDurable.getAsBoolean();
   }
 
   /** Waits for it; throws what the opening has thrown. */

@@ -116,6 +116,7 @@ final class Server implements AutoCloseable {
           NettyNode.open(
               settings
                   .toNodeSettings(settings.waitingBytes(heapBytes), security.forPeers())
+                  .withShared(settings.shared(engine.isDurable()))
                   .withRestore(
                       new Restore.Settings(checkpointMillis, settings.yes("cluster.rejoin"))),
               tables -> engine.get(),

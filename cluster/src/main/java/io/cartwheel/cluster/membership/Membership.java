@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.ExpiryClock;
 import java.util.List;
@@ -38,7 +39,8 @@ public final class Membership {
       Keyspaces keyspaces,
       int heartbeatIntervalMillis,
       int heartbeatTimeoutMillis,
-      long clockToleranceMillis) {}
+      long clockToleranceMillis,
+      SharedSettings shared) {}
 
   /**
    * The machine, as membership sees it.
@@ -69,6 +71,7 @@ public final class Membership {
   private final RingGossip gossip;
   private final KeyspaceAgreement keyspaces;
   private final VersionAgreement versions;
+  private final MemberSettings memberSettings;
   private final DialledAddresses addresses;
   private final Views views;
   private final Liveness liveness;
@@ -157,6 +160,8 @@ public final class Membership {
     this.versions =
         new VersionAgreement(
             self.name(), machine.versions, bootstrap, new GossipHost(), loop, machine.io);
+    this.memberSettings =
+        new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
     this.gate = new PeerGate(members, bootstrap, restore, versions);
     this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
     this.liveness =
@@ -234,6 +239,7 @@ public final class Membership {
     heartbeats.reports().onConnected(peer.name());
     gossip.change(() -> bootstrap.onConnected(peer));
     links.send(peer.name(), gossip.greeting());
+    memberSettings.onConnected(peer.name());
     keyspaces.onConnected(peer.name());
     liveness.onConnected(peer.name());
     formIfPossible();
@@ -260,6 +266,8 @@ public final class Membership {
       keyspaces.onTold(told);
     } else if (message instanceof Control.TellVersion told) {
       versions.onTold(from, told);
+    } else if (message instanceof Control.TellSettings told) {
+      memberSettings.onTold(from, told);
     } else if (message instanceof Control.AskAddresses asked) {
       links.send(from, DialledAddresses.answer(asked, bootstrap.seats(), reachability.connected()));
     } else if (message instanceof Control.TellAddresses told) {
@@ -283,6 +291,11 @@ public final class Membership {
   /** How the members raise the cluster version together. */
   public VersionAgreement versions() {
     return versions;
+  }
+
+  /** The members' engines and cluster-wide settings. */
+  public MemberSettings memberSettings() {
+    return memberSettings;
   }
 
   /** What the members tell of themselves. */
@@ -399,6 +412,7 @@ public final class Membership {
     convergence.onTick(views.current(), held, now);
     keyspaces.onTick(versions.own().stored().active());
     versions.onTick();
+    memberSettings.onTick(connected);
     addresses.onTick(views.current().seats(), connected, links.opened());
     if (views.current().isFirst(members.self().name())) {
       gossip.mendPlan();

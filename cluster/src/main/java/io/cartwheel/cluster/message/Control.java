@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.SharedSettings;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,13 @@ public sealed interface Control extends Message {
    * @param wantsAnswer whether the receiver is to tell its own
    */
   record TellVersion(long origin, StoredVersion stored, boolean wantsAnswer) implements Control {}
+
+  /**
+   * The sender's settings.
+   *
+   * @param wantsAnswer whether the receiver is to tell its own
+   */
+  record TellSettings(SharedSettings settings, boolean wantsAnswer) implements Control {}
 
   /**
    * How far a node is with the latest change of the keyspaces that it knows.

@@ -26,10 +26,12 @@ import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.MalformedException;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -130,6 +132,15 @@ final class NodeFormats {
               in ->
                   new Control.TellVersion(
                       in.readLong(), VersionCodec.readStored(in), in.readBoolean())),
+          new Format<>(
+                  55,
+                  Control.TellSettings.class,
+                  (out, m) -> {
+                    writeSettings(out, m.settings());
+                    out.writeBoolean(m.wantsAnswer());
+                  },
+                  in -> new Control.TellSettings(readSettings(in), in.readBoolean()))
+              .since(SharedSettings.SINCE),
           new Format<>(
               18,
               Heartbeat.class,
@@ -267,5 +278,21 @@ final class NodeFormats {
 
   private static ClockReading readClock(ByteReader in) {
     return new ClockReading(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+  }
+
+  private static void writeSettings(ByteWriter out, SharedSettings settings) {
+    out.writeString(settings.engine()).writeBoolean(settings.isDurable());
+    out.writeList(
+        List.copyOf(settings.clusterWide().entrySet()),
+        (to, setting) -> to.writeString(setting.getKey()).writeString(setting.getValue()));
+  }
+
+  private static SharedSettings readSettings(ByteReader in) {
+    String engine = in.readString();
+    boolean isDurable = in.readBoolean();
+    SortedMap<String, String> clusterWide = new TreeMap<>();
+    in.readList(from -> Map.entry(from.readString(), from.readString()))
+        .forEach(setting -> clusterWide.put(setting.getKey(), setting.getValue()));
+    return new SharedSettings(engine, isDurable, clusterWide);
   }
 }

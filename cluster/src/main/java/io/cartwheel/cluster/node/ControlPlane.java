@@ -67,6 +67,9 @@ final class ControlPlane {
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(
         NodeMetrics.CLOCKS_WRONG, (Gauge<Integer>) () -> membership.heartbeats().clocks().wrong());
+    metrics.register(
+        NodeMetrics.SETTINGS_DIFFERING,
+        (Gauge<Integer>) () -> membership.memberSettings().differing().size());
     this.siteView =
         new SiteView(
             () -> system.get().contents(),
@@ -122,7 +125,8 @@ final class ControlPlane {
             settings.keyspaces(),
             settings.timeouts().heartbeatInterval(),
             settings.timeouts().heartbeatTimeout(),
-            settings.limits().clockToleranceMillis()),
+            settings.limits().clockToleranceMillis(),
+            settings.shared()),
         self,
         store,
         restore,

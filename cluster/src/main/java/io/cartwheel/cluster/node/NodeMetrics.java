@@ -25,6 +25,7 @@ public final class NodeMetrics {
   static final String CONFLICTS = "conflicting.keys";
   static final String CLOCK_AHEAD = "clock.ahead.ms";
   static final String CLOCKS_WRONG = "clock.wrong.members";
+  static final String SETTINGS_DIFFERING = "settings.differing";
   static final String CLUSTER_VERSION = "cluster.version";
   static final String UPGRADE_PENDING = "upgrade.pending";
 
@@ -46,6 +47,9 @@ public final class NodeMetrics {
                   "how far this machine's clock is ahead of the time by which keys expire")
               .in(MILLISECONDS),
           gauge(CLOCKS_WRONG, "members whose clocks are off by more than clock.tolerance"),
+          gauge(
+              SETTINGS_DIFFERING,
+              "cluster-wide settings in which another member differs from this node"),
           gauge(
               CLUSTER_VERSION,
               "the active cluster version, whose formats this node sends and stores"),

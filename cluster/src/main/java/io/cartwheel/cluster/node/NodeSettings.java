@@ -6,6 +6,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import java.util.List;
 
@@ -22,6 +23,7 @@ import java.util.List;
  * @param limits of versions and sizes
  * @param repair how rows reach the nodes that missed them
  * @param restore whether the data directory is a checkpoint, and what is to become of it
+ * @param shared what the node tells its peers of its settings
  */
 public record NodeSettings(
     String clusterName,
@@ -32,7 +34,8 @@ public record NodeSettings(
     Timeouts timeouts,
     Limits limits,
     Repair repair,
-    Restore.Settings restore) {
+    Restore.Settings restore,
+    SharedSettings shared) {
 
   /** Used if nothing else is set. */
   public static final int DEFAULT_PARTITIONS = 256;
@@ -66,12 +69,27 @@ public record NodeSettings(
         timeouts,
         limits,
         repair,
-        Restore.Settings.NONE);
+        Restore.Settings.NONE,
+        SharedSettings.UNSPECIFIED);
   }
 
   public NodeSettings withRestore(Restore.Settings other) {
     return new NodeSettings(
-        clusterName, partitions, keyspaces, self, peering, timeouts, limits, repair, other);
+        clusterName, partitions, keyspaces, self, peering, timeouts, limits, repair, other, shared);
+  }
+
+  public NodeSettings withShared(SharedSettings other) {
+    return new NodeSettings(
+        clusterName,
+        partitions,
+        keyspaces,
+        self,
+        peering,
+        timeouts,
+        limits,
+        repair,
+        restore,
+        other);
   }
 
   /**

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.MemberState;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
 import io.cartwheel.cluster.ring.Planner;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
@@ -76,7 +77,13 @@ class HeartbeatCostTest {
         "ring", new PersistedRingState(List.of(), new TreeMap<>(), 1, seats, table, null).encode());
     return new Membership(
         new Membership.Settings(
-            List.of(), partitions, SimulatedMember.KEYSPACES, 200, 1_000, 5_000),
+            List.of(),
+            partitions,
+            SimulatedMember.KEYSPACES,
+            200,
+            1_000,
+            5_000,
+            SharedSettings.UNSPECIFIED),
         self,
         memory,
         restore,

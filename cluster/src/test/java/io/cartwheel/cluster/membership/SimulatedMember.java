@@ -11,6 +11,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.transport.Transport;
 import io.cartwheel.cluster.version.HybridClock;
@@ -97,7 +98,8 @@ final class SimulatedMember {
             nodeName, restore.dataId(memory.dataId), address, address + "0", address + "1", "", 1);
     Membership started =
         new Membership(
-            new Membership.Settings(seeds, PARTITIONS, KEYSPACES, 200, 1_000, 5_000),
+            new Membership.Settings(
+                seeds, PARTITIONS, KEYSPACES, 200, 1_000, 5_000, SharedSettings.UNSPECIFIED),
             self,
             memory,
             restore,

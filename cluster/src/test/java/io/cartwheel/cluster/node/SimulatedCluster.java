@@ -29,6 +29,7 @@ import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.site.SitePort;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
@@ -159,6 +160,7 @@ final class SimulatedCluster implements AutoCloseable {
     VersionRange build = DataFormat.SUPPORTED;
 
     Restore.Settings restore = Restore.Settings.NONE;
+    SharedSettings shared = SharedSettings.UNSPECIFIED;
 
     private long processes;
 
@@ -235,7 +237,8 @@ final class SimulatedCluster implements AutoCloseable {
                   NodeSettings.Timeouts.DEFAULTS,
                   limits,
                   repair,
-                  restore),
+                  restore,
+                  shared),
               new NodePorts(
                   clock(),
                   List.<EventLoop>copyOf(loops),

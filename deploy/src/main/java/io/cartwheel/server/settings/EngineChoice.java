@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ public final class EngineChoice {
 
   /** By engine, then by name. */
   private final Map<String, Map<String, String>> settings = new TreeMap<>();
+
+  /** By engine, so that a plugin is loaded only once. */
+  private final Map<String, StorageEngineProvider> providers = new ConcurrentHashMap<>();
 
   /**
    * @param main the engine of all keys without one of their own
@@ -82,6 +86,15 @@ public final class EngineChoice {
         });
   }
 
+  /** Whether all these engines keep their rows across a restart. */
+  public boolean areDurable(@Nullable Path plugins) {
+    return names.stream().allMatch(name -> provider(plugins, name).isDurable());
+  }
+
+  private StorageEngineProvider provider(@Nullable Path plugins, String engine) {
+    return providers.computeIfAbsent(engine, name -> StorageEngines.provider(plugins, name));
+  }
+
   public boolean isOnlyRocksDb() {
     return names.equals(List.of(ROCKSDB));
   }
@@ -114,10 +127,7 @@ public final class EngineChoice {
       Consumer<StorageEngine> beforeConversion) {
     List<Division.Source> sources =
         names.stream()
-            .map(
-                name ->
-                    new Division.Source(
-                        StorageEngines.provider(plugins, name), settingsOf(name, filesEach)))
+            .map(name -> new Division.Source(provider(plugins, name), settingsOf(name, filesEach)))
             .toList();
     try (StorageEngine old = openUnconverted(sources, directory, tables, keyspaces)) {
       if (old != null) {

@@ -18,6 +18,8 @@ import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All settings except those of storage engines, which have names of their own. */
@@ -127,8 +129,7 @@ public final class SettingTable {
               "peer.announce",
               "",
               "host:port advertised to the other nodes; peer.bind and peer.port if empty"),
-          text(
-              "site.name", "", "this cluster's name among linked sites; the same on all its nodes"),
+          clusterWide(text("site.name", "", "this cluster's name among linked sites")),
           bind("site.bind", "addresses on which the nodes of other sites are served"),
           number("site.port", 0, 0, 65535, "port for the nodes of other sites; 0 for none"),
           text(
@@ -592,6 +593,11 @@ public final class SettingTable {
 
   private static Setting size(String name, String value, long min, long max, String description) {
     return new Setting(name, SIZE, value, min, max, List.of(), false, description);
+  }
+
+  /** The settings that must be the same on all nodes, apart from those of keyspaces. */
+  public static Set<String> clusterWideNames() {
+    return ALL.stream().filter(Setting::clusterWide).map(Setting::name).collect(Collectors.toSet());
   }
 
   private static Setting clusterWide(Setting s) {

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.transport.handshake.PeerSecurity;
 import io.cartwheel.resp.command.OutputLimits;
 import io.cartwheel.resp.push.EventFilter;
@@ -284,6 +285,13 @@ public final class Settings {
             (Long) Setting.value(values, "hints.max-age"),
             number("antientropy.interval"),
             (Long) Setting.value(values, "reap.floor")));
+  }
+
+  /** What the node tells its peers. Taken from {@link #shown}, which has no secrets. */
+  public SharedSettings shared(boolean isDurable) {
+    TreeMap<String, String> clusterWide = new TreeMap<>(shown());
+    clusterWide.keySet().retainAll(SettingTable.clusterWideNames());
+    return new SharedSettings(text("storage.engine"), isDurable, clusterWide);
   }
 
   public Map<String, String> shown() {

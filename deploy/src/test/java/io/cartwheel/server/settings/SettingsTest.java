@@ -347,4 +347,20 @@ class SettingsTest {
         List.of("db1.default", "default"),
         settings.keyspaces().all().stream().filter(Keyspace::isCache).map(Keyspace::name).toList());
   }
+
+  @Test
+  void sharedSettings_areCanonical_andHaveNoSecrets() {
+    Settings one =
+        new Settings(
+            Map.of(
+                "reap.floor",
+                "2m",
+                "cluster.secret",
+                "hush-hush-hush-hush",
+                "requirepass",
+                "hush"));
+    Settings other = new Settings(Map.of("reap.floor", "120s", "resp.port", "7001"));
+    assertEquals(other.shared(true), one.shared(true));
+    assertEquals("120000ms", one.shared(true).clusterWide().get("reap.floor"));
+  }
 }
