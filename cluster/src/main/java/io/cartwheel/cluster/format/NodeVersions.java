@@ -23,6 +23,13 @@ public record NodeVersions(VersionRange supported, StoredVersion stored) {
         .orElse(null);
   }
 
+  /** As {@link #conflict}, for nodes of different clusters, which finalize one after the other. */
+  public @Nullable String conflictOfBuilds(String self, NodeVersions theirs, String peer) {
+    return unsupported(self, theirs.stored.active(), peer)
+        .or(() -> theirs.unsupported(peer, stored.active(), self))
+        .orElse(null);
+  }
+
   private Optional<String> unsupported(String self, int version, String peer) {
     if (supported.contains(version)) {
       return Optional.empty();

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.membership.Membership;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 
 /** Assembles what operators see of a node, and what they can ask it to do. */
@@ -63,6 +64,7 @@ final class AdminServices {
   private NodeAdmin actions(ControlPlane control, NodeServices services, MetricRegistry metrics) {
     NodeName self = control.self.name();
     EventLoop loop = control.ports.control();
+    SiteAdmin sites = services.sites == null ? null : services.sites.admin();
     return new NodeAdmin(
         self,
         control.membership,
@@ -71,8 +73,8 @@ final class AdminServices {
         services.snapshots,
         new NodeKeyspaces(control.membership, loop, control.settings.keyspaces()),
         drain,
-        new NodeUpgrade(self, control.membership, loop, metrics),
-        services.sites == null ? null : services.sites.admin(),
+        new NodeUpgrade(self, control.membership, loop, sites, control.siteView, metrics),
+        sites,
         services.requests.transactions);
   }
 

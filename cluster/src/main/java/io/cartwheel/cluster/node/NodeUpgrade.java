@@ -9,6 +9,8 @@ import io.cartwheel.cluster.membership.MembershipView;
 import io.cartwheel.cluster.membership.VersionAgreement;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.shard.LinkedSites;
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -28,12 +30,22 @@ final class NodeUpgrade implements UpgradeAdmin {
   private final Membership membership;
   private final VersionAgreement versions;
   private final EventLoop control;
+  private final @Nullable SiteAdmin sites;
+  private final LinkedSites linked;
 
-  NodeUpgrade(NodeName self, Membership membership, EventLoop control, MetricRegistry metrics) {
+  NodeUpgrade(
+      NodeName self,
+      Membership membership,
+      EventLoop control,
+      @Nullable SiteAdmin sites,
+      LinkedSites linked,
+      MetricRegistry metrics) {
     this.self = self;
     this.membership = membership;
     this.versions = membership.versions();
     this.control = control;
+    this.sites = sites;
+    this.linked = linked;
     metrics.register(NodeMetrics.CLUSTER_VERSION, (Gauge<Integer>) this::active);
     metrics.register(
         NodeMetrics.UPGRADE_PENDING,
@@ -77,19 +89,39 @@ final class NodeUpgrade implements UpgradeAdmin {
 
   @Override
   public void finalizeUpgrade(Consumer<@Nullable String> done) {
-    control.execute(
-        () -> {
-          Status status = status();
-          String refusal = refusal(status);
-          if (refusal != null || status.state() == State.FINALIZED) {
-            done.accept(refusal);
-            return;
-          }
-          if (status.state() == State.READY) {
-            versions.raise();
-          }
-          await(status.target(), PATIENCE_MILLIS, done);
-        });
+    control.execute(() -> begin(PATIENCE_MILLIS, done));
+  }
+
+  private void begin(int leftMillis, Consumer<@Nullable String> done) {
+    Status status = status();
+    String refusal = refusal(status);
+    if (refusal != null || status.state() == State.FINALIZED) {
+      done.accept(refusal);
+      return;
+    }
+    if (status.state() == State.READY) {
+      SiteAdmin.UpgradeObstacle obstacle = obstacleAtSites(status.target());
+      if (obstacle != null) {
+        if (obstacle.mayPass() && leftMillis > 0) {
+          control.schedule(LOOK_MILLIS, () -> begin(leftMillis - LOOK_MILLIS, done));
+        } else {
+          done.accept("cannot finalize while " + obstacle.reason());
+        }
+        return;
+      }
+      versions.raise();
+    }
+    await(status.target(), PATIENCE_MILLIS, done);
+  }
+
+  private SiteAdmin.@Nullable UpgradeObstacle obstacleAtSites(int version) {
+    if (sites != null) {
+      return sites.obstacleTo(version);
+    }
+    return linked.isLinked()
+        ? new SiteAdmin.UpgradeObstacle(
+            "this node has no site port to reach the other sites", false)
+        : null;
   }
 
   private @Nullable String refusal(Status status) {

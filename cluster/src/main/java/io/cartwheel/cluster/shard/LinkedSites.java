@@ -15,6 +15,11 @@ public interface LinkedSites {
     return false;
   }
 
+  /** The cluster version that all sites have activated; see {@link Ring#sharedVersion}. */
+  default int version() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Distinct among the sites, from 0; as {@link ExecutionContext.Coordinator#site}. */
   default int ownNumber() {
     return ExecutionContext.Coordinator.NO_SITE;

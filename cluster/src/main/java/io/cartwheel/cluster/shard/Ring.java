@@ -33,6 +33,15 @@ public interface Ring {
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */
   int clusterVersion();
 
+  /**
+   * The cluster version that is active here and at every linked site. It governs what crosses
+   * between sites: the formats of rows, the rules that write them, and new types of messages. It
+   * never falls in a cluster that has rows.
+   */
+  default int sharedVersion() {
+    return Math.min(clusterVersion(), sites().version());
+  }
+
   /** The other clusters that share this one's data. */
   default LinkedSites sites() {
     return LinkedSites.NONE;

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param time hybrid time of the command
  */
 record DirectoryEdit(
-    SystemDatabase.Contents contents, SiteDirectory directory, Keyspaces keyspaces, long time) {
+    SystemDatabase.Contents contents,
+    SiteDirectory directory,
+    Keyspaces keyspaces,
+    int clusterVersion,
+    long time) {
   /** Every node connects to every node of every other site. */
   static final int MAX_SITES = 8;
 
@@ -65,6 +69,8 @@ record DirectoryEdit(
     if (directory.own() == null) {
       changes.add(founder.toChange());
     }
+    // A cluster that has stood alone may have rows of its active version.
+    changes.addAll(directory.versions().due(founder.id(), clusterVersion, directory.others()));
     for (Keyspace keyspace : keyspaces.all()) {
       if (directory.others().isEmpty() && keyspace.consistency() != Consistency.EVENTUAL) {
         changes.add(

@@ -15,12 +15,14 @@ public interface SiteAdmin {
 
   /**
    * @param state null if this cluster is no site
+   * @param sharedVersion the cluster version that is active at all sites
    * @param refusals why nodes that answer at site ports are not linked
    */
   record Status(
       String name,
       long id,
       Site.@Nullable State state,
+      int sharedVersion,
       List<Link> links,
       List<HomeStatus> homes,
       List<String> refusals) {}
@@ -39,7 +41,15 @@ public interface SiteAdmin {
    */
   record HomeStatus(int database, String prefix, String site, @Nullable String nextSite) {}
 
+  /**
+   * @param mayPass whether it can end without an operator
+   */
+  record UpgradeObstacle(String reason, boolean mayPass) {}
+
   Status status();
+
+  /** Null if all nodes of the other sites are known to support a cluster version. */
+  @Nullable UpgradeObstacle obstacleTo(int version);
 
   /** Lets a cluster join; for one that is a site already, replaces its seeds. */
   void add(

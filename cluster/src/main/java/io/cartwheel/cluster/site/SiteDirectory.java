@@ -7,6 +7,7 @@ import io.cartwheel.cluster.version.ByteWriter;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,8 @@ record SiteDirectory(
     List<Site> all,
     List<Site> others,
     List<Home> homes,
-    List<String> joinSeeds) {
+    List<String> joinSeeds,
+    SiteVersions versions) {
   static final String PREFIX = "sites/";
 
   static SiteDirectory of(SystemDatabase.Contents contents, long ownId) {
@@ -41,7 +43,8 @@ record SiteDirectory(
             .toList();
     Site own = all.stream().filter(site -> site.id() == ownId).findAny().orElse(null);
     if (own == null) {
-      return new SiteDirectory(ownId, null, List.of(), List.of(), List.of(), joinSeeds);
+      return new SiteDirectory(
+          ownId, null, List.of(), List.of(), List.of(), joinSeeds, new SiteVersions(Map.of()));
     }
     List<Site> others =
         all.stream()
@@ -55,7 +58,7 @@ record SiteDirectory(
         winners(contents, Home.PREFIX, Home::decode, Comparator.comparingLong(Home::time))
             .sorted(Comparator.comparing(Home::prefix).thenComparingInt(Home::database).reversed())
             .toList();
-    return new SiteDirectory(ownId, own, all, others, homes, List.of());
+    return new SiteDirectory(ownId, own, all, others, homes, List.of(), SiteVersions.of(contents));
   }
 
   private static <T> Stream<T> winners(

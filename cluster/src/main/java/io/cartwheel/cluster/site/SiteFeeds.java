@@ -67,6 +67,7 @@ final class SiteFeeds {
     SiteDirectory directory = view.directory();
     Site site = directory.find(siteId);
     return site != null
+        && directory.versions().activeAt(siteId) >= directory.versions().shared()
         && view.agreesOnCaches(siteId)
         && (site.state() != Site.State.JOINING
             || directory.seniorId() == directory.ownId()

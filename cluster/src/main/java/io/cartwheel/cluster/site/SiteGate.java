@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.format.NodeVersions;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Member;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Admits only the nodes of listed sites, and remembers the site of each. */
 final class SiteGate implements Network.Gate {
+  private record Admitted(long siteId, VersionRange build) {}
+
   private final SitePort port;
   private final SiteView view;
   private final Network.Gate cluster;
 
   /** Replaced on the control loop, and read for every message. */
-  private volatile Map<NodeName, Long> siteIds = new HashMap<>();
+  private volatile Map<NodeName, Admitted> admitted = new HashMap<>();
 
   /**
    * @param cluster the gate for this node's peers, which knows its identity and versions
@@ -42,7 +45,16 @@ final class SiteGate implements Network.Gate {
 
   /** The cluster id of a node that has been admitted; 0 for any other. From any thread. */
   long siteOf(NodeName node) {
-    return siteIds.getOrDefault(node, 0L);
+    Admitted known = admitted.get(node);
+    return known == null ? 0 : known.siteId;
+  }
+
+  /**
+   * Whether a node's build supports a cluster version, by its latest handshake. From any thread.
+   */
+  boolean supports(NodeName node, int version) {
+    Admitted known = admitted.get(node);
+    return known != null && known.build.contains(version);
   }
 
   @Override
@@ -87,12 +99,18 @@ final class SiteGate implements Network.Gate {
     if (Math.min(theirs.stored().active(), versions().stored().active()) < SiteMessages.SINCE) {
       return "sites need cluster version " + SiteMessages.SINCE;
     }
-    String conflict = versions().conflict("site " + port.siteName(), theirs, peer.value());
-    if (conflict == null) {
-      Map<NodeName, Long> next = new HashMap<>(siteIds);
-      next.put(peer, identity.id());
-      siteIds = next;
+    String conflict = versions().conflictOfBuilds("site " + port.siteName(), theirs, peer.value());
+    if (conflict != null) {
+      return conflict;
     }
-    return conflict;
+    int shared = view.directory().versions().shared();
+    if (theirs.stored().required() < shared) {
+      return "the sites use cluster version %d; send RING UPGRADE FINALIZE to %s"
+          .formatted(shared, peer);
+    }
+    Map<NodeName, Admitted> next = new HashMap<>(admitted);
+    next.put(peer, new Admitted(identity.id(), theirs.supported()));
+    admitted = next;
+    return null;
   }
 }

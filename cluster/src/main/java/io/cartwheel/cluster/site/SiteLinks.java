@@ -61,6 +61,11 @@ final class SiteLinks {
     return gate.siteOf(node);
   }
 
+  /** As {@link SiteGate#supports}. */
+  boolean supports(NodeName node, int version) {
+    return gate.supports(node, version);
+  }
+
   boolean send(int shard, NodeName to, Message message) {
     Network.Links opened = links;
     return opened != null && opened.send(shard, to, message);

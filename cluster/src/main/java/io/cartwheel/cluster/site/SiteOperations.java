@@ -3,6 +3,7 @@ package io.cartwheel.cluster.site;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SnapshotAdmin.Status;
 import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
 import java.util.List;
@@ -39,6 +40,7 @@ final class SiteOperations implements SiteAdmin {
         links.port().siteName(),
         directory.ownId(),
         own == null ? null : own.state(),
+        shard.ring().sharedVersion(),
         directory.others().stream().map(site -> link(directory.ownId(), site)).toList(),
         directory.homes().stream()
             .map(
@@ -66,6 +68,35 @@ final class SiteOperations implements SiteAdmin {
         reports.unrepaired(ownId, site.id()),
         reports.unrepaired(site.id(), ownId),
         view.agreesOnCaches(site.id()));
+  }
+
+  @Override
+  public @Nullable UpgradeObstacle obstacleTo(int version) {
+    SiteDirectory directory = view.directory();
+    for (Site site : directory.others()) {
+      if (directory.versions().activeAt(site.id()) >= version) {
+        continue;
+      }
+      List<String> old =
+          view.reports().nodesOf(site.id()).stream()
+              .filter(node -> !links.supports(node, version))
+              .map(NodeName::value)
+              .toList();
+      if (!old.isEmpty()) {
+        return new UpgradeObstacle(
+            "nodes of site %s do not support cluster version %d: %s; upgrade them"
+                .formatted(site.name(), version, String.join(", ", old)),
+            false);
+      }
+      if (!view.reports().isWhole(site.id())) {
+        return new UpgradeObstacle(
+            "nodes of site "
+                + site.name()
+                + " are unreachable or catching up; wait for them, or remove the site",
+            true);
+      }
+    }
+    return null;
   }
 
   @Override
@@ -145,7 +176,11 @@ final class SiteOperations implements SiteAdmin {
           try {
             return command.apply(
                 new DirectoryEdit(
-                    contents, view.directory(), shard.ring().keyspaces(), shard.hybrid().tick()));
+                    contents,
+                    view.directory(),
+                    shard.ring().keyspaces(),
+                    shard.ring().clusterVersion(),
+                    shard.hybrid().tick()));
           } catch (DirectoryEdit.RefusedException e) {
             refusal.set(e.getMessage());
             return List.of();

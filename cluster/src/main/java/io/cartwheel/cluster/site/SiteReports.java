@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What the nodes of all sites, this one included, have reported. Safe for use by all threads. */
@@ -93,6 +94,19 @@ final class SiteReports {
       }
     }
     return silent;
+  }
+
+  synchronized List<NodeName> nodesOf(long siteId) {
+    return latest.entrySet().stream()
+        .filter(node -> node.getValue().siteId == siteId)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Whether a site has all its members, and this node hears from all its leaders. */
+  synchronized boolean isWhole(long siteId) {
+    return nodesOf(siteId).stream().anyMatch(this::isCalm)
+        && IntStream.range(0, partitions).allMatch(p -> leader(siteId, p) != null);
   }
 
   synchronized boolean isCalm(NodeName node) {

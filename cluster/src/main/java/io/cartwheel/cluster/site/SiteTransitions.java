@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.shard.Ring;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +14,7 @@ final class SiteTransitions {
   /** A hand-over starts again after this long, with whatever else has become due. */
   private static final long BARRIER_MILLIS = 60_000;
 
+  private final Ring ring;
   private final SiteView view;
   private final SystemDatabase system;
   private final SiteBarriers barriers;
@@ -20,7 +22,9 @@ final class SiteTransitions {
   private boolean isWriting;
   private boolean isHandingOver;
 
-  SiteTransitions(SiteView view, SystemDatabase system, SiteBarriers barriers, SiteLinks links) {
+  SiteTransitions(
+      Ring ring, SiteView view, SystemDatabase system, SiteBarriers barriers, SiteLinks links) {
+    this.ring = ring;
     this.links = links;
     this.view = view;
     this.system = system;
@@ -62,6 +66,11 @@ final class SiteTransitions {
   private List<SystemDatabase.Change> dueChanges() {
     SiteDirectory directory = view.directory();
     Site own = directory.own();
+    List<SystemDatabase.Change> versions =
+        directory.versions().due(directory.ownId(), ring.clusterVersion(), directory.others());
+    if (own != null && !versions.isEmpty()) {
+      return versions;
+    }
     if (own != null
         && own.state() == Site.State.JOINING
         && directory.others().stream()

@@ -109,6 +109,12 @@ public final class SiteView implements LinkedSites {
   }
 
   @Override
+  public int version() {
+    SiteDirectory directory = directory();
+    return directory.others().isEmpty() ? Integer.MAX_VALUE : directory.versions().shared();
+  }
+
+  @Override
   public int ownNumber() {
     return isLinked() ? directory().ownNumber() : ExecutionContext.Coordinator.NO_SITE;
   }

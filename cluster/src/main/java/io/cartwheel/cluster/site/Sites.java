@@ -53,7 +53,7 @@ public final class Sites implements ShardService {
     this.system = system;
     this.links = new SiteLinks(port, view, gate);
     this.barriers = new SiteBarriers(first, view);
-    this.transitions = new SiteTransitions(view, system, barriers, links);
+    this.transitions = new SiteTransitions(first.ring(), view, system, barriers, links);
     this.admin = new SiteOperations(first, view, system, links, barriers);
     SiteMetrics metrics = new SiteMetrics(registry);
     for (ShardPorts ports : shards) {

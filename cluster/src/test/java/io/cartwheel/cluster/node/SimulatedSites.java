@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Element;
 import io.cartwheel.cluster.collection.Pack;
+import io.cartwheel.cluster.format.DataFormat;
+import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdate;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.kit.VirtualNetwork;
 import io.cartwheel.cluster.message.ForwardMessages;
 import io.cartwheel.cluster.message.Message;
-import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
@@ -45,6 +46,7 @@ final class SimulatedSites implements AutoCloseable {
   long graceMillis = 1_000;
   int antiEntropyMillis = 60_000;
   long oneWayMillis = 40;
+  VersionRange build = DataFormat.SUPPORTED;
 
   /** Which messages between sites are lost, and which arrive again much later. */
   Predicate<Message> isLost = message -> false;
@@ -97,13 +99,13 @@ final class SimulatedSites implements AutoCloseable {
                 : new TestUpdates().decode(bytes);
     all.add(site);
     site.network.setWeather(this::passage);
+    machines(site).forEach(node -> node.build = build);
     site.startAll();
     site.awaitLasting(
         () ->
             running(site)
-                .allMatch(
-                    node -> node.node.ring().admin().upgrade().active() >= SiteMessages.SINCE),
-        "version 2");
+                .allMatch(node -> node.node.ring().admin().upgrade().active() == build.newest()),
+        "cluster version");
     return site;
   }
 

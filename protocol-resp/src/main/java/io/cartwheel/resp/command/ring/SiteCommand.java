@@ -176,7 +176,10 @@ final class SiteCommand {
 
   private static Reply status(SiteAdmin.Status status) {
     StringBuilder text = new StringBuilder();
-    site(text, status.name(), status.id(), status.state()).pair("local", "yes").end();
+    site(text, status.name(), status.id(), status.state())
+        .pair("local", "yes")
+        .pair("shared-version", status.sharedVersion())
+        .end();
     for (SiteAdmin.Link link : status.links()) {
       site(text, link.site().name(), link.site().id(), link.site().state())
           .pair("nodes", link.nodes())

@@ -1,0 +1,69 @@
+package io.cartwheel.cluster.site;
+
+import io.cartwheel.cluster.message.SiteMessages;
+import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.ring.ClusterIdentity;
+import io.cartwheel.cluster.version.ByteReader;
+import io.cartwheel.cluster.version.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The cluster versions of the sites, in one state of the system database. Each site announces its
+ * active version. Once all have announced one, it is recorded as shared, so that adding a site
+ * cannot lower it. An entry that is absent stands for version 2, which writes none.
+ *
+ * @param byEntry by the name of the entry
+ */
+record SiteVersions(Map<String, Integer> byEntry) {
+  /** The first cluster version in which sites announce anything about themselves. */
+  static final int ANNOUNCING = 3;
+
+  private static final String PREFIX = "sites/version/";
+  private static final String SHARED = PREFIX + "shared";
+
+  static SiteVersions of(SystemDatabase.Contents contents) {
+    Map<String, Integer> versions = new TreeMap<>();
+    contents
+        .under(PREFIX)
+        .forEach(
+            (name, entry) -> {
+              for (byte[] value : entry.values()) {
+                versions.merge(name, new ByteReader(value).readInt(), Math::max);
+              }
+            });
+    return new SiteVersions(versions);
+  }
+
+  int shared() {
+    return byEntry.getOrDefault(SHARED, SiteMessages.SINCE);
+  }
+
+  int activeAt(long siteId) {
+    return byEntry.getOrDefault(entryOf(siteId), SiteMessages.SINCE);
+  }
+
+  /** What a site with this active version has yet to record. */
+  List<Change> due(long ownId, int active, List<Site> others) {
+    List<Change> changes = new ArrayList<>();
+    if (active > activeAt(ownId)) {
+      changes.add(put(entryOf(ownId), active));
+    }
+    int lowest = others.stream().mapToInt(site -> activeAt(site.id())).reduce(active, Math::min);
+    if (lowest > shared()) {
+      changes.add(put(SHARED, lowest));
+    }
+    return changes;
+  }
+
+  private static String entryOf(long siteId) {
+    return PREFIX + ClusterIdentity.text(siteId);
+  }
+
+  private static Change put(String name, int version) {
+    return new Change.Put(name, new ByteWriter().writeInt(version).toByteArray());
+  }
+}
