@@ -5,6 +5,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.VoteMessages;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.OwnershipTransfer;
@@ -107,7 +108,10 @@ public final class VoteKeeper implements ShardService, Votes.Succession {
 
   private void look() {
     isLookDue = false;
-    refills.values().forEach(Refill::advance);
+    // A new cluster has its keyspaces a moment before it may send the messages for votes.
+    if (ring.clusterVersion() >= KeyspaceOptions.SINCE) {
+      refills.values().forEach(Refill::advance);
+    }
     onRing();
   }
 

@@ -76,7 +76,7 @@ public final class Evictor implements ShardService, CacheTraffic {
 
   @Override
   public void start() {
-    // A cluster is founded without caches.
+    // Epoch 0 has no caches.
     if (home.ring().keyspaceChange().epoch() > 0) {
       store.deleteLeftovers();
     }
@@ -85,7 +85,7 @@ public final class Evictor implements ShardService, CacheTraffic {
 
   @Override
   public void onRing() {
-    Keyspaces latest = home.ring().keyspaceChange().to();
+    Keyspaces latest = home.ring().keyspaces().declared();
     if (isAllowed() && !Objects.equals(latest, keyspaces)) {
       keyspaces = latest;
       follow(latest);

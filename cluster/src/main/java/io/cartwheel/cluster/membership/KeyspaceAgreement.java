@@ -2,14 +2,16 @@ package io.cartwheel.cluster.membership;
 
 import io.cartwheel.cluster.message.Control;
 import io.cartwheel.cluster.message.Control.KeyspaceReport;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.KeyspaceChange.Step;
+import io.cartwheel.cluster.ring.KeyspaceCheck;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Planner;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.ring.SharedSettings;
 import io.cartwheel.cluster.version.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,20 +30,20 @@ import org.slf4j.LoggerFactory;
 public final class KeyspaceAgreement {
   private static final Logger log = LoggerFactory.getLogger(KeyspaceAgreement.class);
 
-  /** A command waits for at most so many heartbeats to hear that the peers know of its change. */
-  private static final int SPREAD_TICKS = 25;
+  /** Refused files are logged after so many heartbeats: a version takes a moment to activate. */
+  private static final int WARNING_TICKS = 25;
 
-  private record Command(int lastTick, Runnable done) {}
+  /** What the members have told of themselves. */
+  record Peers(PeerReports reports, MemberSettings settings, VersionAgreement versions) {}
 
   private final NodeName self;
   private final Keyspaces configured;
   private final ClusterBootstrap bootstrap;
   private final RingGossip gossip;
   private final RingGossip.Host host;
-  private final PeerReports reports;
-  private final List<Command> commands = new ArrayList<>();
+  private final Peers peers;
   private ToIntFunction<KeyspaceChange> partitionsLeft = change -> 0;
-  private int ticks;
+
   private long refusedTicks;
   private @Nullable KeyspaceChange logged;
   private @Nullable KeyspaceChange storing;
@@ -56,13 +58,13 @@ public final class KeyspaceAgreement {
       ClusterBootstrap bootstrap,
       RingGossip gossip,
       RingGossip.Host host,
-      PeerReports reports) {
+      Peers peers) {
     this.self = self;
     this.configured = configured;
     this.bootstrap = bootstrap;
     this.gossip = gossip;
     this.host = host;
-    this.reports = reports;
+    this.peers = peers;
   }
 
   /**
@@ -79,49 +81,62 @@ public final class KeyspaceAgreement {
     return bootstrap.keyspaces();
   }
 
-  /**
-   * The keyspaces that an administrator's change starts from. They include the options that a new
-   * cluster has yet to take from its files, because after that change the files are ignored.
-   */
-  public Keyspaces intended() {
-    boolean areOptionsPending =
-        latest().epoch() == 0
-            && latest().to().clusterWideFingerprint()
-                == configured.withoutOptions().clusterWideFingerprint()
-            && host.view().members().stream()
-                .map(member -> reportOf(member.name()))
-                .allMatch(
-                    report ->
-                        report == null
-                            || report.configured() == configured.clusterWideFingerprint());
-    return areOptionsPending ? configured : latest().target(configured);
+  /** The keyspaces that an operator's change starts from. */
+  Keyspaces target() {
+    return latest().target(configured);
+  }
+
+  /** The change by which a command brings these keyspaces. */
+  KeyspaceChange commandTo(Keyspaces wanted) {
+    return latest().replacedBy(wanted, false, configured);
+  }
+
+  /** Why the cluster must not change to these keyspaces; null if it may. */
+  @Nullable String refusalOf(Keyspaces wanted) {
+    return KeyspaceCheck.ofChange(latest(), wanted, clusterOf(host.view().lasting()));
+  }
+
+  /** The cluster with these members, for {@link KeyspaceCheck}; from any thread. */
+  public KeyspaceCheck.Cluster clusterOf(List<Member> members) {
+    return new KeyspaceCheck.Cluster(
+        version(),
+        members.size(),
+        members.stream().map(Member::name).filter(this::isVolatile).toList());
+  }
+
+  private int version() {
+    return peers.versions.own().stored().active();
   }
 
   /**
-   * Begins an administrator's change. Needs a table, and a {@linkplain KeyspaceChange#isReplaceable
-   * replaceable} latest change.
-   *
-   * @param done run once it is on the disk, and the reachable members know it or what has beaten it
+   * A node whose engine is unknown here checks it itself, in {@link #report} and {@link
+   * #checkEngine}.
    */
-  public void change(Keyspaces wanted, Runnable done) {
-    command(latest().replacedBy(wanted, false, configured), done);
+  private boolean isVolatile(NodeName node) {
+    SharedSettings told = peers.settings.of(node);
+    return told != null && !told.isDurable();
   }
 
-  /** Lets the latest change go on without unreachable members; {@code done} as above. */
-  public void force(Runnable done) {
-    command(latest().forced(), done);
+  boolean hasToldEngineIfAble(NodeName node) {
+    return version() < SharedSettings.SINCE || peers.settings.of(node) != null;
   }
 
-  private void command(KeyspaceChange change, Runnable done) {
-    decide(change);
-    gossip.store(
-        () -> {
-          commands.add(new Command(ticks + SPREAD_TICKS, done));
-          answerCommands();
-        });
+  /**
+   * Stops this node if it is about to take part in keyspaces that its engine cannot keep. Such an
+   * engine stores no ring either, so the node finds that out only from a peer.
+   */
+  void checkEngine(@Nullable KeyspaceChange told) {
+    if (told != null && isVolatile(self)) {
+      KeyspaceChange next = bootstrap.table() == null ? told : latest().merge(told);
+      String refusal = KeyspaceCheck.ofEngine(next.inEffect(configured), false);
+      if (refusal != null) {
+        throw new StartRefusedException(
+            "the cluster has linearizable keys, and " + refusal + "; set another storage.engine");
+      }
+    }
   }
 
-  private void decide(KeyspaceChange change) {
+  void decide(KeyspaceChange change) {
     int owners = latest().owners();
     bootstrap.onKeyspaces(change);
     gossip.onLearned();
@@ -135,6 +150,22 @@ public final class KeyspaceAgreement {
     host.send(peer, new Control.TellKeyspaces(bootstrap.origin(), latest()));
   }
 
+  /** This node has founded the ring, and has not stored or told it yet. */
+  void onFounding() {
+    // An earlier release would ask for votes before its version allows that message.
+    int needed =
+        Math.max(
+            KeyspaceOptions.SINCE,
+            configured.hasLinearizable() ? peers.versions.own().supported().newest() : 0);
+    boolean allKnowOptions =
+        bootstrap.members().stream()
+            .map(member -> peers.versions.of(member.name()))
+            .allMatch(known -> known != null && known.supported().newest() >= needed);
+    if (allKnowOptions && bootstrap.identity().restoredFrom() == 0) {
+      bootstrap.onKeyspaces(KeyspaceChange.founding(configured));
+    }
+  }
+
   /** A peer that has missed changes should hear of them before it serves again. */
   void onConnected(NodeName peer) {
     if (bootstrap.table() != null && latest().epoch() > 0) {
@@ -143,10 +174,11 @@ public final class KeyspaceAgreement {
   }
 
   void onTold(Control.TellKeyspaces told) {
-    if (bootstrap.table() != null
-        && told.origin() == bootstrap.origin()
-        && bootstrap.onKeyspaces(told.change())) {
-      gossip.onLearned();
+    if (bootstrap.table() != null && told.origin() == bootstrap.origin()) {
+      checkEngine(told.change());
+      if (bootstrap.onKeyspaces(told.change())) {
+        gossip.onLearned();
+      }
     }
   }
 
@@ -157,16 +189,17 @@ public final class KeyspaceAgreement {
         tell(peer);
       }
       advance();
-      answerCommands();
     }
   }
 
-  void onTick(int clusterVersion) {
-    ticks++;
+  void onTick() {
     if (bootstrap.table() != null) {
-      followFiles(clusterVersion);
+      if (version() < KeyspaceOptions.SINCE && latest().isFounding()) {
+        // The founder may have died between storing the ring and the version.
+        peers.versions.raise();
+      }
+      followFiles();
       advance();
-      answerCommands();
     }
   }
 
@@ -186,6 +219,10 @@ public final class KeyspaceAgreement {
   private void log(KeyspaceChange change) {
     if (change.isUnderWay() || (logged != null && change.epoch() > 0)) {
       log.info("change {} of the keyspaces: {}", change.epoch(), change.step().word());
+    }
+    String obstacle = obstacleTo(host.view());
+    if (obstacle != null) {
+      log.warn("the change of the keyspaces cannot go on: {}", obstacle);
     }
     if (change.isUnderWay()
         || change.target(configured).equals(configured)
@@ -213,14 +250,27 @@ public final class KeyspaceAgreement {
     int left = change.isUnderWay() ? partitionsLeft.applyAsInt(change) : 0;
     if (change.step() == Step.PREPARE) {
       left = lackingOwners(view);
+    } else if (change.isFounding()) {
+      left = Math.max(left, lackingOwners(view));
     }
     return new KeyspaceReport(
         change.id(),
         change.step(),
         change.isForced(),
         left,
-        left == 0 && change.equals(stored) ? ringHash(view) : 0,
+        left == 0 && change.equals(stored) && obstacleTo(view) == null ? ringHash(view) : 0,
         configured.clusterWideFingerprint());
+  }
+
+  /** Why this node holds up the present step although it may have no work left; else null. */
+  private @Nullable String obstacleTo(MembershipView view) {
+    KeyspaceChange change = view.keyspaceChange();
+    if (change.isFounding() && change.involvesLinearizable()) {
+      return KeyspaceCheck.ofLinearizableOn(clusterOf(view.lasting()));
+    }
+    return change.step() == Step.PREPARE
+        ? KeyspaceCheck.ofEngine(change.to(), !isVolatile(self))
+        : null;
   }
 
   /**
@@ -237,7 +287,7 @@ public final class KeyspaceAgreement {
 
   /** The last report of a member, perhaps this node; null for none. From any thread. */
   public @Nullable KeyspaceReport reportOf(NodeName member) {
-    return member.equals(self) ? report() : reports.keyspacesOf(member);
+    return member.equals(self) ? report() : peers.reports.keyspacesOf(member);
   }
 
   /**
@@ -272,7 +322,7 @@ public final class KeyspaceAgreement {
     return awaited;
   }
 
-  private boolean isReachable(NodeName member) {
+  boolean isReachable(NodeName member) {
     return member.equals(self) || host.view().reachable().contains(member);
   }
 
@@ -293,7 +343,7 @@ public final class KeyspaceAgreement {
   }
 
   /** Once all members run with the same edited file, the first of them begins the change. */
-  private void followFiles(int clusterVersion) {
+  private void followFiles() {
     KeyspaceChange change = latest();
     if (!change.followsFiles()
         || !change.isReplaceable()
@@ -309,30 +359,11 @@ public final class KeyspaceAgreement {
         return;
       }
     }
-    String refusal =
-        host.view().isTooSmallFor(configured)
-            ? Consistency.TOO_FEW_MEMBERS
-            : change.to().refusalOf(configured, clusterVersion);
+    String refusal = refusalOf(configured);
     if (refusal == null) {
       decide(change.replacedBy(configured, true, configured));
-    } else if (++refusedTicks == SPREAD_TICKS) {
-      // Not at once: a new cluster takes a moment to activate its version.
+    } else if (++refusedTicks == WARNING_TICKS) {
       log.warn("the keyspaces in the configuration do not take effect: {}", refusal);
-    }
-  }
-
-  private void answerCommands() {
-    if (commands.isEmpty()) {
-      return;
-    }
-    boolean hasSpread =
-        host.view().members().stream()
-            .map(Member::name)
-            .filter(this::isReachable)
-            .map(this::reportOf)
-            .allMatch(report -> report != null && report.change() == latest().id());
-    while (!commands.isEmpty() && (hasSpread || commands.get(0).lastTick <= ticks)) {
-      commands.remove(0).done.run();
     }
   }
 }

@@ -70,6 +70,7 @@ public final class Membership {
   private final Reachability reachability;
   private final RingGossip gossip;
   private final KeyspaceAgreement keyspaces;
+  private final KeyspaceProposals proposals;
   private final VersionAgreement versions;
   private final MemberSettings memberSettings;
   private final DialledAddresses addresses;
@@ -135,14 +136,6 @@ public final class Membership {
             clock,
             machine.io,
             settings.partitions());
-    this.keyspaces =
-        new KeyspaceAgreement(
-            self.name(),
-            settings.keyspaces(),
-            bootstrap,
-            gossip,
-            new GossipHost(),
-            heartbeats.reports());
     this.addresses = new DialledAddresses(self.name(), seeds);
     if (persisted == null) {
       this.members = new Members(self, List.of());
@@ -162,6 +155,15 @@ public final class Membership {
             self.name(), machine.versions, bootstrap, new GossipHost(), loop, machine.io);
     this.memberSettings =
         new MemberSettings(self.name(), settings.shared(), new GossipHost(), versions);
+    this.keyspaces =
+        new KeyspaceAgreement(
+            self.name(),
+            settings.keyspaces(),
+            bootstrap,
+            gossip,
+            new GossipHost(),
+            new KeyspaceAgreement.Peers(heartbeats.reports(), memberSettings, versions));
+    this.proposals = new KeyspaceProposals(self.name(), keyspaces, gossip, new GossipHost());
     this.gate = new PeerGate(members, bootstrap, restore, versions);
     this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
     this.liveness =
@@ -262,6 +264,12 @@ public final class Membership {
       liveness.onHeartbeat(from, heartbeat);
       gossip.onDigest(from, heartbeat.ring());
       keyspaces.onReport(from, heartbeat.keyspaces());
+      proposals.resume();
+    } else if (message instanceof Control.TellTable told) {
+      keyspaces.checkEngine(told.keyspaces());
+      gossip.onMessage(from, told);
+      formIfPossible();
+      proposals.onTable(from, told);
     } else if (message instanceof Control.TellKeyspaces told) {
       keyspaces.onTold(told);
     } else if (message instanceof Control.TellVersion told) {
@@ -286,6 +294,10 @@ public final class Membership {
   /** How the members change their keyspaces together. */
   public KeyspaceAgreement keyspaces() {
     return keyspaces;
+  }
+
+  public KeyspaceProposals keyspaceProposals() {
+    return proposals;
   }
 
   /** How the members raise the cluster version together. */
@@ -344,6 +356,7 @@ public final class Membership {
     boolean isFormed = bootstrap.form();
     if (isFormed) {
       versions.onFounding();
+      keyspaces.onFounding();
     }
     return isFormed;
   }
@@ -410,7 +423,8 @@ public final class Membership {
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     convergence.onTick(views.current(), held, now);
-    keyspaces.onTick(versions.own().stored().active());
+    keyspaces.onTick();
+    proposals.onTick();
     versions.onTick();
     memberSettings.onTick(connected);
     addresses.onTick(views.current().seats(), connected, links.opened());

@@ -1,6 +1,5 @@
 package io.cartwheel.cluster.membership;
 
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -59,10 +58,5 @@ public record MembershipView(
         .filter(seat -> !seat.isMember())
         .map(MemberState::name)
         .collect(Collectors.toSet());
-  }
-
-  /** Whether too few members are staying for the linearizable ones among these keyspaces. */
-  public boolean isTooSmallFor(Keyspaces wanted) {
-    return wanted.hasLinearizable() && lasting().size() < Consistency.STRICT_COPIES;
   }
 }

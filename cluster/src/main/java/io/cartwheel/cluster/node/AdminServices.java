@@ -71,7 +71,7 @@ final class AdminServices {
         loop,
         control.ports.clock(),
         services.snapshots,
-        new NodeKeyspaces(control.membership, loop, control.settings.keyspaces()),
+        new NodeKeyspaces(control.membership, loop, control.settings.keyspaces(), control.siteView),
         drain,
         new NodeUpgrade(self, control.membership, loop, sites, control.siteView, metrics),
         sites,

@@ -62,7 +62,7 @@ final class ControlPlane {
     store.raiseFormat();
     versions.claim();
     if (restore.isRejoining()) {
-      CheckpointCaches.drop(ports.engine(), membership.view().keyspaceChange().to());
+      CheckpointCaches.drop(ports.engine(), membership.view().keyspaces());
     }
     metrics.register(NodeMetrics.CLOCK_AHEAD, (Gauge<Long>) this::clockAheadMillis);
     metrics.register(

@@ -1,5 +1,7 @@
 package io.cartwheel.cluster.node;
 
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
@@ -45,14 +47,25 @@ public interface KeyspaceAdmin {
 
   Status status();
 
+  KeyPolicy policyOf(Key key);
+
+  /** Why the keyspaces rule out the planned change of members; null if they allow it. */
+  @Nullable String refusalOfPlannedMembers();
+
   /**
    * Begins a change, in place of one that is under way.
    *
    * @param edit makes the wanted keyspaces from {@link Status#keyspaces}; throws {@link
    *     IllegalArgumentException} with the reason if it cannot
+   * @param isForced whether to do without a majority of the members
    * @param done told why there is no such change; null once the reachable members know of it
    */
-  void change(UnaryOperator<Keyspaces> edit, Consumer<@Nullable String> done);
+  void change(UnaryOperator<Keyspaces> edit, boolean isForced, Consumer<@Nullable String> done);
+
+  /** Begins a change that needs a majority. */
+  default void change(UnaryOperator<Keyspaces> edit, Consumer<@Nullable String> done) {
+    change(edit, false, done);
+  }
 
   /**
    * Lets the change that is under way go on without the members that cannot be reached.

@@ -7,6 +7,7 @@ import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.hints.HintTable;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Ring;
@@ -121,6 +122,9 @@ final class KeyspaceWork implements ShardService {
       }
       case COPY -> () -> copy(step);
       case RELEASE -> {
+        if (step.isFounding()) {
+          yield () -> ring.clusterVersion() < KeyspaceOptions.SINCE ? all() : withoutVote();
+        }
         BitSet hinted = step.dropsCopies() ? ownPartitions() : new BitSet();
         yield () -> {
           int unchecked = Math.min(all(), parts.moves.unchecked());

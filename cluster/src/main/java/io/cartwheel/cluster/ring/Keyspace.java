@@ -1,5 +1,8 @@
 package io.cartwheel.cluster.ring;
 
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -110,22 +113,25 @@ public record Keyspace(
         joint);
   }
 
-  /** Why these settings cannot keep the promise of their consistency level; null if they can. */
-  public @Nullable String levelRefusal() {
-    Keyspace fixed = atLevel(consistency());
-    String needed = null;
-    if (conflicts != fixed.conflicts) {
-      needed = "conflicts newest, because it shows no siblings";
-    } else if (!hasQuorumsOf(fixed)) {
-      needed = "n 3, r 2 and w 2, because it decides by majorities of three owners";
-    } else if (fsync != fixed.fsync) {
-      needed = "fsync always and durable-replicas all, because it must outlast a power loss";
-    } else if (consistency().isTransactional() && (r + w <= n || Math.max(r, w) == n)) {
-      needed = "r + w > n, with both below n, so that quorums meet and outlast a failed node";
-    } else if (consistency().isTransactional() && isCache()) {
-      needed = "max-size 0, because only eventual keys may be evicted";
-    }
-    return needed == null ? null : "consistency " + consistency().word() + " needs " + needed;
+  /** Every setting by name, in the words of RING KEYSPACE SET. */
+  public Map<String, String> texts() {
+    Map<String, String> texts = new LinkedHashMap<>();
+    texts.put("n", Integer.toString(n));
+    texts.put("r", Integer.toString(r));
+    texts.put("w", Integer.toString(w));
+    texts.put("conflicts", conflicts.name().toLowerCase(Locale.ROOT));
+    texts.put("default-ttl", defaultTtlMillis + "ms");
+    texts.put("fsync", (fsync == Fsync.ONE ? Fsync.ALWAYS : fsync).name().toLowerCase(Locale.ROOT));
+    texts.put("durable-replicas", fsync == Fsync.ONE ? "1" : "all");
+    texts.putAll(options.texts());
+    return texts;
+  }
+
+  /** The names of the settings that another keyspace has differently. */
+  List<String> differencesFrom(Keyspace that) {
+    Map<String, String> differing = texts();
+    that.texts().forEach(differing::remove);
+    return List.copyOf(differing.keySet());
   }
 
   /** For people: {@code default}, {@code cache:} or {@code db1.cache:}. */
@@ -210,27 +216,44 @@ public record Keyspace(
         null);
   }
 
+  /** What applies while a change to that keyspace prepares: only the quorums and the level wait. */
+  Keyspace preparing(Keyspace to) {
+    return to.inTransition(consistency(), quorums(MAX_N), null);
+  }
+
   /**
    * What applies while the keys change from this keyspace to that: its settings, with the quorums
    * of both. A higher level stays too, because the change can still be cancelled.
    */
   Keyspace joint(Keyspace to) {
-    Keyspace settings = isStricterThan(to) ? this : to;
-    if (hasQuorumsOf(to)) {
-      return settings;
-    }
-    QuorumPolicy both = quorums(MAX_N).joint(to.quorums(MAX_N));
+    return to.inTransition(
+        consistency().and(to.consistency()),
+        quorums(MAX_N).joint(to.quorums(MAX_N)),
+        hasQuorumsOf(to) ? null : new Joint(this, to));
+  }
+
+  private Keyspace inTransition(Consistency level, QuorumPolicy quorums, @Nullable Joint sides) {
+    Keyspace fixed = atLevel(level);
     return new Keyspace(
-        to.database,
-        to.prefix,
-        both.n(),
-        both.r(),
-        both.w(),
-        settings.conflicts,
-        settings.defaultTtlMillis,
-        settings.fsync,
-        settings.options,
-        new Joint(this, to));
+        database,
+        prefix,
+        quorums.n(),
+        quorums.r(),
+        quorums.w(),
+        fixed.conflicts,
+        defaultTtlMillis,
+        fixed.fsync,
+        fixed.options,
+        sides);
+  }
+
+  /**
+   * These settings with the limit of the keyspace that their keys belong to, if they may be
+   * evicted.
+   */
+  Keyspace limitedLike(Keyspace source) {
+    long limit = consistency().isTransactional() ? 0 : source.options.maxSizeBytes();
+    return with(new KeyspaceOptions(limit, consistency()));
   }
 
   /** What these numbers come to in a partition that has only so many committed owners. */

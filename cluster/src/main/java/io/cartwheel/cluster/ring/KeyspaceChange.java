@@ -3,6 +3,7 @@ package io.cartwheel.cluster.ring;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.function.BinaryOperator;
 
 /**
  * The cluster's keyspaces: their latest change, and how far it has come. Immutable.
@@ -11,7 +12,7 @@ import java.util.Locale;
  * two members are more than one step apart. Between the old and the new quorums lie joint ones,
  * which satisfy both, as in Raft's joint consensus (Ongaro and Ousterhout, 2014).
  *
- * @param epoch counts the changes; 0 for the keyspaces with which the cluster was founded
+ * @param epoch counts the changes; 0 for the {@link #initial} keyspaces
  * @param isForced whether the steps go on without members that cannot be reached
  * @param followsFiles whether the keyspaces come from the nodes' configuration files: no command
  *     has changed them yet
@@ -48,8 +49,22 @@ public record KeyspaceChange(
   }
 
   /**
-   * The keyspaces of a new cluster. It is founded at cluster version 1, so the options of the files
-   * follow as its first change.
+   * The keyspaces of a new cluster. It has no rows to convert, so levels apply from its first
+   * request on; the change is done once the owners of linearizable keys have their votes.
+   */
+  public static KeyspaceChange founding(Keyspaces configured) {
+    return configured.hasOptions()
+        ? new KeyspaceChange(1, configured, configured, Step.RELEASE, false, true)
+        : initial(configured);
+  }
+
+  /** Whether this is the {@link #founding} change, and is not done. */
+  public boolean isFounding() {
+    return isUnderWay() && epoch == 1 && from.hasOptions();
+  }
+
+  /**
+   * The keyspaces of files as far as cluster version 1 has them; their options follow as a change.
    */
   public static KeyspaceChange initial(Keyspaces configured) {
     Keyspaces first = configured.withoutOptions();
@@ -80,14 +95,24 @@ public record KeyspaceChange(
     return hasSwitched() ? to.greatestN() : Math.max(from.greatestN(), to.greatestN());
   }
 
-  /** The keyspaces that a node's requests use. */
+  /**
+   * The effective policy of every key at a node. Quorums and levels follow the steps; all other
+   * settings apply from the first step on, however long that waits.
+   *
+   * @param configured the keyspaces of the node's configuration file
+   */
   public Keyspaces inEffect(Keyspaces configured) {
-    return isJoint()
-        ? at(from, configured).combine(target(configured), Keyspace::joint)
-        : at(hasSwitched() ? to : from, configured);
+    Keyspaces target = target(configured);
+    boolean differsFromFile = followsFiles && !to.isAlike(configured);
+    Keyspaces declared = differsFromFile ? to : target;
+    if (hasSwitched()) {
+      return differsFromFile ? target.asPartsOf(declared) : target;
+    }
+    BinaryOperator<Keyspace> meanwhile = isJoint() ? Keyspace::joint : Keyspace::preparing;
+    return from.combine(target, meanwhile).asPartsOf(declared);
   }
 
-  /** The keyspaces that a node has once this change is done. */
+  /** The keyspaces that an operator sees and edits at a node; no request goes by them. */
   public Keyspaces target(Keyspaces configured) {
     return at(to, configured);
   }
@@ -134,6 +159,11 @@ public record KeyspaceChange(
     return new KeyspaceChange(epoch + 1, from, to, Step.PREPARE, isForced, followsFiles);
   }
 
+  /** The same change at the next epoch, where it wins against concurrent ones. */
+  public KeyspaceChange reissued() {
+    return new KeyspaceChange(epoch + 1, from, to, step, isForced, followsFiles);
+  }
+
   /** This change at its next step. */
   public KeyspaceChange next() {
     Step next =
@@ -172,7 +202,7 @@ public record KeyspaceChange(
                 && (becomesLinearizable(old, next) || place >= old.n() || old.n() - old.w() > 1));
   }
 
-  private static boolean becomesLinearizable(Keyspace old, Keyspace next) {
+  static boolean becomesLinearizable(Keyspace old, Keyspace next) {
     return next.isLinearizable() && !old.isLinearizable();
   }
 

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -18,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keyspaces of a cluster; a key belongs to the one with the longest matching prefix. Of two
  * with the same prefix, the one that names the key's database wins. Immutable.
+ *
+ * <p>The keyspaces {@linkplain KeyspaceChange#inEffect in effect} are such a value too. Their
+ * {@link #of} is a key's effective policy, which all parts of a node follow.
  */
 public final class Keyspaces {
   private record Prefixed(byte[] prefix, Keyspace keyspace) {
@@ -35,6 +37,7 @@ public final class Keyspaces {
   /** Of the keys of the system database, to which no setting of a keyspace applies. */
   private final Keyspace system;
 
+  private final Keyspaces declared;
   private final Consistency highest;
   private final long fingerprint;
   private final long clusterWideFingerprint;
@@ -44,13 +47,16 @@ public final class Keyspaces {
    *     database
    */
   public Keyspaces(List<Keyspace> keyspaces) {
-    this(keyspaces, null);
+    this(keyspaces, null, null);
   }
 
   /**
    * @param system null to derive it from the others
+   * @param declared null if these are
    */
-  private Keyspaces(List<Keyspace> keyspaces, @Nullable Keyspace system) {
+  private Keyspaces(
+      List<Keyspace> keyspaces, @Nullable Keyspace system, @Nullable Keyspaces declared) {
+    this.declared = declared != null ? declared : this;
     for (Keyspace keyspace : keyspaces) {
       longestFirst.add(new Prefixed(keyspace.prefix().getBytes(StandardCharsets.UTF_8), keyspace));
     }
@@ -121,6 +127,28 @@ public final class Keyspaces {
         : firstFrom(0, entry.database(), entry.key());
   }
 
+  /**
+   * The keyspaces as the operator has defined them. During a change, those in effect are cut into
+   * more parts; so whatever goes by a keyspace's identity, such as a cache or a home, finds it
+   * here.
+   */
+  public Keyspaces declared() {
+    return declared;
+  }
+
+  /** These combined keyspaces as parts of declared ones. The parts of a cache share its limit. */
+  Keyspaces asPartsOf(Keyspaces whole) {
+    return new Keyspaces(
+        all().stream().map(part -> part.limitedLike(whole.enclosing(part))).toList(),
+        system,
+        whole);
+  }
+
+  /** The keyspace to which the prefix of another one belongs here. */
+  Keyspace enclosing(Keyspace part) {
+    return firstFrom(0, part.database(), part.prefix().getBytes(StandardCharsets.UTF_8));
+  }
+
   /** The highest consistency level among these entries. */
   public Consistency consistencyOf(List<? extends EntryId> entries) {
     Consistency level = Consistency.EVENTUAL;
@@ -173,6 +201,7 @@ public final class Keyspaces {
     Prefixed inner = longestFirst.get(index);
     return longestFirst.stream()
         .mapToInt(any -> any.keyspace.database())
+        .distinct()
         .filter(database -> inner.matches(database, inner.prefix))
         .anyMatch(
             database -> !inner.keyspace.isAlike(firstFrom(index + 1, database, inner.prefix)));
@@ -201,37 +230,15 @@ public final class Keyspaces {
     return new Keyspaces(all);
   }
 
+  /** Whether any of them needs cluster version {@link KeyspaceOptions#SINCE}. */
+  public boolean hasOptions() {
+    return longestFirst.stream()
+        .anyMatch(p -> !p.keyspace.options().equals(KeyspaceOptions.DEFAULTS));
+  }
+
   /** These keyspaces as cluster version 1 can store and send them. */
   public Keyspaces withoutOptions() {
     return new Keyspaces(all().stream().map(k -> k.with(KeyspaceOptions.DEFAULTS)).toList());
-  }
-
-  /** Why the cluster must not change from these keyspaces to others; null if it may. */
-  public @Nullable String refusalOf(Keyspaces wanted, int clusterVersion) {
-    for (Keyspace keyspace : wanted.all()) {
-      Set<String> options = keyspace.options().nonDefaultTexts().keySet();
-      if (clusterVersion < KeyspaceOptions.SINCE && !options.isEmpty()) {
-        return "%s needs cluster version %d; upgrade all nodes, then run RING UPGRADE FINALIZE"
-            .formatted(options.iterator().next(), KeyspaceOptions.SINCE);
-      }
-    }
-    return dropsKeysIntoCache(wanted)
-        ? "the keys of the deleted keyspace would fall into a cache, and could be evicted;"
-            + " set the max-size of that cache to 0 first"
-        : null;
-  }
-
-  private boolean dropsKeysIntoCache(Keyspaces wanted) {
-    Set<String> kept = wanted.all().stream().map(Keyspace::path).collect(Collectors.toSet());
-    for (Keyspace.Joint region : regions(wanted)) {
-      int database = region.from().database();
-      byte[] prefix = region.from().prefix().getBytes(StandardCharsets.UTF_8);
-      if (wanted.firstFrom(0, database, prefix).isCache()
-          && !kept.contains(firstFrom(0, database, prefix).path())) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private List<Keyspace> others(int database, String prefix) {
@@ -250,14 +257,15 @@ public final class Keyspaces {
   Keyspaces combine(Keyspaces there, BinaryOperator<Keyspace> combined) {
     return new Keyspaces(
         regions(there).stream().map(both -> combined.apply(both.from(), both.to())).toList(),
-        combined.apply(system, there.system));
+        combined.apply(system, there.system),
+        null);
   }
 
   /**
    * The sets of keys that have one keyspace here and one there. A prefix of one side can cut a
    * database's keyspace of the other, so each prefix is looked up in each database that is named.
    */
-  private List<Keyspace.Joint> regions(Keyspaces there) {
+  List<Keyspace.Joint> regions(Keyspaces there) {
     SortedSet<String> prefixes = new TreeSet<>();
     SortedSet<Integer> databases = new TreeSet<>();
     for (Keyspace keyspace : Stream.concat(all().stream(), there.all().stream()).toList()) {

@@ -43,6 +43,11 @@ public interface LinkedSites {
     return List.of();
   }
 
+  /** The name of the key's home site, which is the old one during a move; null for none. */
+  default @Nullable String homeName(EntryId key) {
+    return null;
+  }
+
   /** One node of each other site that is connected. */
   default List<NodeName> gateways() {
     return List.of();

@@ -19,15 +19,18 @@ public interface Ring {
   /** This node. */
   NodeName self();
 
-  /** The keyspaces in effect; the same object until they change. */
+  /** The effective policy of every key; the same object until it changes. */
   Keyspaces keyspaces();
 
-  /** Their latest change. */
+  /**
+   * The latest change of the keyspaces, for its steps. A key's settings come from {@link
+   * #keyspaces}.
+   */
   KeyspaceChange keyspaceChange();
 
-  /** Whether the entry is in a cache. A limit applies, or ends, as soon as its change begins. */
+  /** Whether the entry is in a cache. */
   default boolean isCached(EntryId entry) {
-    return keyspaceChange().to().of(entry).isCache();
+    return keyspaces().of(entry).isCache();
   }
 
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */

@@ -178,7 +178,7 @@ final class SiteOperations implements SiteAdmin {
                 new DirectoryEdit(
                     contents,
                     view.directory(),
-                    shard.ring().keyspaces(),
+                    shard.ring().keyspaces().declared(),
                     shard.ring().clusterVersion(),
                     shard.hybrid().tick()));
           } catch (DirectoryEdit.RefusedException e) {

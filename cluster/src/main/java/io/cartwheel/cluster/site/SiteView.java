@@ -65,7 +65,7 @@ public final class SiteView implements LinkedSites {
    * that do not.
    */
   List<String> caches() {
-    List<Keyspace> all = keyspaces.get().all();
+    List<Keyspace> all = keyspaces.get().declared().all();
     List<Keyspace> caches = all.stream().filter(Keyspace::isCache).toList();
     return all.stream()
         .filter(keyspace -> caches.stream().anyMatch(cache -> isWithin(keyspace, cache)))
@@ -166,6 +166,13 @@ public final class SiteView implements LinkedSites {
     return home.siteId() == directory.ownId()
         ? null
         : "the home of this keyspace is site " + directory.nameOf(home.siteId());
+  }
+
+  @Override
+  public @Nullable String homeName(EntryId key) {
+    SiteDirectory directory = directory();
+    Home home = directory.own() == null ? null : directory.homeOf(key.database(), key.key());
+    return home == null ? null : directory.nameOf(home.siteId());
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.KeyspaceCodec;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.version.ByteWriter;
@@ -38,9 +39,8 @@ class KeyspaceOptionsTest {
 
   @Test
   void options_needVersion2() {
-    assertTrue(
-        PLAIN.refusalOf(PLAIN.with(CACHE), 1).startsWith("max-size needs cluster version 2"));
-    assertNull(PLAIN.refusalOf(PLAIN.with(CACHE), 2));
+    assertTrue(refusal(PLAIN, PLAIN.with(CACHE), 1).startsWith("max-size needs cluster version 2"));
+    assertNull(refusal(PLAIN, PLAIN.with(CACHE), 2));
   }
 
   @Test
@@ -55,8 +55,8 @@ class KeyspaceOptionsTest {
   void deletion_isRefusedIfKeysOfAnyDatabaseFallIntoACache() {
     for (Keyspace cache : List.of(CACHE, PLAIN.at(1, "").with(LIMIT))) {
       Keyspaces all = PLAIN.with(cache).with(keyspace("c:jobs", 3, 2, 2));
-      assertTrue(all.refusalOf(all.without(Database.ALL, "c:jobs"), 2).contains("into a cache"));
-      assertNull(all.refusalOf(all.without(cache.database(), cache.prefix()), 2));
+      assertTrue(refusal(all, all.without(Database.ALL, "c:jobs"), 2).contains("into a cache"));
+      assertNull(refusal(all, all.without(cache.database(), cache.prefix()), 2));
     }
   }
 
@@ -71,7 +71,7 @@ class KeyspaceOptionsTest {
 
       KeyspaceChange stored = NodeProbe.keyspaceChange(cluster.machine(2).node);
       assertEquals(PLAIN.with(CACHE).all(), stored.to().all());
-      assertFalse(stored.from().at(Database.ALL, "c:").isCache());
+      assertFalse(stored.isUnderWay());
     }
   }
 
@@ -81,7 +81,7 @@ class KeyspaceOptionsTest {
       cluster.startAll();
       RingAdmin admin = cluster.machine(0).node.ring().admin();
       cluster.await(() -> admin.upgrade().active() >= KeyspaceOptions.SINCE, "version");
-      assertEquals(0, admin.keyspaces().status().change().epoch());
+      assertTrue(admin.keyspaces().status().change().isFounding());
       Keyspace added = keyspace("jobs:", 3, 2, 2);
       assertNull(
           cluster.<String>call(
@@ -89,5 +89,10 @@ class KeyspaceOptionsTest {
       assertEquals(
           PLAIN.with(CACHE).with(added), NodeProbe.keyspaceChange(cluster.machine(2).node).to());
     }
+  }
+
+  private static String refusal(Keyspaces present, Keyspaces wanted, int version) {
+    return KeyspaceCheck.ofChange(
+        KeyspaceChange.founding(present), wanted, new KeyspaceCheck.Cluster(version, 3, List.of()));
   }
 }

@@ -85,7 +85,8 @@ class KeyspacesTest {
         new Keyspace("", 3, 2, 2, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.NO)
             .with(KeyspaceOptions.DEFAULTS.with(Map.of("max-size", "1gb")));
 
-    assertNull(cache.levelRefusal());
-    assertTrue(cache.atLevel(Consistency.TRANSACTIONAL).levelRefusal().contains("max-size 0"));
+    assertNull(KeyspaceCheck.ofLevel(cache));
+    assertTrue(
+        KeyspaceCheck.ofLevel(cache.atLevel(Consistency.TRANSACTIONAL)).contains("max-size 0"));
   }
 }

@@ -62,7 +62,7 @@ final class KeyspaceChanger {
     if (asked.isRunning() && asked.isMember()) {
       KeyspaceAdmin admin = asked.node.ring().admin().keyspaces();
       if (!admin.status().change().isUnderWay() || random.nextInt(REPLACES_ONE_IN) == 0) {
-        admin.change(present -> edit(asked, present), refusal -> {});
+        admin.change(present -> edit(asked, present), /* isForced= */ true, refusal -> {});
       }
     }
     begin();

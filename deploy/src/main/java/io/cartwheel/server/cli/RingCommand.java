@@ -68,7 +68,8 @@ final class RingCommand implements Callable<Integer> {
   /** Takes a key, prefix, pattern or password as it is, also if it looks like an option. */
   static final class Words implements IParameterConsumer {
     private static final Pattern BEFORE_TEXT =
-        Pattern.compile("(?is)where|explain|keyspace (set|del)|import .* (match|auth|cacert)");
+        Pattern.compile(
+            "(?is)where|policy|explain|keyspace (set|del)|import .* (match|auth|cacert)");
 
     @Override
     public void consumeParameters(Stack<String> args, ArgSpec parameter, CommandSpec command) {

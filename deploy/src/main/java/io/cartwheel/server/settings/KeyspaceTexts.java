@@ -2,6 +2,7 @@ package io.cartwheel.server.settings;
 
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.server.support.UserError;
@@ -114,7 +115,7 @@ final class KeyspaceTexts {
         checked.put(setting.name(), text);
       }
     }
-    String refusal = keyspace(database, name, checked).levelRefusal();
+    String refusal = KeyspaceCheck.ofLevel(keyspace(database, name, checked));
     if (refusal != null) {
       throw UserError.usage("setting " + path(database, name) + ": " + refusal);
     }

@@ -3,8 +3,8 @@ package io.cartwheel.server.settings;
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.collection.Pack;
 import io.cartwheel.cluster.node.NodeSettings;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
@@ -340,8 +340,9 @@ public final class Settings {
   }
 
   private void checkTogether() {
-    if (keyspaces.hasLinearizable() && text("storage.engine").equals("memory")) {
-      throw UserError.usage("setting cartwheel.storage.engine: " + Consistency.NOT_DURABLE);
+    String unfit = KeyspaceCheck.ofEngine(keyspaces, !text("storage.engine").equals("memory"));
+    if (unfit != null) {
+      throw UserError.usage("setting cartwheel.storage.engine: " + unfit);
     }
     if (Integer.bitCount(number("cluster.partitions")) != 1) {
       throw wrong("cluster.partitions", "a power of two from 1 to 16384");

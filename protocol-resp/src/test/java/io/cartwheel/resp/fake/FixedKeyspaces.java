@@ -1,9 +1,14 @@
 package io.cartwheel.resp.fake;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.node.KeyspaceAdmin;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.KeyspaceCheck;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.NodeName;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -15,6 +20,9 @@ final class FixedKeyspaces implements KeyspaceAdmin {
           List.of(
               new Keyspace("", 3, 2, 2, Keyspace.Conflicts.SIBLINGS, 0, Keyspace.Fsync.EVERYSEC)));
 
+  private static final KeyspaceCheck.Cluster CLUSTER =
+      new KeyspaceCheck.Cluster(DataFormat.SUPPORTED.newest(), 3, List.of(new NodeName("a")));
+
   private KeyspaceChange change = KeyspaceChange.initial(FILE);
 
   @Override
@@ -23,9 +31,25 @@ final class FixedKeyspaces implements KeyspaceAdmin {
   }
 
   @Override
-  public void change(UnaryOperator<Keyspaces> edit, Consumer<String> done) {
+  public KeyPolicy policyOf(Key key) {
+    return KeyPolicy.of(key, change.inEffect(FILE), null);
+  }
+
+  @Override
+  public String refusalOfPlannedMembers() {
+    return KeyspaceCheck.ofMembers(change, CLUSTER);
+  }
+
+  @Override
+  public void change(UnaryOperator<Keyspaces> edit, boolean isForced, Consumer<String> done) {
     try {
-      change = change.replacedBy(edit.apply(change.to()), false, FILE);
+      Keyspaces wanted = edit.apply(change.to());
+      String refusal = KeyspaceCheck.ofChange(change, wanted, CLUSTER);
+      if (refusal != null) {
+        done.accept(refusal);
+        return;
+      }
+      change = change.replacedBy(wanted, false, FILE);
     } catch (IllegalArgumentException refused) {
       done.accept(refused.getMessage());
       return;

@@ -3,10 +3,12 @@ package io.cartwheel.resp.command.ring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cartwheel.cluster.node.KeyspaceAdmin;
-import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceChange;
+import io.cartwheel.cluster.ring.KeyspaceEdit;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
@@ -14,14 +16,20 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** RING KEYSPACE: shows and changes the keyspaces of the whole cluster while it serves. */
 public final class KeyspaceCommand {
+  private static final int MAX_PREFIX_BYTES = 256;
   private static final Reply SYNTAX =
       Reply.err("syntax error; RING HELP shows the forms of RING KEYSPACE");
 
@@ -33,8 +41,8 @@ public final class KeyspaceCommand {
         .group("ring")
         .arguments(
             "SET prefix [DB index] [N n] [R r] [W w] [CONFLICTS mode] [DEFAULT-TTL duration]"
-                + " [FSYNC mode] [DURABLE-REPLICAS count] [MAX-SIZE size] [CONSISTENCY level] | DEL prefix [DB index] | LIST | STATUS"
-                + " | FORCE")
+                + " [FSYNC mode] [DURABLE-REPLICAS count] [MAX-SIZE size] [CONSISTENCY level] [FORCE]"
+                + " | DEL prefix [DB index] [FORCE] | LIST | STATUS | FORCE")
         .complexity("O(N), N the number of keyspaces; the change goes on after")
         .build("Shows or changes the keyspaces of the whole cluster.", KeyspaceCommand::plan);
   }
@@ -50,23 +58,33 @@ public final class KeyspaceCommand {
         default -> throw new ReplyException(SYNTAX);
       };
     }
-    UnaryOperator<Keyspaces> edit =
-        switch (action) {
-          case "SET" -> KeyspaceEdit.parse(call).asSet();
-          case "DEL" -> KeyspaceEdit.parse(call).asDelete();
-          default -> throw new ReplyException(SYNTAX);
-        };
-    String engine = call.services().facts().storageEngine();
-    return new Plan.Task(
-        done ->
-            admin.change(present -> requireDurable(edit.apply(present), engine), replying(done)));
+    if (!action.equals("SET") && !action.equals("DEL")) {
+      throw new ReplyException(SYNTAX);
+    }
+    // The words after the prefix come in pairs, so a prefix or a value is never taken for FORCE.
+    boolean isForced =
+        call.argc() % 2 != 0 && Args.text(call.arg(call.argc() - 1)).equalsIgnoreCase("force");
+    List<String> words =
+        IntStream.range(4, call.argc() - (isForced ? 1 : 0))
+            .mapToObj(i -> Args.text(call.arg(i)))
+            .toList();
+    try {
+      KeyspaceEdit parsed =
+          new KeyspaceEdit(prefix(call.arg(3)), words, call.services().config().databases());
+      UnaryOperator<Keyspaces> edit = action.equals("SET") ? parsed.asSet() : parsed.asDelete();
+      return new Plan.Task(done -> admin.change(edit, isForced, replying(done)));
+    } catch (IllegalArgumentException refused) {
+      throw new ReplyException(Reply.err(String.valueOf(refused.getMessage())));
+    }
   }
 
-  private static Keyspaces requireDurable(Keyspaces wanted, String engine) {
-    if (wanted.hasLinearizable() && engine.equals("memory")) {
-      throw new IllegalArgumentException(Consistency.NOT_DURABLE);
+  static String prefix(byte[] word) throws ReplyException {
+    String text = new String(word, UTF_8);
+    if (word.length > MAX_PREFIX_BYTES || !Arrays.equals(word, text.getBytes(UTF_8))) {
+      throw new ReplyException(
+          Reply.err("a prefix is UTF-8 text of at most " + MAX_PREFIX_BYTES + " bytes"));
     }
-    return wanted;
+    return text.equals("default") ? "" : text;
   }
 
   private static Consumer<@Nullable String> replying(Consumer<Reply> done) {
@@ -84,21 +102,34 @@ public final class KeyspaceCommand {
     Comparator<Keyspace> order =
         Comparator.comparingInt(Keyspace::database).thenComparing(Keyspace::prefix);
     for (Keyspace keyspace : keyspaces.all().stream().sorted(order).toList()) {
-      boolean syncsOne = keyspace.fsync() == Keyspace.Fsync.ONE;
-      Line line = new Line(text);
-      line.pair("keyspace", keyspace.prefix().isEmpty() ? "default" : shown(keyspace.prefix()))
-          .pair("db", keyspace.database() == Database.ALL ? "all" : keyspace.database())
-          .pair("n", keyspace.n())
-          .pair("r", keyspace.r())
-          .pair("w", keyspace.w())
-          .pair("conflicts", lower(keyspace.conflicts()))
-          .pair("default-ttl", keyspace.defaultTtlMillis() + "ms")
-          .pair("fsync", lower(syncsOne ? Keyspace.Fsync.ALWAYS : keyspace.fsync()))
-          .pair("durable-replicas", syncsOne ? "1" : "all");
-      keyspace.options().nonDefaultTexts().forEach(line::pair);
+      Map<String, String> settings = keyspace.texts();
+      KeyspaceOptions.DEFAULTS.texts().forEach(settings::remove);
+      Line line = naming(keyspace, text);
+      settings.forEach(line::pair);
       line.end();
     }
     return new Reply.Verbatim(text.toString());
+  }
+
+  /** RING POLICY: the settings that apply to a key at this node. */
+  static Reply policy(Call call) throws ReplyException {
+    // Without a ring, a node knows only its own file.
+    var unused = call.services().ownership();
+    KeyPolicy policy =
+        call.services().ring().admin().keyspaces().policyOf(call.keyNamed(call.arg(2)));
+    StringBuilder text = new StringBuilder();
+    Line line = naming(policy.source(), text);
+    policy.settings().texts().forEach(line::pair);
+    line.pair("home", Objects.requireNonNullElse(policy.home(), ""))
+        .pair("pending", String.join(",", policy.pending()))
+        .end();
+    return new Reply.Verbatim(text.toString());
+  }
+
+  private static Line naming(Keyspace keyspace, StringBuilder text) {
+    return new Line(text)
+        .pair("keyspace", keyspace.prefix().isEmpty() ? "default" : shown(keyspace.prefix()))
+        .pair("db", keyspace.database() == Database.ALL ? "all" : keyspace.database());
   }
 
   /** With escapes as in redis-cli, so that no prefix can break a line or a pair. */
@@ -109,10 +140,6 @@ public final class KeyspaceCommand {
       text.append(isPlain ? String.valueOf((char) b) : String.format("\\x%02x", b));
     }
     return text.toString();
-  }
-
-  private static String lower(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
   }
 
   private static Reply status(KeyspaceAdmin.Status status) {

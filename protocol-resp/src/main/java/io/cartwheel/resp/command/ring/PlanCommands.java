@@ -159,15 +159,12 @@ public final class PlanCommands {
     if (call.argc() > 2 && !isForced) {
       throw new ReplyException(Arguments.SYNTAX_ERROR);
     }
-    if (admin.keyspaces().status().change().involvesLinearizable()) {
-      if (lasting < Consistency.STRICT_COPIES) {
-        throw new ReplyException(
-            Reply.err(
-                Consistency.TOO_FEW_MEMBERS + "; join another node, or lower the level first"));
-      }
-      if (!isForced) {
-        requireMajorities(call);
-      }
+    String refusal = admin.keyspaces().refusalOfPlannedMembers();
+    if (refusal != null) {
+      throw new ReplyException(Reply.err(refusal));
+    }
+    if (!isForced && admin.keyspaces().status().change().involvesLinearizable()) {
+      requireMajorities(call);
     }
     return new Plan.Task(done -> admin.commit(() -> done.accept(Reply.OK)));
   }

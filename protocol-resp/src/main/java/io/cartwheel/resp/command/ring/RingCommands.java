@@ -34,7 +34,7 @@ public final class RingCommands {
         CommandSpec.command("ring", -2)
             .group("ring")
             .arguments(
-                "NODES | PARTITIONS | WHERE key | JOIN node | LEAVE node | REMOVE node"
+                "NODES | PARTITIONS | WHERE key | POLICY key | JOIN node | LEAVE node | REMOVE node"
                     + " | REPLACE node node | WEIGHT node weight | PLAN | COMMIT | CLEAR"
                     + " | TRANSFERS | HINTS [PAUSE | RESUME | DROP node [CONFIRM]]"
                     + " | EXPLAIN key [field] | CONFLICTS [cursor [COUNT count]]"
@@ -55,6 +55,11 @@ public final class RingCommands {
                         .build(
                             "Shows where a key lives and how it is kept.",
                             local(RingCommands::where)),
+                    ring("policy", 3)
+                        .arguments("key")
+                        .build(
+                            "Shows a key's effective settings, its keyspace and its home.",
+                            local(KeyspaceCommand::policy)),
                     ExplainCommand.spec(),
                     ConflictsCommand.spec(),
                     change("join", 3)
@@ -159,6 +164,8 @@ public final class RingCommands {
                                 "WHERE <key>",
                                 "Show the place of a key, its owners and fallbacks in order, and"
                                     + " the settings of its keyspace.",
+                                "POLICY <key>",
+                                "Show the effective settings of a key, its keyspace and its home.",
                                 "EXPLAIN <key> [<field>]",
                                 "Show the concurrent versions of a key, or of a field or member.",
                                 "CONFLICTS [<cursor> [COUNT <count>]]",
@@ -187,9 +194,9 @@ public final class RingCommands {
                                     + " [CONFLICTS siblings|newest] [DEFAULT-TTL <duration>]"
                                     + " [FSYNC always|everysec|no] [DURABLE-REPLICAS all|1]"
                                     + " [MAX-SIZE <size>]"
-                                    + " [CONSISTENCY eventual|transactional|linearizable]",
-                                "Change or add a keyspace on all nodes, while they serve.",
-                                "KEYSPACE DEL <prefix> [DB <index>]",
+                                    + " [CONSISTENCY eventual|transactional|linearizable] [FORCE]",
+                                "Change or add a keyspace on all nodes, while they serve. FORCE does without a majority.",
+                                "KEYSPACE DEL <prefix> [DB <index>] [FORCE]",
                                 "Delete a keyspace; its keys stay, and get the settings of the enclosing one.",
                                 "KEYSPACE LIST|STATUS|FORCE",
                                 "Show the keyspaces; show how far their change is; or let it go on without"

@@ -120,7 +120,7 @@ final class SiteCommand {
     boolean hasDatabase = call.argc() > 6 && Args.is(call.arg(5), "DB");
     boolean isForced = endsWith(call, hasDatabase ? 7 : 5, "FORCE");
     int database = hasDatabase ? call.services().databases().parse(call.arg(6)) : Database.ALL;
-    String prefix = KeyspaceEdit.prefix(call.arg(3));
+    String prefix = KeyspaceCommand.prefix(call.arg(3));
     String site = Args.is(call.arg(4), "NONE") ? null : Args.text(call.arg(4));
     return new Plan.Task(
         done ->

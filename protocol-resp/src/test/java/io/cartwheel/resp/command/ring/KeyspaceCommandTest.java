@@ -58,6 +58,35 @@ class KeyspaceCommandTest {
         lines("RING KEYSPACE STATUS"));
   }
 
+  @Test
+  void newPrefix_mayNotAlterUnnamedSettingsOfADatabase() {
+    ok("SET default DB 1 CONSISTENCY transactional");
+
+    assertEquals(
+        "-ERR this would also change conflicts, consistency for the keys with this prefix in database 1;"
+            + " first set the prefix with DB 1, or name those settings\r\n",
+        console.line("RING KEYSPACE SET lock: DEFAULT-TTL 30s"));
+    ok("SET lock: DB 1 DEFAULT-TTL 30s");
+    ok("SET lock: DEFAULT-TTL 30s");
+    ok("SET job: CONSISTENCY transactional");
+  }
+
+  @Test
+  void policy_showsWhatAppliesInTheSelectedDatabase_andWhatIsPending() {
+    ok("SET a: DB 1 W 3 FSYNC always FORCE");
+
+    assertEquals(
+        List.of(DEFAULT + " max-size=0 consistency=eventual home= pending="),
+        lines("RING POLICY a:1"));
+    console.line("SELECT 1");
+    assertEquals(
+        List.of(
+            "keyspace=a: db=1 n=3 r=2 w=2 conflicts=siblings default-ttl=0ms fsync=always"
+                + " durable-replicas=all max-size=0 consistency=eventual home= pending=w"),
+        lines("RING POLICY a:1"));
+    ok("DEL a: DB 1 force");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -86,6 +115,9 @@ class KeyspaceCommandTest {
         "DEL default|the default keyspace cannot be deleted",
         "DEL a|no such keyspace",
         "DEL a N 3|syntax error",
+        "SET a FORCE|no setting given",
+        "SET a FORCE N 3|syntax error",
+        "DEL FORCE|no such keyspace",
         "LIST a|syntax error",
         "NOTHING|syntax error"
       })

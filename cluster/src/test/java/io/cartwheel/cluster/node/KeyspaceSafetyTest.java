@@ -1,0 +1,244 @@
+package io.cartwheel.cluster.node;
+
+import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.format.VersionRange;
+import io.cartwheel.cluster.kit.TestUpdates;
+import io.cartwheel.cluster.membership.StartRefusedException;
+import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceEdit;
+import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.MemberState;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.SharedSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keyspaces where they meet network partitions, engines and the founding of a cluster. */
+class KeyspaceSafetyTest {
+  private static final Keyspaces PLAIN = new Keyspaces(List.of(keyspace("", 3, 2, 2)));
+  private static final Keyspaces LOCKS = edit("lock: consistency linearizable").apply(PLAIN);
+  private static final SharedSettings MEMORY = new SharedSettings("memory", false, new TreeMap<>());
+
+  @TempDir Path directory;
+  private SimulatedCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private void create(int size, Keyspaces files) {
+    cluster = new SimulatedCluster(directory, 1, size, 1, files);
+    cluster.partitions = 8;
+  }
+
+  private void start() {
+    cluster.startAll();
+    cluster.await(
+        () -> running().allMatch(m -> m.node.ring().admin().upgrade().active() > 1), "version");
+  }
+
+  private static UnaryOperator<Keyspaces> edit(String command) {
+    List<String> words = List.of(command.split(" "));
+    return new KeyspaceEdit(words.get(0), words.subList(1, words.size()), 16).asSet();
+  }
+
+  private Stream<Machine> running() {
+    return IntStream.range(0, cluster.size()).mapToObj(cluster::machine).filter(Machine::isRunning);
+  }
+
+  private KeyspaceAdmin admin(int at) {
+    return cluster.machine(at).node.ring().admin().keyspaces();
+  }
+
+  private String set(int at, String command) {
+    return cluster.<String>call(done -> admin(at).change(edit(command), done), command);
+  }
+
+  private Keyspace policy(int at, String key) {
+    return admin(at).policyOf(TestUpdates.key(key)).settings();
+  }
+
+  private boolean isDone(Machine machine) {
+    return !admin(machine.index).status().change().isUnderWay();
+  }
+
+  private void awaitDone() {
+    cluster.awaitLasting(() -> running().allMatch(this::isDone), "end of the change");
+  }
+
+  private static void assertRefused(String reason, String refusal) {
+    assertTrue(String.valueOf(refusal).contains(reason), refusal);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void minority_changesNothing_evenBeforeItNoticesThePartition(int version) {
+    create(3, PLAIN);
+    cluster.machine(1).build = new VersionRange(1, version);
+    start();
+    cluster.silence(2);
+
+    assertRefused("nothing was changed", set(2, "a default-ttl 1s"));
+    assertEquals(PLAIN, admin(2).status().keyspaces());
+    assertNull(set(0, "b default-ttl 2s"));
+
+    cluster.network.heal();
+    cluster.await(cluster::allSeeEachOther, "connections");
+    assertNull(set(2, "a default-ttl 1s"));
+    running().forEach(m -> assertEquals(2_000, policy(m.index, "b").defaultTtlMillis()));
+  }
+
+  /** Rivals of one epoch are ordered by a hash, hence several values. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void changeCutOffAfterItsRead_isNotAcknowledged_andLosesToOneThatIs(int seconds) {
+    create(3, PLAIN);
+    start();
+    UnaryOperator<Keyspaces> cutOff =
+        present -> {
+          cluster.silence(2);
+          return edit("a default-ttl " + seconds + "s").apply(present);
+        };
+
+    assertRefused(
+        "may not last", cluster.<String>call(done -> admin(2).change(cutOff, done), "change"));
+    assertNull(set(0, "a default-ttl 9s"));
+    cluster.network.heal();
+    awaitDone();
+
+    running().forEach(m -> assertEquals(9_000, policy(m.index, "a").defaultTtlMillis()));
+  }
+
+  @Test
+  void force_doesWithoutAMajority() {
+    create(2, PLAIN);
+    start();
+    cluster.machine(1).kill();
+
+    assertRefused("add FORCE", set(0, "a fsync always"));
+    assertNull(
+        cluster.<String>call(
+            done -> admin(0).change(edit("a fsync always"), true, done), "change"));
+    assertEquals(Keyspace.Fsync.ALWAYS, policy(0, "a").fsync());
+  }
+
+  @Test
+  void linearizable_isRefusedForTheEngineOfAnotherMember() {
+    create(3, PLAIN);
+    cluster.machine(2).shared = MEMORY;
+    start();
+
+    assertRefused("storage.engine on n2", set(0, "lock: consistency linearizable"));
+    assertNull(set(0, "lock: consistency transactional"));
+  }
+
+  @Test
+  void atVersion2_theMemberWithTheEngineHoldsTheChangeUp_untilItIsCancelled() {
+    create(3, PLAIN);
+    cluster.machine(1).build = new VersionRange(1, 2);
+    cluster.machine(2).shared = MEMORY;
+    start();
+
+    assertNull(set(0, "lock: consistency linearizable"));
+    cluster.time.advanceMillis(3_000);
+    assertEquals(List.of(new NodeName("n2")), admin(0).status().awaited());
+    assertFalse(policy(0, "lock:a").isLinearizable());
+
+    assertNull(set(0, "lock: consistency eventual"));
+    awaitDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeThatJoinsOrRestartsWithTheEngineMemory_stops(boolean joins) {
+    create(3, LOCKS);
+    start();
+    awaitDone();
+    cluster.keyspaces = PLAIN;
+    Machine unfit = joins ? cluster.add() : cluster.machine(2);
+    if (!joins) {
+      unfit.kill();
+      unfit.loseDisk();
+    }
+    unfit.shared = MEMORY;
+    unfit.start();
+
+    assertThrows(StartRefusedException.class, () -> cluster.time.advanceMillis(5_000));
+    assertNull(unfit.node.ring().ownership());
+  }
+
+  @Test
+  void foundedCluster_hasItsLevelsFromTheStart_andOnceDoneOutlastsAFounder() {
+    create(3, edit("bank: consistency transactional").apply(LOCKS));
+    IntStream.range(0, 3).forEach(at -> cluster.machine(at).start());
+
+    cluster.await(
+        () -> {
+          for (Machine machine :
+              running().filter(m -> m.node.ring().ownership() != null).toList()) {
+            assertEquals(Consistency.LINEARIZABLE, policy(machine.index, "lock:a").consistency());
+            assertEquals(Consistency.TRANSACTIONAL, policy(machine.index, "bank:a").consistency());
+          }
+          return running().anyMatch(this::isDone);
+        },
+        "end of the founding");
+    cluster.machine(0).kill();
+
+    IntStream.range(0, 20).forEach(i -> assertEquals(List.of(), cluster.values(1, "lock:" + i)));
+  }
+
+  @Test
+  void foundersKilledAtOnce_finishAfterTheirRestart() {
+    create(3, LOCKS);
+    IntStream.range(0, 3).forEach(at -> cluster.machine(at).start());
+    cluster.await(() -> cluster.machine(0).node.ring().ownership() != null, "ring");
+    running().toList().forEach(Machine::kill);
+
+    start();
+    awaitDone();
+
+    assertTrue(policy(1, "lock:a").isLinearizable());
+    assertEquals(List.of(), cluster.values(1, "lock:a"));
+  }
+
+  @Test
+  void singleFounder_servesLinearizableKeysOnlyOnceTwoMoreHaveJoined() {
+    create(1, LOCKS);
+    start();
+    assertNotNull(cluster.get(0, "lock:a", 0).failure());
+    assertNull(cluster.set(0, "other", "v").failure());
+    assertFalse(isDone(cluster.machine(0)));
+
+    RingAdmin ring = cluster.machine(0).node.ring().admin();
+    for (int index = 1; index < 3; index++) {
+      cluster.add().start();
+      cluster.await(() -> ring.seats().size() == cluster.size(), "newcomer");
+      MemberState joining = ring.seats().get(index).plan(MemberState.Status.MEMBER, 1);
+      cluster.call(done -> ring.say(joining, () -> done.accept(true)), "join");
+      assertNull(admin(0).refusalOfPlannedMembers());
+      cluster.call(done -> ring.commit(() -> done.accept(true)), "commit");
+    }
+    awaitDone();
+
+    IntStream.range(0, 20).forEach(i -> assertEquals(List.of(), cluster.values(1, "lock:" + i)));
+  }
+}
