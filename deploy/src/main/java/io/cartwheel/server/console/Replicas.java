@@ -3,6 +3,7 @@ package io.cartwheel.server.console;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.inspect.KeyCopy;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.KeyPolicy;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
@@ -15,6 +16,7 @@ import io.cartwheel.server.http.Request;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,16 @@ final class Replicas {
       @Nullable String elementsDigest,
       List<String> hintsFor) {}
 
-  record Comparison(int slot, int partition, List<Replica> replicas) {}
+  /** As RING POLICY. */
+  record Policy(
+      String keyspace, Map<String, String> settings, @Nullable String home, List<String> pending) {
+    static Policy of(KeyPolicy policy) {
+      return new Policy(
+          policy.source().name(), policy.settings().texts(), policy.home(), policy.pending());
+    }
+  }
+
+  record Comparison(int slot, int partition, List<Replica> replicas, Policy policy) {}
 
   Replicas(Services node, Inspector inspector) {
     this.node = node;
@@ -73,7 +84,11 @@ final class Replicas {
         replicas.add(new Replica(name.value(), "owner", "silent", List.of(), null, List.of()));
       }
     }
-    return new Comparison(key.slot(), owners.partition(), replicas);
+    return new Comparison(
+        key.slot(),
+        owners.partition(),
+        replicas,
+        Policy.of(node.ring().admin().keyspaces().policyOf(key)));
   }
 
   private static boolean holdsAnything(KeyCopy copy) {

@@ -97,7 +97,8 @@
  * @property {string[]} hintsFor
  */
 
-/** @typedef {{slot: number, partition: number, replicas: Replica[]}} Replicas */
+/** @typedef {{keyspace: string, settings: Record<string, string>, home: string | null, pending: string[]}} Policy */
+/** @typedef {{slot: number, partition: number, replicas: Replica[], policy: Policy}} Replicas */
 /** @typedef {{node: string, timeMillis: number, micros: number, words: Bytes[], client: string}} SlowCommand */
 /** @typedef {{thresholdMicros: number, commands: SlowCommand[], silentNodes: string[]}} SlowLog */
 /** @typedef {{database: number, key: Uint8Array}} KeyId */

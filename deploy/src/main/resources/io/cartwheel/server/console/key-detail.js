@@ -1,10 +1,11 @@
-// One key: its contents, the merge if it has siblings, and its replicas.
+// One key: its contents, the merge if it has siblings, its replicas and its settings.
 
 import { getKey, getReplicas } from "./api.js";
 import { hexDump, showBytes, utf8, wrapped } from "./bytes.js";
 import { h } from "./dom.js";
 import { duration, plural, size } from "./format.js";
 import { mergeForm } from "./merge.js";
+import { policyCard } from "./policy.js";
 import { replicasCard } from "./replicas.js";
 import { badge, button, emptyState, failure, muted, notice, table } from "./widgets.js";
 
@@ -69,6 +70,7 @@ export function keyDetail(placeholder, onMerged) {
       replicas.status === "rejected"
         ? failure("Cannot ask the replicas", replicas.reason)
         : replicasCard(replicas.value),
+      ...(replicas.status === "fulfilled" ? [policyCard(replicas.value.policy)] : []),
     );
     element.ariaBusy = "false";
     // Takes the keyboard past the list, and a narrow screen down to the key.
