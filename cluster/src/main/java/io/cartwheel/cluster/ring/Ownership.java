@@ -17,6 +17,7 @@ public final class Ownership {
   private final NodeName self;
   private final PartitionTable table;
   private final List<Member> members;
+  private final Map<NodeName, String> racks;
 
   /** No partition has more owners than this, present or future. */
   private final int mostOwners;
@@ -38,6 +39,7 @@ public final class Ownership {
     this.self = self;
     this.table = table;
     this.members = members;
+    this.racks = PreferenceList.racks(members);
     int most = 1;
     for (PartitionTable.Entry entry : table.entries()) {
       most = Math.max(most, Math.max(entry.committed().size(), entry.target().size()));
@@ -72,6 +74,12 @@ public final class Ownership {
   @SuppressWarnings("ReferenceEquality")
   public boolean isBy(PartitionTable otherTable, List<Member> otherMembers) {
     return table == otherTable && members == otherMembers;
+  }
+
+  /** Whether two members are in one rack. A member without a rack is alone in its own. */
+  public boolean shareRack(NodeName one, NodeName other) {
+    String rack = racks.get(one);
+    return rack != null && rack.equals(racks.get(other));
   }
 
   public int partitions() {

@@ -13,7 +13,6 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
-import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.storage.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * have stored the record. On its shard's loop only.
  */
 final class BatchAttempt implements Run.Host {
-  private static final int WITNESSES = 2;
-
   /** The batch; exactly one of its methods is called. */
   interface Listener {
     /**
@@ -80,7 +77,7 @@ final class BatchAttempt implements Run.Host {
     this.members = plan.members;
     this.memory = memory;
     this.listener = listener;
-    List<NodeName> peers = witnesses();
+    List<NodeName> peers = WitnessChoice.of(shard.ring());
     this.attempt =
         executor
             .strict()
@@ -95,26 +92,6 @@ final class BatchAttempt implements Run.Host {
     KeySources sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
     this.workspace = new Workspace(sources, memory);
     this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
-  }
-
-  /**
-   * The reachable members that follow this node in a preference list; those about to go come last.
-   */
-  private List<NodeName> witnesses() {
-    Ring ring = shard.ring();
-    List<NodeName> all = ring.owners(0).preferenceList();
-    int own = all.indexOf(shard.self());
-    List<NodeName> chosen = new ArrayList<>(WITNESSES);
-    for (int pass = 0; pass < 2; pass++) {
-      for (int i = 1; i <= all.size() && chosen.size() < WITNESSES; i++) {
-        NodeName node = all.get((own + i) % all.size());
-        boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isDiskLow(node);
-        if (!node.equals(shard.self()) && ring.isReachable(node) && isFit == (pass == 0)) {
-          chosen.add(node);
-        }
-      }
-    }
-    return chosen;
   }
 
   void start() {
@@ -256,7 +233,7 @@ final class BatchAttempt implements Run.Host {
         attempt.witnesses().stream()
             .filter(node -> !node.equals(shard.self()) && shard.ring().isReachable(node))
             .count();
-    return reachable < WITNESSES && reachable < witnesses().size();
+    return reachable < WitnessChoice.WITNESSES && reachable < WitnessChoice.of(shard.ring()).size();
   }
 
   private void onSent(CommitRecord record, boolean isCommitted) {

@@ -1,0 +1,58 @@
+package io.cartwheel.cluster.coordinate.transaction.execute;
+
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.shard.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Chooses the witnesses of an attempt. Its outcome stays known while at most one of the executor and
+ * the two witnesses fails, so the three should be in different racks.
+ */
+final class WitnessChoice {
+  static final int WITNESSES = 2;
+
+  // What counts against a candidate. Each penalty outweighs all smaller ones together.
+  private static final int IN_EXECUTORS_RACK = 4;
+  private static final int IN_WITNESS_RACK = 2;
+  private static final int ABOUT_TO_GO = 1;
+
+  private WitnessChoice() {}
+
+  /**
+   * The reachable peers with the lowest penalties. Among equals, those that follow this node in a
+   * preference list come first, which spreads the records over all members.
+   */
+  static List<NodeName> of(Ring ring) {
+    List<NodeName> all = ring.owners(0).preferenceList();
+    int own = all.indexOf(ring.self());
+    List<NodeName> chosen = new ArrayList<>(WITNESSES);
+    while (chosen.size() < WITNESSES) {
+      NodeName best = null;
+      int lowest = Integer.MAX_VALUE;
+      for (int i = 1; i <= all.size() && lowest > 0; i++) {
+        NodeName node = all.get((own + i) % all.size());
+        if (!node.equals(ring.self()) && ring.isReachable(node) && !chosen.contains(node)) {
+          int penalty = penalty(ring, node, chosen);
+          best = penalty < lowest ? node : best;
+          lowest = Math.min(lowest, penalty);
+        }
+      }
+      if (best == null) {
+        break;
+      }
+      chosen.add(best);
+    }
+    return chosen;
+  }
+
+  private static int penalty(Ring ring, NodeName node, List<NodeName> chosen) {
+    Ownership ownership = Objects.requireNonNull(ring.ownership());
+    boolean isFit = !ring.isStopping(node) && !ring.isToGo(node) && !ring.isDiskLow(node);
+    return (ownership.shareRack(node, ring.self()) ? IN_EXECUTORS_RACK : 0)
+        + (!chosen.isEmpty() && ownership.shareRack(node, chosen.get(0)) ? IN_WITNESS_RACK : 0)
+        + (isFit ? 0 : ABOUT_TO_GO);
+  }
+}
