@@ -1,0 +1,178 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.cartwheel.cluster.kit.VirtualNetwork;
+import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.ring.Ownership;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Six nodes with linearizable keys, for tests that place each fault exactly. Each node has one
+ * role: the owners a, b and c of a list, of which the first two lock it; an executor; and its two
+ * witnesses.
+ */
+abstract class LinearizableScenario {
+  static final String APPLY = "Apply.*";
+  static final String REPAIR = "Compare(Roots|Rows)|Merge";
+
+  /** Longer than any timeout of the protocol, except that of a command at a lock. */
+  static final long LONG_MILLIS = 25_000;
+
+  record Loss(String step, List<SimulatedNode> from, List<SimulatedNode> to) {}
+
+  final List<Loss> losses = new ArrayList<>();
+  private final List<Message> sent = new ArrayList<>();
+  Simulation simulation;
+  String key;
+  SimulatedNode a;
+  SimulatedNode b;
+  SimulatedNode c;
+  SimulatedNode executor;
+  SimulatedNode witness;
+  SimulatedNode otherWitness;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    simulation = Simulation.startStrict(new Setup(1, 6, 1, Set.of(), true), directory, false);
+    Ownership ownership = simulation.nodes.get(0).process().node().ring().ownership();
+    // Witnesses follow their executor in the preference list of the first partition.
+    key =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "k" + i)
+            .filter(
+                name -> ownership.partitionOf(new Key(name.getBytes(StandardCharsets.UTF_8))) == 0)
+            .findFirst()
+            .orElseThrow();
+    Iterator<SimulatedNode> roles =
+        ownership.of(0).preferenceList().stream()
+            .map(name -> simulation.nodes.get(Integer.parseInt(name.value().substring(1))))
+            .iterator();
+    a = roles.next();
+    b = roles.next();
+    c = roles.next();
+    executor = roles.next();
+    witness = roles.next();
+    otherWitness = roles.next();
+    assertEquals("1", ask(executor, "RPUSH", key, "0"));
+    simulation.time.advanceMillis(1_000);
+    simulation.network.setWeather(this::passage);
+    losses.add(new Loss("Lock", List.of(a), List.of(c)));
+  }
+
+  @AfterEach
+  void stop() {
+    simulation.nodes.forEach(SimulatedNode::close);
+  }
+
+  /** Pushes x, up to the moment of its commit. */
+  Call commitWithoutReaching(SimulatedNode... owners) {
+    lose(APPLY, owners);
+    // Fallbacks would bring the rows as hints.
+    lose("Merge", owners);
+    Call push = begin(executor, "RPUSH", key, "x");
+    awaitSent(APPLY);
+    return push;
+  }
+
+  /** Pushes x while an owner is down, and keeps repair from bringing it there. */
+  void pushWithout(SimulatedNode owner) {
+    kill(owner);
+    losses.add(new Loss(REPAIR, simulation.nodes, simulation.nodes));
+    assertEquals("2", ask(executor, "RPUSH", key, "x"));
+  }
+
+  /** A push during the faults may wait or be refused, but must not miss x. */
+  void assertNextPushSeesIt() {
+    Call push = begin(b.isRunning() ? b : a, "RPUSH", key, "y");
+    simulation.time.advanceMillis(LONG_MILLIS);
+    losses.clear();
+    simulation.nodes.forEach(SimulatedNode::start);
+    simulation.awaitConvergence();
+    String reply = replyTo(push);
+    assertEquals("3", push.isRefused() ? ask(b, "RPUSH", key, "y") : reply);
+    assertEquals("0 x y", ask(c, "LRANGE", key, 0, -1));
+  }
+
+  /** Loses what the executor and its witnesses send to these nodes. */
+  void lose(String step, SimulatedNode... to) {
+    losses.add(new Loss(step, List.of(executor, witness, otherWitness), List.of(to)));
+  }
+
+  private VirtualNetwork.Passage passage(String from, String to, Message message, long delayNanos) {
+    sent.add(message);
+    boolean isLost =
+        losses.stream()
+            .anyMatch(
+                loss ->
+                    has(loss.from, from)
+                        && has(loss.to, to)
+                        && FaultInjector.isOfStep(message, loss.step));
+    return new VirtualNetwork.Passage(isLost ? List.of() : List.of(delayNanos), false);
+  }
+
+  private static boolean has(List<SimulatedNode> nodes, String address) {
+    return nodes.stream().anyMatch(node -> node.address.equals(address));
+  }
+
+  Message awaitSent(String step) {
+    sent.clear();
+    simulation.time.runUntil(
+        () -> {
+          sent.removeIf(message -> !FaultInjector.isOfStep(message, step));
+          return !sent.isEmpty();
+        },
+        LONG_MILLIS);
+    assertFalse(sent.isEmpty(), "no " + step);
+    return sent.get(0);
+  }
+
+  static void kill(SimulatedNode... nodes) {
+    List.of(nodes).forEach(SimulatedNode::kill);
+  }
+
+  void losePower(SimulatedNode... nodes) {
+    restart(VolatileDisk::losePower, nodes);
+  }
+
+  void loseDisk(SimulatedNode node) {
+    restart(VolatileDisk::erase, node);
+  }
+
+  private void restart(Consumer<VolatileDisk> damage, SimulatedNode... nodes) {
+    kill(nodes);
+    for (SimulatedNode node : nodes) {
+      damage.accept(node.disk());
+      node.start();
+    }
+    simulation.await("restart", () -> Stream.of(nodes).allMatch(SimulatedNode::isServing));
+  }
+
+  Call begin(SimulatedNode node, Object... words) {
+    Call call = new Call(words).orError("");
+    new Connection(simulation, node).send(call, () -> {});
+    return call;
+  }
+
+  String replyTo(Call call) {
+    simulation.await("reply to " + call, () -> call.reply != null);
+    return String.join(" ", call.texts());
+  }
+
+  String ask(SimulatedNode node, Object... words) {
+    return replyTo(begin(node, words));
+  }
+}
