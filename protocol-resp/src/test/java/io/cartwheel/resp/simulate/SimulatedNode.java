@@ -52,9 +52,16 @@ final class SimulatedNode {
 
   final String name;
   final String address;
+  final FakeConfig config = new FakeConfig();
 
   /** For its next start. */
   NodeSettings.Limits nodeLimits = NodeSettings.Limits.DEFAULTS;
+
+  /** Empty for none; for its next start. */
+  String rack = "";
+
+  /** How many of the first nodes found the cluster. The others wait to join. */
+  int founders;
 
   /** Counts its work, from its next start on. */
   CostMeter meter = new CostMeter();
@@ -95,6 +102,7 @@ final class SimulatedNode {
     this.name = "n" + index;
     this.address = address(index);
     this.setup = setup;
+    this.founders = setup.nodes();
     this.time = time;
     this.clock = time;
     this.network = network;
@@ -227,7 +235,7 @@ final class SimulatedNode {
             node.notices(),
             node.system(),
             node.ring(),
-            new FakeConfig(),
+            config,
             facts,
             new FakeProcess(),
             metrics,
@@ -245,13 +253,12 @@ final class SimulatedNode {
   }
 
   private NodeSettings settings() {
-    List<String> seeds =
-        IntStream.range(0, setup.nodes()).mapToObj(SimulatedNode::address).toList();
+    List<String> seeds = IntStream.range(0, founders).mapToObj(SimulatedNode::address).toList();
     return new NodeSettings(
         "simulated",
         PARTITIONS,
         KEYSPACES,
-        new NodeSettings.Self(new NodeName(name), "", 1, address, address + "0", address + "1"),
+        new NodeSettings.Self(new NodeName(name), rack, 1, address, address + "0", address + "1"),
         new NodeSettings.Peering(List.of(), 0, seeds, ""),
         NodeSettings.Timeouts.DEFAULTS,
         nodeLimits,

@@ -130,6 +130,11 @@ final class Simulation {
     }
   }
 
+  /** For a test that starts the nodes itself, and closes them. */
+  static Simulation prepare(Setup setup, Path directory) {
+    return new Simulation(setup, directory, false);
+  }
+
   /** Starts the nodes for a test that sends its own commands, and closes them. */
   static Simulation start(Setup setup, Path directory) {
     Simulation simulation = new Simulation(setup, directory, false);
