@@ -184,7 +184,11 @@ public final class ForwardMessages {
       /** Not executed: its update has thrown. */
       DEFECT,
       /** Not executed: a transaction has locked a key. The sender may ask again at once. */
-      LOCKED
+      LOCKED,
+      /** Not executed: the key is blocked. Travels as {@link Message.Blocked}, like the next. */
+      BLOCKED,
+      /** Not executed: the key is blocked at this owner, but the others may be able to serve it. */
+      BLOCKED_HERE
     }
   }
 }

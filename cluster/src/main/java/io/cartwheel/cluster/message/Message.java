@@ -87,6 +87,7 @@ public sealed interface Message
           NotServing,
           Overloaded,
           Locked,
+          Blocked,
           TransactionReply,
           SiteReply,
           CacheMessage.EvictEnded,
@@ -139,6 +140,17 @@ public sealed interface Message
     public long batchedBytes() {
       return HEADER_BYTES;
     }
+  }
+
+  /**
+   * The key has a lock whose executor is missing, and which no timeout ends. Unlike {@link Locked},
+   * this comes at once, so the asker pauses before it asks again.
+   *
+   * @param mayBypass whether a majority of the other owners may serve the key
+   */
+  record Blocked(long id, boolean mayBypass) implements Reply {
+    /** The first cluster version with this reply. */
+    public static final int SINCE = 3;
   }
 
   /** A transaction's request to a partition's shard; see {@link TransactionMessages}. */

@@ -36,6 +36,12 @@ public final class TransactionFormats {
               (out, m) -> out.writeLong(m.id()),
               in -> new Message.Locked(in.readLong())),
           new Format<>(
+                  158,
+                  Message.Blocked.class,
+                  (out, m) -> out.writeLong(m.id()).writeBoolean(m.mayBypass()),
+                  in -> new Message.Blocked(in.readLong(), in.readBoolean()))
+              .since(Message.Blocked.SINCE),
+          new Format<>(
               141,
               Lock.class,
               (out, m) -> {

@@ -11,6 +11,35 @@ import java.util.function.Consumer;
  * @param w how many acknowledgements to wait for, 0 for the keyspaces' w
  * @param body called on an event loop, so it must not block. It is called again with a new run if a
  *     run is aborted, so it must have no effect but on the run. Runs never overlap
+ * @param permit which the caller holds when it submits the request
  * @param <R> the result
  */
-public record TransactionRequest<R>(List<Key> keys, int w, Consumer<TransactionRun<R>> body) {}
+public record TransactionRequest<R>(
+    List<Key> keys, int w, Consumer<TransactionRun<R>> body, Permit permit) {
+  /**
+   * A scarce resource that the body needs, such as a thread. A transaction gives it back while it
+   * waits for a blocked key, and may fail without it. Called on any thread.
+   */
+  public interface Permit {
+    /** For a body that needs nothing. */
+    Permit NONE =
+        new Permit() {
+          @Override
+          public void acquire(Runnable granted) {
+            granted.run();
+          }
+
+          @Override
+          public void release() {}
+        };
+
+    void acquire(Runnable granted);
+
+    /** Does nothing unless it is held. */
+    void release();
+  }
+
+  public TransactionRequest(List<Key> keys, int w, Consumer<TransactionRun<R>> body) {
+    this(keys, w, body, Permit.NONE);
+  }
+}

@@ -36,6 +36,7 @@ public final class KeyLocks {
     private final long sinceNanos;
     private final Set<Waiter> waiters = new LinkedHashSet<>(2);
     private boolean isPartlyMerged;
+    private boolean isBlocked;
     private volatile boolean isRestored;
     private volatile @Nullable SharedSnapshot snapshot;
 
@@ -51,6 +52,15 @@ public final class KeyLocks {
     /** An earlier process has set it, so it may be of any age. */
     public void onRestored() {
       isRestored = true;
+    }
+
+    /** Whether its executor is missing and no timeout ends it, so that it may last for long. */
+    public boolean isBlocked() {
+      return isBlocked;
+    }
+
+    public void setBlocked(boolean now) {
+      isBlocked = now;
     }
 
     /** Lets a holder that runs on this node read its snapshot without messages. */

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.message;
 
 import io.cartwheel.cluster.format.StoredVersion;
+import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.ring.EntryId;
@@ -29,6 +30,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -239,6 +241,10 @@ final class RandomMessages {
           "",
           1 + random.nextInt(1000),
           new Member.TlsAddresses("h:4", "h:5"));
+    } else if (type == Outcome.class) {
+      // The later ones travel as Message.Blocked.
+      List<Outcome> sent = List.copyOf(EnumSet.range(Outcome.DONE, Outcome.LOCKED));
+      return sent.get(random.nextInt(sent.size()));
     } else if (type instanceof Class<?> known && known.isEnum()) {
       Object[] constants = known.getEnumConstants();
       return constants[random.nextInt(constants.length)];

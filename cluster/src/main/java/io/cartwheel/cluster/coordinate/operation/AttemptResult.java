@@ -19,6 +19,8 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
   public static final AttemptResult NOT_SERVING = refused(Outcome.NOT_SERVING);
   public static final AttemptResult TOO_LARGE = refused(Outcome.TOO_LARGE);
   public static final AttemptResult LOCKED = refused(Outcome.LOCKED);
+  public static final AttemptResult BLOCKED = refused(Outcome.BLOCKED);
+  public static final AttemptResult BLOCKED_HERE = refused(Outcome.BLOCKED_HERE);
 
   /** It may have been executed, and nothing more is known. */
   public static final AttemptResult UNKNOWN = of(Outcome.NO_QUORUM, 0, 1);
@@ -39,6 +41,9 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
     if (reply instanceof Message.Locked) {
       return LOCKED;
     }
+    if (reply instanceof Message.Blocked blocked) {
+      return blocked.mayBypass() ? BLOCKED_HERE : BLOCKED;
+    }
     // Also if the two disagree on the owners: they soon agree, and no later node is to act
     // meanwhile.
     return BUSY;
@@ -46,9 +51,16 @@ public record AttemptResult(Outcome outcome, int answered, int needed, long cloc
 
   /** The reply that tells a peer of a refusal. */
   public Message.Reply toRefusal(long id) {
+    if (isBlocked()) {
+      return new Message.Blocked(id, outcome == Outcome.BLOCKED_HERE);
+    }
     return outcome == Outcome.LOCKED
         ? new Message.Locked(id)
         : new ForwardMessages.Forwarded(id, outcome, new byte[0], answered, needed, clock);
+  }
+
+  public boolean isBlocked() {
+    return outcome == Outcome.BLOCKED || outcome == Outcome.BLOCKED_HERE;
   }
 
   public boolean isDone() {

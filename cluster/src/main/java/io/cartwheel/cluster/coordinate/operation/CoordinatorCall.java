@@ -159,6 +159,12 @@ public abstract class CoordinatorCall extends Operation implements Calls.TimedAn
       } else {
         giveUp(how);
       }
+    } else if (how.isBlocked()) {
+      if (deadline.restartAfterLock()) {
+        failOver();
+      } else {
+        giveUp(how);
+      }
     } else if (shard.ring().epochOf(route.partition()) != route.owners().epoch()) {
       attemptAfter(null);
     } else if (how.outcome() == Outcome.BUSY) {

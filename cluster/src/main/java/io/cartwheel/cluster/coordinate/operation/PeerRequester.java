@@ -72,7 +72,9 @@ public final class PeerRequester<R> extends Requester<R> {
     if (isSuppressed || !how.isDone()) {
       shard.replies().release(encoded);
     }
-    if (!isSuppressed) {
+    if (how.isBlocked()) {
+      shard.send(peer, how.toRefusal(reply.id()));
+    } else if (!isSuppressed) {
       shard.replies().send(peer, reply);
     }
     onReplied.accept(reply);

@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.TransactionRoute;
 import io.cartwheel.cluster.ring.EntryId;
+import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Calls;
@@ -90,6 +91,22 @@ public final class RequestShard {
 
   public KeyLocks locks() {
     return shard.locks();
+  }
+
+  /**
+   * The refusal for a request that meets a blocked lock here; null if the key has none. While the
+   * key's level changes, some nodes still count fallbacks, so no lock may be bypassed.
+   */
+  public @Nullable AttemptResult blockedRefusal(EntryId key) {
+    KeyLocks.Lock lock = locks().get(key);
+    if (lock == null || !lock.isBlocked() || ring().clusterVersion() < Message.Blocked.SINCE) {
+      return null;
+    }
+    KeyspaceChange change = ring().keyspaceChange();
+    boolean mayBypass =
+        change.to().isLinearizable(key)
+            && (!change.isUnderWay() || change.from().isLinearizable(key));
+    return mayBypass ? AttemptResult.BLOCKED_HERE : AttemptResult.BLOCKED;
   }
 
   /** Waits a moment for the end of a key's lock, before any transaction that wants it. */
@@ -233,7 +250,7 @@ public final class RequestShard {
 
   /** What a client is told of a request that has run out of time, given its last refusal. */
   public Failure failureOf(AttemptResult last, long begunMachineNanos, boolean mayTakeEffect) {
-    if (last.outcome() == Outcome.LOCKED) {
+    if (last.outcome() == Outcome.LOCKED || last.isBlocked()) {
       metrics.busy.inc();
       return new Failure.Busy("a transaction has locked the key");
     }

@@ -124,6 +124,11 @@ public final class RequestTime implements Deadline.Time {
     return deadlineNanos + ((nanos() - deadlineNanos) / stepNanos + 1) * stepNanos;
   }
 
+  /** Whether a request that began then may go on waiting for a lock. */
+  public boolean mayAwaitLock(long begunMachineNanos) {
+    return waitedMillis(begunMachineNanos) < MAX_WAIT_MILLIS;
+  }
+
   /** How long a request that began then has waited. */
   @Override
   public long waitedMillis(long begunMachineNanos) {

@@ -24,6 +24,7 @@ public final class CollectionReadCheck extends ReadCheck {
   private final long deadlineNanos;
   private final @Nullable Lock locker;
   private boolean isLocked;
+  private boolean isBlocked;
   private @Nullable AttemptResult unread;
   private boolean hasPulled;
 
@@ -91,6 +92,7 @@ public final class CollectionReadCheck extends ReadCheck {
   private void onRepaired(KeyReplicas key, CollectionReadRepair repair) {
     Quorum read = essential(key);
     isLocked |= repair.isLocked();
+    isBlocked |= repair.isBlocked();
     hasPulled |= repair.hasPulled();
     if (round() == 1 && !read.isOne()) {
       toldTime = Math.max(toldTime, repair.latestTime());
@@ -106,7 +108,7 @@ public final class CollectionReadCheck extends ReadCheck {
   @Override
   @Nullable AttemptResult refusal() {
     if (isLocked) {
-      return AttemptResult.LOCKED;
+      return isBlocked && locker != null ? AttemptResult.BLOCKED : AttemptResult.LOCKED;
     }
     boolean isOutdated =
         held.departures() != departures

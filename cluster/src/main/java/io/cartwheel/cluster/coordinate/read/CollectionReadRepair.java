@@ -166,6 +166,12 @@ public final class CollectionReadRepair extends QuorumRead {
     return true;
   }
 
+  /** A transaction holds its other locks until it is told. */
+  @Override
+  protected long blockedPauseMillis() {
+    return locker == null ? super.blockedPauseMillis() : 0;
+  }
+
   @Override
   protected boolean isFetching() {
     return pulls > 0;

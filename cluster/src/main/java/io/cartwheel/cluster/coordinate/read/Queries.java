@@ -149,7 +149,9 @@ public final class Queries {
   /** Each key need only have been unlocked once: rows that are merged later come all at once. */
   private void enqueueWhenUnlocked(Pending query, List<? extends EntryId> keys) {
     EntryId locked = shard.locks().firstLocked(keys);
-    if (locked != null) {
+    if (locked != null && AttemptResult.BLOCKED_HERE.equals(shard.blockedRefusal(locked))) {
+      query.end(AttemptResult.BLOCKED_HERE);
+    } else if (locked != null) {
       List<? extends EntryId> rest = keys.subList(keys.indexOf(locked) + 1, keys.size());
       shard.awaitUnlock(
           locked, () -> enqueueWhenUnlocked(query, rest), () -> query.end(AttemptResult.LOCKED));

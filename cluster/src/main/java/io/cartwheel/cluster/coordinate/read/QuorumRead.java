@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.Deadline;
 import io.cartwheel.cluster.coordinate.operation.Operation;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
@@ -52,6 +53,12 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
   protected final Plan plan;
   protected final ReadTracker tracker;
   private int timesAskedAgain;
+
+  /** A bit for each owner that has refused, by its place. */
+  private int refusals;
+
+  private boolean hasMetBlockedLock;
+  private boolean isBlocked;
 
   /**
    * @param candidates in the order in which to ask them: the owners, then perhaps fallbacks
@@ -113,6 +120,8 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
       finish(End.ENOUGH);
     } else if (isEnough && !isFetching()) {
       fetchMissing();
+    } else if (hasMetBlockedLock && !mayOwnersSuffice()) {
+      finishBlocked();
     } else if (plan.awaitsReturns
         || isFetching()
         || tracker.mayYetAnswer(reachable())
@@ -147,6 +156,9 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
     if (reply instanceof Message.Locked) {
       // No other replica may answer in its place: it may be the only one that knows of the lock.
       finish(End.LOCKED);
+    } else if (reply instanceof Message.Blocked) {
+      onBlocked(from, AttemptResult.of(reply));
+      step();
     } else if (shard.ring().epochOf(owners.partition()) != owners.epoch()) {
       finish(End.MOVED);
     } else if (reply instanceof Message.NotServing && isLearning(from)) {
@@ -174,10 +186,52 @@ public abstract class QuorumRead extends Operation implements Calls.TimedAnswer 
 
   /** A replica has refused, or its send queue is full. If it is only busy, it is not given up. */
   private void onOverloaded(NodeName node) {
-    onFailed(node);
+    onRefused(node);
     if (plan.essential != null && !tracker.hasAnswered(node) && shard.time().isBusy(node)) {
       tracker.onBusy(node);
     }
+  }
+
+  private void onRefused(NodeName node) {
+    int place = owners.committed().indexOf(node);
+    refusals |= place < 0 ? 0 : 1 << place;
+    onFailed(node);
+  }
+
+  /** An owner whose lock is blocked counts as down: the other two are a majority without it. */
+  final void onBlocked(NodeName owner, AttemptResult how) {
+    hasMetBlockedLock = true;
+    if (how.equals(AttemptResult.BLOCKED_HERE)) {
+      onRefused(owner);
+    } else {
+      finishBlocked();
+    }
+  }
+
+  private boolean mayOwnersSuffice() {
+    List<NodeName> all = owners.committed();
+    Quorum needed = plan.essential != null ? plan.essential : plan.quorum;
+    return needed.isMetBy(
+        all,
+        i ->
+            tracker.hasAnswered(all.get(i))
+                || ((refusals & 1 << i) == 0 && reachable().test(all.get(i))));
+  }
+
+  private void finishBlocked() {
+    isBlocked = true;
+    end();
+    shard.loop().schedule(blockedPauseMillis(), () -> onEnded(End.LOCKED));
+  }
+
+  /** Callers repeat a locked read at once, so it waits here for as long as at any other lock. */
+  protected long blockedPauseMillis() {
+    return shard.settings().lockPollMillis();
+  }
+
+  /** Whether it has ended as {@link End#LOCKED} because blocked locks leave no quorum. */
+  public final boolean isBlocked() {
+    return isBlocked;
   }
 
   protected void onFailed(NodeName node) {

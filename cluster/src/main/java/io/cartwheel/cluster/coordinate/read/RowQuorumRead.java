@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.read;
 
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.environment.ByteBudget;
@@ -86,7 +87,10 @@ final class RowQuorumRead extends QuorumRead {
     if (!node.equals(shard.self())) {
       return call(node, this, id -> readRow(id, !wantsValues || !node.equals(rowFrom))) != 0;
     }
-    if (shard.locks().get(entry) == null) {
+    AttemptResult blocked = shard.blockedRefusal(entry);
+    if (blocked != null) {
+      onBlocked(node, blocked);
+    } else if (shard.locks().get(entry) == null) {
       readOwn();
     } else {
       shard.awaitUnlock(entry, this::readOwn, () -> finish(End.LOCKED));

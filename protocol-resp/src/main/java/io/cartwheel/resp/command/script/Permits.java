@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.script;
 
+import io.cartwheel.cluster.request.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,30 @@ final class Permits {
       free++;
     }
     grant();
+  }
+
+  /** A handle by which one transaction takes a permit and gives it back, any number of times. */
+  TransactionRequest.Permit newHandle() {
+    return new TransactionRequest.Permit() {
+      private volatile boolean isHeld;
+
+      @Override
+      public void acquire(Runnable granted) {
+        Permits.this.acquire(
+            () -> {
+              isHeld = true;
+              granted.run();
+            });
+      }
+
+      @Override
+      public void release() {
+        if (isHeld) {
+          isHeld = false;
+          Permits.this.release();
+        }
+      }
+    };
   }
 
   private void grant() {

@@ -14,7 +14,7 @@ final class ScriptResources {
 
   /**
    * One is taken before a transaction asks for its first lock. If it waited for a thread later, all
-   * threads could be suspended on its locks.
+   * threads could be suspended on its locks. It is given back during a wait for a blocked key.
    */
   final Permits threadPermits = new Permits(MAX_THREADS);
 

@@ -33,6 +33,7 @@ final class ScriptTransaction {
 
   private final ScriptResources resources;
   private final Call call;
+  private final TransactionRequest.Permit thread;
 
   /** Grows until the first run, under this object's monitor. */
   private final List<Plan.Write> steps;
@@ -54,6 +55,7 @@ final class ScriptTransaction {
   ScriptTransaction(ScriptResources resources, Call call, List<Plan.Write> steps) {
     this.resources = resources;
     this.call = call;
+    this.thread = resources.threadPermits.newHandle();
     this.steps = new ArrayList<>(steps);
 
     this.limitBytes = call.services().config().transactionMaxBytes();
@@ -67,10 +69,10 @@ final class ScriptTransaction {
    */
   void start(int w, Consumer<UpdateResult> done) {
     firstKeys = declaredKeys();
-    TransactionRequest<UpdateResult> request = new TransactionRequest<>(firstKeys, w, this::onRun);
+    TransactionRequest<UpdateResult> request =
+        new TransactionRequest<>(firstKeys, w, this::onRun, thread);
     Coordinator cluster = call.services().coordinator();
-    resources.threadPermits.acquire(
-        () -> cluster.transact(request, result -> onResult(result, done)));
+    thread.acquire(() -> cluster.transact(request, result -> onResult(result, done)));
   }
 
   /** Appends a step unless a run has begun, whose time would lie before the step's arrival. */
@@ -96,7 +98,7 @@ final class ScriptTransaction {
   }
 
   private void onResult(Result<UpdateResult> result, Consumer<UpdateResult> done) {
-    resources.threadPermits.release();
+    thread.release();
     call.ledger().note(written, result);
     call.client().run(() -> done.accept(Failures.orFailed(result)));
   }

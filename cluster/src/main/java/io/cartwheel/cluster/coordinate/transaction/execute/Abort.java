@@ -26,6 +26,8 @@ record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, Attempt
     FAULT,
     /** It has waited too long for a lock. */
     LOCKED,
+    /** A key is blocked: the members that need it are parked, and the others run again. */
+    BLOCKED,
     /** It needs more memory than one attempt may take. */
     TOO_LARGE,
     /** It needs the memory for a large attempt, which another one has. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.ring.Quorum;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -43,6 +44,9 @@ final class Batch extends Operation implements BatchAttempt.Listener {
      *     #NO_FAULT}
      */
     void onEnded(List<Member<?>> deferred, long faultNanos);
+
+    /** The member has left the batch, because it needs a blocked key. */
+    void onBlocked(Member<?> member, Key key);
   }
 
   private final ExecutorShard executor;
@@ -117,6 +121,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
         contended.clear();
         failConcerned(why, running, member -> true);
       }
+      case BLOCKED -> onBlocked(Objects.requireNonNull(why.key()), running);
       case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
       case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
@@ -138,6 +143,25 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       setTimer(shard.settings().retryPauseNanos());
     } else {
       start();
+    }
+  }
+
+  /**
+   * An undeclared key may only have been read ahead, by any member. So the running member is known
+   * to need it only after an attempt without read-ahead.
+   */
+  private void onBlocked(Key key, @Nullable Member<?> running) {
+    contended.clear();
+    faultNanos = NO_FAULT;
+    boolean isNeeded = members.stream().noneMatch(Member::readsAhead);
+    if (running != null) {
+      members.forEach(Member::stopReadingAhead);
+    }
+    for (Member<?> member : List.copyOf(members)) {
+      if (member.request().keys().contains(key) || (isNeeded && member.equals(running))) {
+        members.remove(member);
+        listener.onBlocked(member, key);
+      }
     }
   }
 

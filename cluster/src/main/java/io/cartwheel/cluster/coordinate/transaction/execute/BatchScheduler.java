@@ -27,7 +27,7 @@ public final class BatchScheduler {
   private static final int MAX_KEYS = 1_024;
 
   /** The batches that follow each other on some keys, on one shard. */
-  private static final class Lane {
+  private final class Lane implements Batch.Listener {
     private final ExecutorShard executor;
     private final ArrayDeque<Member<?>> waiting = new ArrayDeque<>();
     private List<Key> keys;
@@ -36,9 +36,20 @@ public final class BatchScheduler {
       this.executor = executor;
       this.keys = keys;
     }
+
+    @Override
+    public void onEnded(List<Member<?>> deferred, long faultNanos) {
+      startNext(this, deferred, faultNanos);
+    }
+
+    @Override
+    public void onBlocked(Member<?> member, Key key) {
+      parked.park(executor.shard(), member, key);
+    }
   }
 
   private final List<ExecutorShard> shards;
+  private final ParkedTransactions parked = new ParkedTransactions(this::resume);
 
   /** Looked up by key only, never iterated over. */
   private final Map<Key, Lane> lanes = new HashMap<>();
@@ -56,28 +67,38 @@ public final class BatchScheduler {
   /** Runs a transaction; the node has a partition table. */
   public <R> void submit(TransactionRequest<R> request, Consumer<Result<R>> done) {
     RequestShard any = shards.get(0).shard();
-    Member<R> member = new Member<>(request, done, any.time().exactMachineNanos());
-    Lane opened;
-    synchronized (this) {
-      if (waiting >= any.settings().limits().requestsInFlight()) {
-        opened = null;
-      } else {
-        Lane lane = laneOf(request.keys());
-        opened = lane != null ? lane : new Lane(nearestShard(), request.keys());
-        opened.waiting.add(member);
-        waiting++;
-        if (lane != null) {
-          return;
-        }
-        claim(opened);
-      }
-    }
-    if (opened == null) {
+    if (!tryEnqueue(new Member<>(request, done, any.time().exactMachineNanos()), true)) {
       any.metrics().busy.inc();
       done.accept(new Result<>(null, new Failure.Busy("too many transactions in flight")));
-    } else {
-      startSoon(opened);
     }
+  }
+
+  private void resume(Member<?> member) {
+    tryEnqueue(member, false);
+  }
+
+  /** Returns false if the member is new, and too many are waiting. */
+  private boolean tryEnqueue(Member<?> member, boolean isNew) {
+    if (parked.tryJoin(member)) {
+      return true;
+    }
+    List<Key> keys = member.request().keys();
+    Lane opened;
+    synchronized (this) {
+      if (isNew && waiting >= shards.get(0).shard().settings().limits().requestsInFlight()) {
+        return false;
+      }
+      Lane lane = laneOf(keys);
+      opened = lane != null ? lane : new Lane(nearestShard(), keys);
+      opened.waiting.add(member);
+      waiting++;
+      if (lane != null) {
+        return true;
+      }
+      claim(opened);
+    }
+    startSoon(opened);
+    return true;
   }
 
   private @Nullable Lane laneOf(List<Key> keys) {
@@ -119,8 +140,7 @@ public final class BatchScheduler {
   private void startNext(Lane lane, List<Member<?>> deferred, long faultNanos) {
     List<Member<?>> members = takeBatch(lane, deferred);
     if (!members.isEmpty()) {
-      new Batch(lane.executor, members, faultNanos, (rest, fault) -> startNext(lane, rest, fault))
-          .start();
+      new Batch(lane.executor, members, faultNanos, lane).start();
     }
   }
 

@@ -126,6 +126,10 @@ final class KeyRequests {
 
     @Override
     protected void onRefused(AttemptResult how) {
+      if (how.isBlocked()) {
+        onBlocked(how);
+        return;
+      }
       if (how.outcome() != Outcome.BUSY) {
         busy = null;
       } else if (busy == null) {
@@ -136,6 +140,10 @@ final class KeyRequests {
         return;
       }
       super.onRefused(how);
+    }
+
+    void onBlocked(AttemptResult how) {
+      abort(Abort.Cause.BLOCKED, how, false);
     }
 
     /** Other keys stay locked meanwhile, and asking again costs the coordinator little. */
@@ -178,6 +186,7 @@ final class KeyRequests {
   private final class LockAsk extends Ask {
     private final WorkspaceKey entry;
     private boolean isRouted;
+    private boolean hasBypassed;
 
     LockAsk(WorkspaceKey entry) {
       super(entry.key());
@@ -187,6 +196,20 @@ final class KeyRequests {
     @Override
     boolean locksQuorum() {
       return entry.source() == WorkspaceKey.Source.QUORUM;
+    }
+
+    /** That owner has granted nothing, so the same attempt can turn to another. */
+    @Override
+    void onBlocked(AttemptResult how) {
+      NodeName other = scope.sources().coordinatorBesides(route.owners(), target);
+      // With two blocked owners, no majority is left.
+      if (how.outcome() == Outcome.BLOCKED_HERE && locksQuorum() && !hasBypassed && other != null) {
+        hasBypassed = true;
+        entry.reroute(route, other);
+        attemptAfter(null);
+      } else {
+        super.onBlocked(how);
+      }
     }
 
     @Override

@@ -64,6 +64,18 @@ record KeySources(
     return any != null ? any : owners.first();
   }
 
+  /** A reachable owner, and no suspect, to coordinate in place of a blocked one; or null. */
+  @Nullable NodeName coordinatorBesides(Owners owners, NodeName blocked) {
+    Ring ring = executor.shard().ring();
+    return owners.coordinatorAfter(
+        null,
+        node ->
+            owners.include(node)
+                && !node.equals(blocked)
+                && ring.isReachable(node)
+                && !suspects.contains(node));
+  }
+
   /** Loads the key if it can be read from this node's memory at once. */
   boolean tryLoad(WorkspaceKey key) {
     Pack pack =

@@ -24,6 +24,7 @@ final class Member<R> {
   private boolean hasChanges;
 
   private boolean isAnswered;
+  private boolean readsAhead = true;
 
   /**
    * @param arrivalNanos by the machine's clock
@@ -52,6 +53,15 @@ final class Member<R> {
   void onRun(R outcome, boolean withChanges) {
     result = outcome;
     hasChanges = withChanges;
+  }
+
+  /** Whether keys may be loaded that its body only expects to use. */
+  boolean readsAhead() {
+    return readsAhead;
+  }
+
+  void stopReadingAhead() {
+    readsAhead = false;
   }
 
   boolean hasChanges() {

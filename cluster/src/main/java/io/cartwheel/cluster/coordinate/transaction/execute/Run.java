@@ -158,7 +158,7 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public boolean expect(List<Key> keys) {
-    return workspace.require(keys);
+    return !member.readsAhead() || workspace.require(keys);
   }
 
   @Override

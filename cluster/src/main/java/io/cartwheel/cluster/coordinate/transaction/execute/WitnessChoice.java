@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Chooses the witnesses of an attempt. Its outcome stays known while at most one of the executor and
- * the two witnesses fails, so the three should be in different racks.
+ * Chooses the witnesses of an attempt. Its outcome stays known while at most one of the executor
+ * and the two witnesses fails, so the three should be in different racks.
  */
 final class WitnessChoice {
   static final int WITNESSES = 2;

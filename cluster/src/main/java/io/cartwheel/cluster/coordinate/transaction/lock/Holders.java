@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The attempts that hold locks at one shard, and which locks. On the shard's loop only. */
@@ -66,30 +68,39 @@ final class Holders {
 
   private static final class Holder {
     private final Map<Integer, Map<Key, Held>> byPartition = new LinkedHashMap<>(4);
-    private final LockRecovery recovery;
     private final OverdraftBudget<Attempt>.Account memory;
 
-    /** Replaces {@link #recovery} from the first stored lock on. */
+    /** Watches over the locks that are in memory only; null until there is one. */
+    private @Nullable LockRecovery recovery;
+
+    /** The same for the stored locks. */
     private @Nullable StrictRecovery strict;
 
-    Holder(LockRecovery recovery, OverdraftBudget<Attempt>.Account memory) {
+    Holder(OverdraftBudget<Attempt>.Account memory) {
       this.memory = memory;
-      this.recovery = recovery;
     }
 
     void stopRecovery() {
-      recovery.stop();
+      if (recovery != null) {
+        recovery.stop();
+      }
       if (strict != null) {
         strict.stop();
       }
     }
 
-    List<Key> storedKeys() {
+    Stream<Held> stored() {
       return byPartition.values().stream()
           .flatMap(locks -> locks.values().stream())
-          .filter(held -> held.isStored)
-          .map(held -> held.key)
-          .toList();
+          .filter(held -> held.isStored);
+    }
+
+    List<Key> storedKeys() {
+      return stored().map(held -> held.key).toList();
+    }
+
+    void setBlocked(boolean isBlocked) {
+      stored().forEach(held -> held.lock.setBlocked(isBlocked));
     }
   }
 
@@ -113,11 +124,11 @@ final class Holders {
       return false;
     }
     Held held = new Held(key, shard.locks().lock(key, attempt), memory, bytes, copies);
-    add(attempt, partition, held);
     if (attempt.isStrict() && shard.ring().keyspaces().isLinearizable(key)) {
       new StoredLock(key, attempt, copies).putInto(promises);
-      makeStrict(attempt, held);
+      held.isStored = true;
     }
+    add(attempt, partition, held);
     return true;
   }
 
@@ -133,8 +144,8 @@ final class Holders {
             stored.copies());
     held.resize(lockBytes(key));
     held.lock.onRestored();
+    held.isStored = true;
     add(stored.attempt(), partition, held);
-    makeStrict(stored.attempt(), held);
   }
 
   private OverdraftBudget<Attempt>.Account accountOf(Attempt attempt) {
@@ -143,25 +154,20 @@ final class Holders {
   }
 
   private void add(Attempt attempt, int partition, Held held) {
-    holders
-        .computeIfAbsent(
-            attempt.id(),
-            id ->
-                new Holder(
-                    new LockRecovery(shard, attempt.lenient(), () -> breakLocks(id)).start(),
-                    held.memory))
+    RequestId id = attempt.id();
+    Holder holder = holders.computeIfAbsent(id, any -> new Holder(held.memory));
+    holder
         .byPartition
         .computeIfAbsent(partition, any -> new LinkedHashMap<>(4))
         .put(held.key, held);
-  }
-
-  private void makeStrict(Attempt attempt, Held held) {
-    held.isStored = true;
-    Holder holder = Objects.requireNonNull(holders.get(attempt.id()));
-    if (holder.strict == null) {
-      holder.stopRecovery();
+    if (held.isStored && holder.strict == null) {
       holder.strict =
-          new StrictRecovery(shard, attempt, holder::storedKeys, () -> breakLocks(attempt.id()))
+          new StrictRecovery(
+                  shard, attempt, holder::storedKeys, holder::setBlocked, () -> breakLocks(id))
+              .start();
+    } else if (!held.isStored && holder.recovery == null) {
+      holder.recovery =
+          new LockRecovery(shard, attempt.lenient(), () -> breakLocks(id, lock -> !lock.isStored))
               .start();
     }
   }
@@ -275,27 +281,40 @@ final class Holders {
     if (inPartition.isEmpty()) {
       holder.byPartition.remove(partition);
     }
-    if (holder.byPartition.isEmpty()) {
-      holders.remove(attempt);
-      holder.stopRecovery();
-    }
+    forgetIfEmpty(attempt, holder);
     free(share);
   }
 
   /** Ends all the attempt's locks without its rows, which may exist. */
   void breakLocks(RequestId attempt) {
-    Holder holder = holders.remove(attempt);
+    breakLocks(attempt, any -> true);
+  }
+
+  private void breakLocks(RequestId attempt, Predicate<Held> which) {
+    Holder holder = holders.get(attempt);
     if (holder == null) {
       return;
     }
-    holder.stopRecovery();
     onEnded(attempt);
+    List<Held> broken = new ArrayList<>();
     holder.byPartition.forEach(
         (partition, locks) -> {
-          shard.freshness().onMissed(partition);
-          shard.metrics().transactions.brokenLocks.inc(locks.size());
-          locks.values().forEach(this::breakLock);
+          locks.values().stream().filter(which).forEach(broken::add);
+          if (locks.values().removeIf(which)) {
+            shard.freshness().onMissed(partition);
+          }
         });
+    holder.byPartition.values().removeIf(Map::isEmpty);
+    forgetIfEmpty(attempt, holder);
+    shard.metrics().transactions.brokenLocks.inc(broken.size());
+    broken.forEach(this::breakLock);
+  }
+
+  private void forgetIfEmpty(RequestId attempt, Holder holder) {
+    if (holder.byPartition.isEmpty()) {
+      holders.remove(attempt);
+      holder.stopRecovery();
+    }
   }
 
   private void breakLock(Held held) {

@@ -229,6 +229,11 @@ public final class LockManager {
   private void await(LockRequest request, Attempt holder) {
     Lock asked = request.asked;
     woundIfYounger(holder, asked);
+    AttemptResult blocked = shard.blockedRefusal(asked.key());
+    if (blocked != null) {
+      request.refuse(blocked.toRefusal(asked.id()));
+      return;
+    }
     long leftMillis =
         shard.settings().lockPollMillis() - shard.time().waitedMillis(request.arrivalNanos);
     shard

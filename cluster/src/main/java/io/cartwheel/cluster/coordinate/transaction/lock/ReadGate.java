@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.lock;
 
+import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.ReadMessages;
@@ -39,6 +40,11 @@ public final class ReadGate implements ShardService {
       return false;
     }
     long id = ((Message.Request) message).id();
+    AttemptResult blocked = shard.blockedRefusal(key);
+    if (blocked != null) {
+      shard.send(from, blocked.toRefusal(id));
+      return true;
+    }
     shard.awaitUnlock(
         key,
         () -> replica.onMessage(from, message),

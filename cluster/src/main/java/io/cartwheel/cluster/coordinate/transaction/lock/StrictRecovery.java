@@ -13,11 +13,12 @@ import io.cartwheel.cluster.shard.RecentCalls;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of {@link LockRecovery} once an attempt holds a linearizable key. Silence decides
+ * Takes the place of {@link LockRecovery} for an attempt's linearizable keys. Silence decides
  * nothing here. The locks end without the attempt's rows only if it is <em>settled</em>: it can
  * never commit, or a majority has its rows. That is so if its executor says it, or if all witnesses
  * have fenced it.
@@ -29,6 +30,7 @@ final class StrictRecovery extends Operation {
   private final Attempt attempt;
   private final Supplier<List<Key>> keys;
   private final Runnable release;
+  private final Consumer<Boolean> onBlocked;
   private final RecentCalls calls;
   private final Set<NodeName> denied = new TreeSet<>();
   private final Set<NodeName> abstained = new TreeSet<>();
@@ -38,18 +40,26 @@ final class StrictRecovery extends Operation {
   private long heardNanos;
 
   private int blockedKeys;
+  private boolean isBlocked;
 
   /** Null until the attempt is settled. */
   private @Nullable LockRepair repair;
 
   /**
    * @param keys the linearizable keys that the attempt holds at this shard
+   * @param onBlocked told when the executor goes missing, and when it is found at work again
    */
-  StrictRecovery(RequestShard shard, Attempt attempt, Supplier<List<Key>> keys, Runnable release) {
+  StrictRecovery(
+      RequestShard shard,
+      Attempt attempt,
+      Supplier<List<Key>> keys,
+      Consumer<Boolean> onBlocked,
+      Runnable release) {
     super(shard);
     this.attempt = attempt;
     this.keys = keys;
     this.release = release;
+    this.onBlocked = onBlocked;
     this.calls = new RecentCalls(shard.calls());
     this.heardNanos = shard.time().nanos();
   }
@@ -75,15 +85,21 @@ final class StrictRecovery extends Operation {
     long silentTimeouts =
         (shard.time().nanos() - heardNanos) / shard.settings().requestTimeoutNanos();
     countBlocked(silentTimeouts >= BLOCKED_TIMEOUTS ? keys.get().size() : 0);
+    boolean isExecutorMissing =
+        hasExecutorAbstained
+            || silentTimeouts >= BLOCKED_TIMEOUTS
+            || !shard.ring().mayBeServing(attempt.executor());
+    if (isExecutorMissing || isBlocked) {
+      isBlocked = isExecutorMissing;
+      onBlocked.accept(isBlocked);
+    }
     if (repair != null) {
       repair.advance();
     } else if (shard.ring().table() != null) {
       if (!hasExecutorAbstained) {
         calls.ask(attempt.executor(), id -> new Inquire(id, attempt, false), this::onExecutor);
       }
-      if (hasExecutorAbstained
-          || silentTimeouts >= BLOCKED_TIMEOUTS
-          || !shard.ring().mayBeServing(attempt.executor())) {
+      if (isExecutorMissing) {
         askWitnesses();
       }
     }
