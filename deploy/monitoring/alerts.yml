@@ -24,6 +24,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot serve all requests"
           description: /health/ready on that node gives the reason.
+      - alert: CartwheelDegraded
+        # Storage and blocked keys have alerts of their own.
+        expr: >-
+          cartwheel_degraded == 1 unless cartwheel_storage_disk_low + cartwheel_storage_stalled
+          + cartwheel_storage_unreachable + cartwheel_transaction_blocked_keys > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is ready, but cannot serve some keys"
+          description: cartwheel doctor and INFO ring give the reason. Bring the missing nodes back.
       - alert: CartwheelLeftDrained
         expr: cartwheel_drained == 1
         for: 1h

@@ -182,6 +182,7 @@ class LayersTest {
     only("environment").check(CLASSES);
     only("collection", "version", "ring").check(CLASSES);
     only("metric").check(CLASSES);
+    only("state").check(CLASSES);
     only("memory", "environment", "metric").check(CLASSES);
   }
 

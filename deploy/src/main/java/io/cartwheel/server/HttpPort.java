@@ -57,7 +57,8 @@ final class HttpPort implements AutoCloseable {
       TlsAcceptor tls) {
     Services services = resp.services();
     node.inspector().serve(new NodeReporter(services, commands, node.inspector()));
-    Health health = new Health(loopsOf(node), node.ring()::unavailableReason, System::nanoTime);
+    Health health = new Health(loopsOf(node), services.acl().store()::isMissing, System::nanoTime);
+    node.includeInState(health);
     if (settings.httpPort() == 0) {
       if (!settings.isSet("http.port")) {
         log.warn(
@@ -67,7 +68,7 @@ final class HttpPort implements AutoCloseable {
     }
     Router router =
         new Router(new AccessPolicy(new HttpUsers(services.acl(), commands), hostNames(settings)));
-    health.addTo(router);
+    Health.addProbes(router, node.ring().state());
     new MetricsEndpoint(services).addTo(router);
     new Console(resp, node.inspector()).addTo(router);
     HttpServer server = new HttpServer(router, files.httpConnections(), CLIENT_TIMEOUT);

@@ -17,6 +17,7 @@ final class AdminServices {
   final WarmUp warmUp;
   final NodeDrain drain;
   final Checkpoints checkpoints;
+  final StateCheck state;
   final NodeRing ring;
 
   AdminServices(
@@ -49,11 +50,13 @@ final class AdminServices {
                 new DrainMark(control.store, ports.io()),
                 warmUp));
     this.checkpoints = new Checkpoints(data.shards.get(0), requestMillis, control::memberNames);
+    this.state = new StateCheck(control, data, services, drain, metrics);
     this.ring =
         new NodeRing(
             settings.clusterName(),
             control.ring,
             membership,
+            state,
             actions(control, services, metrics),
             services.maintenance.handoff,
             services.maintenance.antiEntropy,

@@ -11,6 +11,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.site.SitePort;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Completion;
 import io.cartwheel.cluster.transport.NettyNetwork;
 import io.cartwheel.cluster.transport.TransportSettings;
@@ -230,6 +231,11 @@ public final class NettyNode implements AutoCloseable {
   /** Sets who knows how many requests of clients this node answers per second. */
   public void measure(LongSupplier requestsPerSecond) {
     node.measure(requestsPerSecond);
+  }
+
+  /** As {@link Node#includeInState}. */
+  public void includeInState(NodeState process) {
+    node.includeInState(process);
   }
 
   /** As {@link Node#inspector}. */

@@ -16,6 +16,7 @@ import io.cartwheel.cluster.request.Update;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Promise;
 import io.cartwheel.cluster.shard.Shards;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.Network;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.storage.Table;
@@ -173,6 +174,11 @@ public final class Node {
   /** Sets who knows how many requests of clients this node answers per second. */
   public void measure(LongSupplier requestsPerSecond) {
     admin.load.measure(requestsPerSecond);
+  }
+
+  /** Sets who knows the conditions of the process around this node. */
+  public void includeInState(NodeState process) {
+    admin.state.include(process);
   }
 
   /** For tests that tell the time by it. */

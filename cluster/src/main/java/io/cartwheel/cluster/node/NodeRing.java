@@ -4,24 +4,19 @@ import io.cartwheel.cluster.antientropy.RepairView;
 import io.cartwheel.cluster.handoff.HintsView;
 import io.cartwheel.cluster.inspect.ConflictsView;
 import io.cartwheel.cluster.membership.Membership;
-import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@link RingView} over what membership knows. */
 final class NodeRing implements RingView {
-  /** A reason names at most so many refusals. */
-  private static final int MAX_REFUSALS = 3;
-
   private final String clusterName;
   private final Ring ring;
   private final Membership membership;
+  private final NodeState state;
   private final RingAdmin admin;
   private final HintsView hints;
   private final RepairView repair;
@@ -32,6 +27,7 @@ final class NodeRing implements RingView {
       String clusterName,
       Ring ring,
       Membership membership,
+      NodeState state,
       RingAdmin admin,
       HintsView hints,
       RepairView repair,
@@ -40,6 +36,7 @@ final class NodeRing implements RingView {
     this.clusterName = clusterName;
     this.ring = ring;
     this.membership = membership;
+    this.state = state;
     this.admin = admin;
     this.hints = hints;
     this.repair = repair;
@@ -73,39 +70,8 @@ final class NodeRing implements RingView {
   }
 
   @Override
-  public @Nullable String unavailableReason() {
-    if (ring.isDrained(ring.self())) {
-      return admin.drain().reason();
-    }
-    // Clients that wait for a new cluster must find all its commands. An absent member is not
-    // waited for.
-    if (membership.versions().isFounding()
-        && membership.view().members().stream().map(Member::name).allMatch(ring::isReachable)) {
-      return "the new cluster is activating its version";
-    }
-    Ownership ownership = ownership();
-    String reason =
-        ownership == null
-            ? Objects.requireNonNullElse(notReadyReason(), "the first table is being made")
-            : missingQuorum(ownership);
-    return reason == null
-        ? null
-        : Stream.concat(Stream.of(reason), membership.refusals().stream().limit(MAX_REFUSALS))
-            .collect(Collectors.joining("; "));
-  }
-
-  private @Nullable String missingQuorum(Ownership ownership) {
-    String missing =
-        QuorumCheck.missingQuorum(ownership, ring.keyspaces().all(), ring::isReachable);
-    List<String> unreachable =
-        membership.view().members().stream()
-            .map(Member::name)
-            .filter(name -> !ring.isReachable(name))
-            .map(NodeName::value)
-            .toList();
-    return missing == null || unreachable.isEmpty()
-        ? missing
-        : missing + "; unreachable: " + String.join(" ", unreachable);
+  public NodeState state() {
+    return state;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.Member;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.state.NodeState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,11 +35,13 @@ public interface RingView {
   /** Why there is no table, in one line, or null. */
   @Nullable String notReadyReason();
 
-  /**
-   * Why this node cannot serve the read and write quorums of all keyspaces, in one line; null if it
-   * can. Includes {@link #notReadyReason}, and why peers refuse this node or are refused.
-   */
-  @Nullable String unavailableReason();
+  /** What is wrong with this node, and why. It follows the node, unlike the other answers. */
+  NodeState state();
+
+  /** As {@link NodeState#unreadyReason}. */
+  default @Nullable String unavailableReason() {
+    return state().unreadyReason();
+  }
 
   /** All members in order of their names, this node among them. */
   List<Peer> members();

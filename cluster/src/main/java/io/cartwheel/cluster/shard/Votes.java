@@ -10,8 +10,8 @@ import java.util.BitSet;
 /**
  * Which of a shard's replicas count towards the majorities of linearizable keys. An owner has a
  * <em>vote</em> if it holds all that was ever acknowledged in its place, so not after it has lost
- * its disk or replaced a dead node. Unlike being in sync, a vote outlasts any absence. On the
- * shard's loop only.
+ * its disk or replaced a dead node. Unlike being in sync, a vote outlasts any absence. Changed on
+ * the shard's loop, and read from any thread.
  */
 public final class Votes {
   /** Passes a vote on when its partition moves. */
@@ -29,7 +29,9 @@ public final class Votes {
   }
 
   private final Ring ring;
-  private final BitSet held = new BitSet();
+
+  /** Copied on write. */
+  private volatile BitSet held = new BitSet();
 
   Votes(Ring ring) {
     this.ring = ring;
@@ -70,6 +72,10 @@ public final class Votes {
   }
 
   public void set(int partition, boolean hasVote) {
-    held.set(partition, hasVote);
+    if (has(partition) != hasVote) {
+      BitSet changed = (BitSet) held.clone();
+      changed.set(partition, hasVote);
+      held = changed;
+    }
   }
 }

@@ -2,8 +2,11 @@ package io.cartwheel.server.cli;
 
 import com.typesafe.config.ConfigUtil;
 import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.NodeClient;
+import io.cartwheel.server.client.ReportedState;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.support.UserError;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -179,13 +183,23 @@ final class LocalNode {
 
   private boolean isServing(Consistency level) {
     try (NodeClient client = NodeClient.connect(url)) {
-      return client.text("INFO", "ring").lines().anyMatch("state:ok"::equals)
+      return hasStarted(ReportedState.ofInfo(client.text("INFO", "ring")))
           && (!level.isTransactional() || hasAppliedItsFile(client));
     } catch (ErrorReplyException e) {
       return isLockedOut(e);
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /**
+   * A site that an earlier run has removed is never ready, and {@link LocalSites} waits for one
+   * that fills.
+   */
+  private static boolean hasStarted(NodeState state) {
+    return state.conditions().stream()
+        .filter(condition -> !condition.severity().isReady())
+        .allMatch(EnumSet.of(Condition.SITE_FILLING, Condition.SITE_REMOVED)::contains);
   }
 
   /** The users of an earlier run keep this client out, so the cluster is there. */

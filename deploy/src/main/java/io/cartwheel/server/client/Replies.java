@@ -111,4 +111,16 @@ public final class Replies {
   public static ProtocolException unexpected(String expected) {
     return new ProtocolException("a server's reply is not what was expected: " + expected);
   }
+
+  /** The fields in a reply to INFO. */
+  public static Map<String, String> infoFields(String info) {
+    Map<String, String> fields = new HashMap<>();
+    for (String line : info.lines().toList()) {
+      String[] field = line.split(":", 2);
+      if (field.length == 2) {
+        fields.put(field[0], field[1]);
+      }
+    }
+    return fields;
+  }
 }

@@ -29,17 +29,12 @@ public final class ServerInfo {
   private static final Pattern KEYSPACE = Pattern.compile("(?m)^db(\\d{1,9}):keys=(\\d{1,18})");
 
   private final RedisConnection connection;
-  private final Map<String, String> fields = new HashMap<>();
+  private final Map<String, String> fields;
 
   /** Uses the connection again for each question that needs it. */
   public ServerInfo(RedisConnection connection) throws IOException {
     this.connection = connection;
-    for (String line : Replies.text(connection.call("INFO")).lines().toList()) {
-      String[] field = line.split(":", 2);
-      if (field.length == 2) {
-        fields.put(field[0], field[1]);
-      }
-    }
+    this.fields = Replies.infoFields(Replies.text(connection.call("INFO")));
     if (isCartwheel()) {
       requirePlainPort();
     }
@@ -52,6 +47,14 @@ public final class ServerInfo {
         .matches("(?s).* laddr=\\S+:" + port + " .*")) {
       throw new IOException(
           connection.url() + " is the node's port for cluster clients; use its resp.port, " + port);
+    }
+  }
+
+  /** Fails if the server is a Cartwheel node whose cluster lacks keys that it should have. */
+  public void requireCompleteData() throws IOException {
+    String reason = isCartwheel() ? ReportedState.ofInfo(fields).incompleteReason() : null;
+    if (reason != null) {
+      throw new IOException("the data is incomplete: " + reason);
     }
   }
 

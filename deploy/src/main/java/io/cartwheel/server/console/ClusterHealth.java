@@ -1,14 +1,15 @@
 package io.cartwheel.server.console;
 
 import com.google.gson.annotations.SerializedName;
-import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.site.SiteAdmin;
-import io.cartwheel.server.console.Reports.NodeStatus;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
+import io.cartwheel.cluster.state.Severity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the cluster is healthy.
@@ -23,27 +24,26 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
   enum Level {
     @SerializedName("ok")
     OK,
-    /** All requests are served, but somebody should act. */
+    /** Somebody should act. */
     @SerializedName("warning")
     WARNING,
-    /** The node that serves the console has to refuse some requests. */
+    /** The node that serves the console is unavailable. */
     @SerializedName("critical")
     CRITICAL
   }
 
   /**
-   * @param notReady why this node is not ready, or null
+   * @param own the state of the node that serves the console
    */
-  static ClusterHealth of(List<ClusterNode> nodes, @Nullable String notReady) {
-    String unavailable = isDrained(notReady) ? null : notReady;
+  static ClusterHealth of(List<ClusterNode> nodes, NodeState own) {
     List<ClusterNode> members = nodes.stream().filter(ClusterNode::isMember).toList();
-    List<String> problems = problems(members, unavailable);
+    List<String> problems = problems(members, own);
     if (problems.isEmpty()) {
       String up = members.size() == 1 ? "its only node is" : "all " + members.size() + " nodes are";
       return new ClusterHealth(Level.OK, "The cluster is healthy: " + up + " up.", List.of());
     }
     return new ClusterHealth(
-        unavailable == null ? Level.WARNING : Level.CRITICAL,
+        own.severity() == Severity.UNAVAILABLE ? Level.CRITICAL : Level.WARNING,
         problems.get(0),
         problems.subList(1, problems.size()));
   }
@@ -51,9 +51,8 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
   /** The same with a finding on each linked site. */
   ClusterHealth with(List<SiteAdmin.Link> links) {
     List<String> all = new ArrayList<>(findings);
-    boolean isAnyBehind = false;
+
     for (SiteAdmin.Link link : links) {
-      isAnyBehind |= link.lagMillis() > SiteAdmin.WORRYING_LAG_MILLIS;
       all.add(
           String.format(
               Locale.ROOT,
@@ -61,53 +60,42 @@ record ClusterHealth(Level level, String summary, List<String> findings) {
               link.site().name(),
               link.lagMillis() / 1000.0));
     }
-    return isAnyBehind && level == Level.OK
-        ? new ClusterHealth(
-            Level.WARNING, "Another site lacks recent writes; see RING SITE STATUS.", all)
-        : new ClusterHealth(level, summary, all);
+    return new ClusterHealth(level, summary, all);
   }
 
   /** The gravest first. */
-  private static List<String> problems(List<ClusterNode> members, @Nullable String unavailable) {
+  private static List<String> problems(List<ClusterNode> members, NodeState own) {
     List<String> problems = new ArrayList<>();
-    if (unavailable != null) {
-      problems.add("This node cannot serve all requests: " + unavailable + ".");
+    List<Condition> others = new ArrayList<>(List.of(Condition.values()));
+    for (Condition condition : own.conditions()) {
+      if (condition.severity() == Severity.UNAVAILABLE) {
+        problems.add("This node cannot serve all requests: " + own.reason(condition) + ".");
+        others.remove(condition);
+      }
     }
-    String outcome = unavailable == null ? ", but the others serve all requests." : ".";
-    add(problems, members, node -> !node.reachable(), "down" + outcome);
-    if (unavailable == null) {
-      add(
-          problems,
-          members,
-          has(s -> s.unavailable() != null && !isDrained(s.unavailable())),
-          "cut off from a quorum.");
+    boolean servesAll =
+        problems.isEmpty()
+            && members.stream()
+                .noneMatch(
+                    node ->
+                        node.reachable()
+                            && node.state().conditions().stream().anyMatch(ClusterHealth::isFault));
+    add(
+        problems,
+        members,
+        node -> !node.reachable(),
+        servesAll ? "down, but the others serve all requests." : "down.");
+    others.sort(Comparator.comparing(condition -> !isFault(condition)));
+    for (Condition condition : others) {
+      add(problems, members, node -> node.state().has(condition), condition.summary() + ".");
     }
-    add(problems, members, has(NodeStatus::storageStalled), "unable to write to storage.");
-    add(problems, members, ClusterNode::diskLow, "low on disk space, and refusing new values.");
     add(problems, members, node -> node.reachable() && node.status() == null, "slow to answer.");
-    add(
-        problems,
-        members,
-        has(s -> DrainAdmin.DRAINED.equals(s.unavailable())),
-        "drained for maintenance.");
-    add(
-        problems,
-        members,
-        has(s -> DrainAdmin.WARMING_UP.equals(s.unavailable())),
-        "warming up after a start.");
-    if (members.stream().anyMatch(has(status -> status.wrongClocks() > 0))) {
-      problems.add("The nodes' clocks differ by more than clock.tolerance; RING NODES says whose.");
-    }
     return problems;
   }
 
-  /** A drained node is not ready, but answers all requests. */
-  private static boolean isDrained(@Nullable String notReady) {
-    return DrainAdmin.DRAINED.equals(notReady) || DrainAdmin.WARMING_UP.equals(notReady);
-  }
-
-  private static Predicate<ClusterNode> has(Predicate<NodeStatus> condition) {
-    return node -> node.status() != null && condition.test(node.status());
+  private static boolean isFault(Condition condition) {
+    return condition.severity() == Severity.DEGRADED
+        || condition.severity() == Severity.UNAVAILABLE;
   }
 
   private static void add(

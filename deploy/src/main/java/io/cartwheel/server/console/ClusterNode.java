@@ -1,5 +1,7 @@
 package io.cartwheel.server.console;
 
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +22,24 @@ record ClusterNode(
     long keys,
     long bytes,
     long requestsPerSecond,
-    @Nullable NodeStatus status) {
+    @Nullable NodeStatus status,
+    @Nullable NodeBadge badge) {
 
   static final String WAITING = "waiting";
 
   boolean isMember() {
     return !role.equals(WAITING);
+  }
+
+  NodeState state() {
+    return stateOf(status, diskLow);
+  }
+
+  /** A heartbeat tells of a low disk also if the node gives no report. */
+  static NodeState stateOf(@Nullable NodeStatus status, boolean diskLow) {
+    NodeState reported = status == null ? NodeState.OK : status.state();
+    return diskLow && !reported.has(Condition.DISK_LOW)
+        ? reported.with(Condition.DISK_LOW, "is " + Condition.DISK_LOW.summary())
+        : reported;
   }
 }

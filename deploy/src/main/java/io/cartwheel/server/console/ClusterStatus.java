@@ -46,6 +46,7 @@ final class ClusterStatus {
       @Nullable Long keys,
       ClusterHealth health,
       List<ClusterNode> nodes,
+      @Nullable SiteStatus site,
       List<HintBacklog> hints,
       RingAdmin.Progress moves,
       @Nullable KeyspaceProgress keyspaces,
@@ -96,9 +97,10 @@ final class ClusterStatus {
         nowMillis,
         node.config().databases(),
         keys,
-        ClusterHealth.of(nodes, ring.unavailableReason())
+        ClusterHealth.of(nodes, ring.state().snapshot())
             .with(sites == null ? List.of() : sites.status().links()),
         nodes,
+        sites == null ? null : SiteStatus.of(sites.status()),
         List.copyOf(backlogs.values()),
         ring.admin().progress(),
         KeyspaceProgress.of(ring),
@@ -150,12 +152,14 @@ final class ClusterStatus {
       if (state.status() == MemberState.Status.WAITING) {
         String name = state.name().value();
         String rack = state.member().rack();
-        nodes.add(new ClusterNode(name, rack, ClusterNode.WAITING, false, false, 0, 0, 0, 0, null));
+        nodes.add(
+            new ClusterNode(name, rack, ClusterNode.WAITING, false, false, 0, 0, 0, 0, null, null));
       }
     }
     for (RingView.Peer peer : ring.members()) {
       NodeName name = peer.member().name();
       StatusReport report = all.get(name.value());
+      Reports.NodeStatus status = report == null ? null : report.status();
       nodes.add(
           new ClusterNode(
               name.value(),
@@ -167,7 +171,8 @@ final class ClusterStatus {
               peer.load().keys(),
               peer.load().bytes(),
               peer.load().requestsPerSecond(),
-              report == null ? null : report.status()));
+              status,
+              NodeBadge.of(ClusterNode.stateOf(status, peer.diskLow()))));
     }
     return nodes;
   }

@@ -6,6 +6,8 @@ import com.codahale.metrics.Metric;
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.cluster.transport.frame.TransportMetrics;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.NodeProcess;
@@ -93,20 +95,22 @@ public final class NodeReporter implements Inspector.Reporter {
 
   private NodeStatus status() {
     RingView ring = node.ring();
+    NodeState state = ring.state().snapshot();
     File data = new File(node.facts().dataDirectory());
     return new NodeStatus(
         node.facts().cartwheelVersion(),
         (System.currentTimeMillis() - node.facts().startMillis()) / 1000,
-        ring.unavailableReason(),
+        state.unreadyReason(),
         node.clients().count(),
         data.getUsableSpace(),
         data.getTotalSpace(),
-        metric("storage.stalled") + metric("storage.unreachable") > 0,
+        state.has(Condition.STORAGE_STALLED) || state.has(Condition.STORAGE_UNREACHABLE),
         metric("clock.wrong.members"),
         inspector.conflictCount(),
         ring.repair().notCurrent(),
         metric("antientropy.rows"),
-        importStatus());
+        importStatus(),
+        state.byCode());
   }
 
   private @Nullable Map<String, String> importStatus() {

@@ -2,6 +2,9 @@ package io.cartwheel.server.console;
 
 import io.cartwheel.cluster.inspect.Inspector;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
+import io.cartwheel.server.client.ReportedState;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,7 +34,9 @@ final class Reports {
       @Nullable List<CacheStatus> caches) {}
 
   /**
-   * @param unavailable why it cannot serve, or null
+   * @param unavailable why it is not ready, or null. Like {@code storageStalled} and {@code
+   *     wrongClocks}, it is for nodes up to release 1.1.0, which know no {@code reasons}
+   * @param reasons as {@link NodeState#byCode}
    * @param conflicts keys with siblings of which it is the first reachable owner
    * @param importStatus the first line of RING IMPORT STATUS; null if it has run no import
    */
@@ -47,7 +52,20 @@ final class Reports {
       long conflicts,
       int partitionsNotCurrent,
       long rowsRepaired,
-      @Nullable Map<String, String> importStatus) {}
+      @Nullable Map<String, String> importStatus,
+      @Nullable Map<String, String> reasons) {
+    NodeState state() {
+      return ReportedState.withUnready(
+          reasons == null ? this::ofEarlierRelease : NodeState.ofCodes(reasons), unavailable);
+    }
+
+    private @Nullable String ofEarlierRelease(Condition condition) {
+      boolean holds =
+          (condition == Condition.STORAGE_STALLED && storageStalled)
+              || (condition == Condition.CLOCKS_DIFFER && wrongClocks > 0);
+      return holds ? "is " + condition.summary() : null;
+    }
+  }
 
   record SlowCommand(String node, long timeMillis, long micros, List<Bytes> words, String client) {}
 

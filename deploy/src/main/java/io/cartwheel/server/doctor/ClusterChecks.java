@@ -8,7 +8,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.summingLong;
 import static java.util.stream.Collectors.toList;
 
-import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.state.Condition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,22 +38,6 @@ final class ClusterChecks {
 
   static List<Finding> members(Survey survey) {
     List<Finding> findings = new ArrayList<>();
-    for (NodeReport node : survey.nodes()) {
-      String state = node.info().text("state");
-      if (state.equals(DrainAdmin.WARMING_UP)) {
-        findings.add(warning(node.name() + " is warming up", "Wait: it is ready within a minute."));
-      } else if (state.startsWith("drained")) {
-        findings.add(
-            warning(
-                node.name() + " is drained",
-                "When its maintenance is over, restart it or run cartwheel ring undrain there."));
-      } else if (!state.equals("ok")) {
-        findings.add(
-            failure(
-                node.name() + " cannot serve all requests: " + state,
-                "Start or reconnect the nodes that it needs; its log has the details."));
-      }
-    }
     for (Fields line : survey.ring()) {
       findings.addAll(member(line, survey));
     }
@@ -129,7 +113,7 @@ final class ClusterChecks {
           "the clock of %s is %d ms %s"
               .formatted(
                   member.text("name"), Math.abs(aheadMillis), aheadMillis > 0 ? "ahead" : "behind");
-      String advice = "Run NTP on all machines, and check it with timedatectl or chronyc tracking.";
+      String advice = Condition.CLOCKS_DIFFER.advice();
       if (Math.abs(aheadMillis) > toleranceMillis) {
         findings.add(failure(problem + ", more than clock.tolerance", advice));
       } else if (Math.abs(aheadMillis) > CLOCK_WARNING_MILLIS) {
@@ -150,7 +134,7 @@ final class ClusterChecks {
         String problem = name + " differs: " + describe(values);
         findings.add(
             clusterWide.contains(name)
-                ? failure(problem, "It must be the same on all nodes: change it and restart them.")
+                ? failure(problem, Condition.SETTINGS_DIFFER.advice())
                 : warning(problem, "Give it one value on all nodes, unless this is intended."));
       }
     }

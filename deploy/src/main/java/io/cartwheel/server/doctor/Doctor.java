@@ -28,12 +28,9 @@ public final class Doctor {
     checks.put("import", ImportCheck.examine(survey));
     checks.put("security", onEachNode(survey, NodeChecks::security));
     if (survey.nodes().stream().anyMatch(node -> node.info().number("site_lag") > 0)) {
-      checks.put("sites", onEachNode(survey, NodeChecks::sites));
+      checks.put("sites", List.of());
     }
-    List<Finding> linearizable = onEachNode(survey, NodeChecks::linearizable);
-    if (!linearizable.isEmpty()) {
-      checks.put("linearizable", linearizable);
-    }
+    StateFindings.addTo(checks, survey);
     return checks;
   }
 

@@ -3,7 +3,6 @@ package io.cartwheel.server.doctor;
 import static io.cartwheel.server.doctor.Finding.failure;
 import static io.cartwheel.server.doctor.Finding.warning;
 
-import io.cartwheel.cluster.site.SiteAdmin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,32 +61,14 @@ final class NodeChecks {
             .filter(member -> member.text("name").equals(node.name()))
             .mapToLong(member -> member.number("bytes"))
             .sum();
-    List<Finding> findings = new ArrayList<>();
-    if (info.number("storage_disk_low") > 0) {
-      findings.add(
-          failure(
-              "%s stores no more values: its disk has %s free".formatted(node.name(), size(free)),
-              "Enlarge the disk, delete keys or an old checkpoint, or add a node."));
-    } else if (free >= 0 && free < Math.max(MIN_FREE_DISK_BYTES, stored)) {
-      findings.add(
-          warning(
-              "%s has only %s of disk free, beside %s of data"
-                  .formatted(node.name(), size(free), size(stored)),
-              "Enlarge the disk or add a node: checkpoints and compactions need room."));
+    if (free < 0 || free >= Math.max(MIN_FREE_DISK_BYTES, stored)) {
+      return List.of();
     }
-    if (info.number("storage_stalled") > 0) {
-      findings.add(
-          failure(
-              "the storage engine of " + node.name() + " accepts no writes",
-              "Check the disk for errors and saturation (dmesg, iostat)."));
-    }
-    if (info.number("storage_unreachable") > 0) {
-      findings.add(
-          failure(
-              node.name() + " cannot reach its database",
-              "Restore the database before the node's log fills."));
-    }
-    return findings;
+    return List.of(
+        warning(
+            "%s has only %s of disk free, beside %s of data"
+                .formatted(node.name(), size(free), size(stored)),
+            "Enlarge the disk or add a node: checkpoints and compactions need room."));
   }
 
   static List<Finding> heap(NodeReport node) {
@@ -196,39 +177,6 @@ final class NodeChecks {
           warning(
               node.name() + " still accepts the former cluster.secret",
               "Once all nodes have the new one, send each CONFIG SET cluster.old-secret \"\"."));
-    }
-    return findings;
-  }
-
-  static List<Finding> sites(NodeReport node) {
-    long lagMillis = node.info().number("site_lag");
-    return lagMillis <= SiteAdmin.WORRYING_LAG_MILLIS
-        ? List.of()
-        : List.of(
-            warning(
-                "%s finds another site %d s behind".formatted(node.name(), lagMillis / 1000),
-                "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed."));
-  }
-
-  static List<Finding> linearizable(NodeReport node) {
-    List<Finding> findings = new ArrayList<>();
-    long blocked = node.info().number("transaction_blocked_keys");
-    if (blocked > 0) {
-      findings.add(
-          failure(
-              "%s has %d blocked keys, whose transactions only missing nodes can decide"
-                  .formatted(node.name(), blocked),
-              "Bring those nodes back. If they are lost for good, remove them, and send RING UNBLOCK to "
-                  + node.name()
-                  + "."));
-    }
-    long refilling = node.info().number("ring_partitions_without_vote");
-    if (refilling > 0) {
-      findings.add(
-          warning(
-              "%s does not count for linearizable keys in %d partitions"
-                  .formatted(node.name(), refilling),
-              "It is copying them from both other owners. Keep all nodes up until that has ended."));
     }
     return findings;
   }

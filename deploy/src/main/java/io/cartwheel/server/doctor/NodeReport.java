@@ -1,7 +1,9 @@
 package io.cartwheel.server.doctor;
 
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.client.NodeClient;
 import io.cartwheel.server.client.Replies;
+import io.cartwheel.server.client.ReportedState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -14,13 +16,8 @@ import java.util.TreeMap;
  */
 record NodeReport(Fields info, Fields settings, List<Fields> hints) {
   static NodeReport read(NodeClient node) throws IOException {
-    Map<String, String> info = new TreeMap<>();
-    for (String line : node.text("INFO", "server", "clients", "memory", "ring").lines().toList()) {
-      String[] pair = line.split(":", 2);
-      if (pair.length == 2) {
-        info.put(pair[0], pair[1]);
-      }
-    }
+    Map<String, String> info =
+        Replies.infoFields(node.text("INFO", "server", "clients", "memory", "ring"));
     Map<String, String> settings = new TreeMap<>();
     List<String> items = node.items("CONFIG", "GET", "*");
     for (int i = 0; i + 1 < items.size(); i += 2) {
@@ -48,5 +45,9 @@ record NodeReport(Fields info, Fields settings, List<Fields> hints) {
 
   String name() {
     return info.text("node_name");
+  }
+
+  NodeState state() {
+    return ReportedState.ofInfo(info.values());
   }
 }

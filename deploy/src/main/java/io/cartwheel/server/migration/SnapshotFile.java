@@ -64,6 +64,7 @@ final class SnapshotFile implements Migrations.Snapshot {
         new Shard.Options(Selection.ALL, RedisConnection.MAX_STRING_BYTES, false, 0);
     try (Shard shard = Shard.open(self, options);
         RdbFileSink sink = new RdbFileSink(path, report)) {
+      shard.info().requireCompleteData();
       Transfer transfer = new Transfer(sink, report);
       for (RdbRecord.Library library : shard.libraries(report)) {
         transfer.copy(library, OnConflict.REPLACE);

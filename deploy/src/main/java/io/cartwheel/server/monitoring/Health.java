@@ -1,5 +1,7 @@
 package io.cartwheel.server.monitoring;
 
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.http.Access;
 import io.cartwheel.server.http.Handler;
 import io.cartwheel.server.http.Response;
@@ -7,38 +9,41 @@ import io.cartwheel.server.http.Router;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Liveness and readiness. A node is live unless a restart would help, so only a stuck event loop
- * counts against that. It is ready if it can serve the quorums of all keyspaces as well.
+ * Answers the probes, and contributes the conditions of the process to the node's state. A node is
+ * live unless a restart would help, so only a stuck event loop counts against that.
  */
-public final class Health {
+public final class Health implements NodeState {
   /** Far longer than a garbage collection or a busy machine holds a loop up. */
   static final int STUCK_SECONDS = 30;
 
   private final List<Watchdog> watchdogs;
-  private final Supplier<@Nullable String> unavailableReason;
+  private final BooleanSupplier lacksUsers;
   private final LongSupplier nanos;
   private volatile boolean started;
   private volatile boolean stopping;
 
   /**
-   * @param unavailableReason why the node cannot serve, or null
+   * @param lacksUsers whether the node refuses all clients because it does not know the users
    * @param nanos a monotonic clock
    */
-  public Health(
-      List<Executor> loops, Supplier<@Nullable String> unavailableReason, LongSupplier nanos) {
+  public Health(List<Executor> loops, BooleanSupplier lacksUsers, LongSupplier nanos) {
     this.watchdogs = loops.stream().map(Watchdog::new).toList();
-    this.unavailableReason = unavailableReason;
+    this.lacksUsers = lacksUsers;
     this.nanos = nanos;
   }
 
-  public void addTo(Router router) {
-    router.get("/health/live", Access.PUBLIC, Handler.immediate(request -> answer(notLive())));
-    router.get("/health/ready", Access.PUBLIC, Handler.immediate(request -> answer(notReady())));
+  public static void addProbes(Router router, NodeState node) {
+    router.get(
+        "/health/live",
+        Access.PUBLIC,
+        Handler.immediate(request -> answer(node.reason(Condition.STUCK))));
+    router.get(
+        "/health/ready", Access.PUBLIC, Handler.immediate(request -> answer(node.unreadyReason())));
   }
 
   /** The ports for clients are open. */
@@ -55,21 +60,27 @@ public final class Health {
     return reason == null ? Response.text(200, "ok") : Response.text(503, reason);
   }
 
-  @Nullable String notLive() {
+  @Override
+  public @Nullable String reason(Condition condition) {
+    return switch (condition) {
+      case STOPPING -> stopping ? "the node is stopping" : null;
+      case STARTING -> started ? null : "the node is starting";
+      case STUCK -> stuckLoop();
+      case NO_USERS ->
+          lacksUsers.getAsBoolean()
+              ? "the node has not loaded the users from another node yet"
+              : null;
+      default -> null;
+    };
+  }
+
+  private synchronized @Nullable String stuckLoop() {
     if (stopping) {
       return null;
     }
     long now = nanos.getAsLong();
     long seconds = watchdogs.stream().mapToLong(loop -> loop.silentSeconds(now)).max().orElse(0);
     return seconds < STUCK_SECONDS ? null : "an event loop has not responded for " + seconds + " s";
-  }
-
-  @Nullable String notReady() {
-    if (stopping || !started) {
-      return stopping ? "the node is stopping" : "the node is starting";
-    }
-    String stuck = notLive();
-    return stuck != null ? stuck : unavailableReason.get();
   }
 
   /** Gives a loop one task at a time, and tells later probes for how long it has been waiting. */

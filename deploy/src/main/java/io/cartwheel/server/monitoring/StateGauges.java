@@ -10,6 +10,8 @@ import io.cartwheel.cluster.metric.Metric;
 import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.Load;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.Severity;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.Services;
 import io.cartwheel.resp.command.backup.LatestBackup;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Gauges of what INFO and RING NODES compute on demand, and the registry therefore lacks. */
 public final class StateGauges {
@@ -25,11 +28,18 @@ public final class StateGauges {
   private static final List<Computed> COMPUTED =
       List.of(
           new Computed(
-              gauge("ready", "1 if the node can serve the quorums of all keyspaces, else 0"),
-              node -> node.ring().unavailableReason() == null ? 1 : 0),
+              gauge("ready", "1 if the node passes the readiness probe, else 0"),
+              node -> node.ring().state().isReady() ? 1 : 0),
+          new Computed(
+              gauge("degraded", "1 if the node is ready, but some keys or writes fail, else 0"),
+              node -> node.ring().state().severity() == Severity.DEGRADED ? 1 : 0),
           new Computed(
               gauge("drained", "1 if the node is drained, and so not ready, else 0"),
-              node -> node.ring().admin().drain().isDrained(node.ring().self()) ? 1 : 0),
+              node ->
+                  Stream.of(Condition.WARMING_UP, Condition.DRAINED)
+                          .anyMatch(node.ring().state()::has)
+                      ? 1
+                      : 0),
           new Computed(
               gauge("members", "nodes that belong to the cluster"),
               node -> node.ring().members().size()),

@@ -8,7 +8,6 @@
  * @typedef {object} NodeStatus What a node says of itself.
  * @property {string} version
  * @property {number} upSeconds
- * @property {string | null} unavailable
  * @property {number} clients
  * @property {number} diskFreeBytes
  * @property {number} diskTotalBytes
@@ -30,6 +29,7 @@
  * @property {number} bytes
  * @property {number} requestsPerSecond
  * @property {NodeStatus | null} status
+ * @property {{label: string, reasons: string[]} | null} badge Null if nothing is wrong with the node.
  */
 
 /**
@@ -43,6 +43,8 @@
  */
 
 /** @typedef {{target: string, pending: number, peak: number, paused: boolean}} HintBacklog */
+/** @typedef {{database: number | null, prefix: string, site: string, nextSite: string | null}} Home */
+/** @typedef {{name: string, state: string, homes: Home[]}} Site */
 
 /**
  * @typedef {object} Cluster
@@ -54,6 +56,7 @@
  * @property {number | null} keys
  * @property {Health} health
  * @property {ClusterNode[]} nodes
+ * @property {Site | null} site
  * @property {HintBacklog[]} hints
  * @property {{moved: number, left: number, millis: number}} moves
  * @property {{step: string, left: number, total: number, waitingFor: string[]} | null} keyspaces

@@ -74,7 +74,7 @@ function render() {
       ),
     ),
   );
-  document.title = [shown?.title, cluster?.name, "Cartwheel"].filter(Boolean).join(" · ");
+  document.title = [shown?.title, cluster?.name, cluster?.site?.name, "Cartwheel"].filter(Boolean).join(" · ");
   if (session) {
     shown?.page.onSession?.(session);
   }
@@ -83,6 +83,7 @@ function render() {
     patch(
       byId("identity"),
       h("strong", {}, h("span", { class: `dot ${level}`, role: "img", "aria-label": summary }), cluster.name),
+      cluster.site && muted(`site ${cluster.site.name}`),
       muted(`via ${cluster.self}`),
       muted(`version ${cluster.version}`),
     );

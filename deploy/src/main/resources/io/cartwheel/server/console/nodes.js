@@ -26,11 +26,8 @@ export function stateOf(node) {
   if (!node.reachable) {
     return { label: "Down", tone: "critical" };
   }
-  if (node.status?.unavailable) {
-    return { label: node.status.unavailable.startsWith("drained") ? "Drained" : "No quorum", tone: "warning" };
-  }
-  if (node.diskLow) {
-    return { label: "Disk low", tone: "warning" };
+  if (node.badge) {
+    return { label: node.badge.label, tone: "warning" };
   }
   return node.role === "leaving" ? { label: "Leaving", tone: "warning" } : { label: "Up", tone: "ok" };
 }

@@ -4,9 +4,9 @@ import { chart } from "./chart.js";
 import { h, patch } from "./dom.js";
 import { count, latency, plural, shortCount, size, sum } from "./format.js";
 import { conflictCount, members, nodeLink, stateOf } from "./nodes.js";
-import { badge, card, icon, muted, pageHeading, table } from "./widgets.js";
+import { badge, card, emptyState, icon, muted, pageHeading, table } from "./widgets.js";
 
-/** @import {Cluster, ClusterNode, Health} from "./api.js" */
+/** @import {Cluster, ClusterNode, Health, Site} from "./api.js" */
 
 /** With more nodes, each is a small square without text. */
 const MAX_NAMED_NODES = 8;
@@ -16,6 +16,7 @@ export function overviewPage() {
   const health = h("div", { id: "health", role: "status" });
   const figures = h("div", { class: "figures" });
   const nodes = h("div");
+  const site = h("div", { id: "site" });
   const caches = h("div", { id: "caches" });
   const charts = [
     chart("Requests", [{ label: "per second", tone: "accent", value: (s) => s.requestsPerSecond }], {
@@ -42,12 +43,15 @@ export function overviewPage() {
       health,
       figures,
       h("div", { class: "two-columns" }, ...charts.map(({ element }) => element), nodes),
+      site,
       caches,
     ),
     onCluster(cluster) {
       patch(health, healthBanner(cluster.health));
       patch(figures, mainFigures(cluster));
       patch(nodes, nodesCard(members(cluster)));
+      site.hidden = cluster.site === null;
+      patch(site, cluster.site ? siteCard(cluster.site) : []);
       caches.hidden = cluster.caches.length === 0;
       patch(caches, caches.hidden ? [] : cachesCard(cluster));
       for (const { show } of charts) {
@@ -108,6 +112,19 @@ function cachesCard({ caches }) {
     return h("tr", {}, cells);
   });
   return card("Caches", muted("Hits since the nodes started"), table("Caches", headings, rows));
+}
+
+/** @param {Site} own */
+function siteCard({ name, state, homes }) {
+  const headings = ["Keyspace", "Database", "Home"].map((text) => h("th", {}, text));
+  const rows = homes.map(({ database, prefix, site, nextSite }) => {
+    const present = site === name ? `${site} (this site)` : site;
+    const home = nextSite === null ? present : `${present}, moving to ${nextSite}`;
+    const cells = [prefix || "default", String(database ?? "all"), home].map((text) => h("td", {}, text));
+    return h("tr", {}, cells);
+  });
+  const body = rows.length > 0 ? table("Homes", headings, rows) : emptyState("No keyspace has a home");
+  return card(`Site ${name}`, badge(state, state === "active" ? "ok" : "neutral"), body);
 }
 
 /** @param {ClusterNode[]} nodes */

@@ -107,7 +107,7 @@ function nodeTable(cluster, selected, filter) {
       "tr",
       { "data-node": node.name, "data-state": tone, "aria-current": node.name === selected && "true" },
       h("th", { scope: "row" }, h("a", link, swatch, node.name)),
-      h("td", { title: node.status?.unavailable ?? null }, badge(label, tone)),
+      h("td", { title: node.badge?.reasons.join("\n") ?? null }, badge(label, tone)),
       hasRacks && h("td", {}, node.rack),
       h("td", number, count(node.partitions)),
       h("td", number, count(node.keys)),

@@ -5,21 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cartwheel.cluster.node.DrainAdmin;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.server.console.ClusterHealth.Level;
 import io.cartwheel.server.console.Reports.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterHealthTest {
   private static final NodeStatus WELL =
-      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null);
+      new NodeStatus("1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, null);
 
   private static ClusterNode node(String name, String role, boolean isUp, boolean diskLow) {
-    return new ClusterNode(name, "", role, isUp, diskLow, 1, 0, 0, 0, isUp ? WELL : null);
+    return new ClusterNode(name, "", role, isUp, diskLow, 1, 0, 0, 0, isUp ? WELL : null, null);
   }
 
   private static List<ClusterNode> nodes(int count, int down) {
@@ -36,14 +40,14 @@ class ClusterHealthTest {
 
     assertEquals(
         new ClusterHealth(Level.OK, "The cluster is healthy: all 3 nodes are up.", List.of()),
-        ClusterHealth.of(nodes, null));
+        ClusterHealth.of(nodes, NodeState.OK));
   }
 
   @Test
   void siteThatLags_isAWarning() {
     Site west = new Site(1, "west", 1, 0, Site.State.ACTIVE, List.of());
     ClusterHealth health =
-        ClusterHealth.of(nodes(3, 0), null)
+        ClusterHealth.of(List.of(nodeWith(Condition.SITE_LAGGING)), NodeState.OK)
             .with(List.of(new SiteAdmin.Link(west, 0, 31_000, 0, 0, true)));
 
     assertEquals(Level.WARNING, health.level());
@@ -53,9 +57,11 @@ class ClusterHealthTest {
   @Test
   void fewNodesAreNamed_andManyCounted() {
     String rest = " down, but the others serve all requests.";
-    assertEquals("Node n0 is" + rest, ClusterHealth.of(nodes(3, 1), null).summary());
-    assertEquals("Nodes n0, n1 and n2 are" + rest, ClusterHealth.of(nodes(100, 3), null).summary());
-    assertEquals("4 of 100 nodes are" + rest, ClusterHealth.of(nodes(100, 4), null).summary());
+    assertEquals("Node n0 is" + rest, ClusterHealth.of(nodes(3, 1), NodeState.OK).summary());
+    assertEquals(
+        "Nodes n0, n1 and n2 are" + rest, ClusterHealth.of(nodes(100, 3), NodeState.OK).summary());
+    assertEquals(
+        "4 of 100 nodes are" + rest, ClusterHealth.of(nodes(100, 4), NodeState.OK).summary());
   }
 
   @ParameterizedTest
@@ -66,13 +72,13 @@ class ClusterHealthTest {
         DrainAdmin.WARMING_UP + "| warming up after a start."
       })
   void drainedNode_isAWarning_atItselfAndAtOthers(String state, String text) {
-    NodeStatus drained = new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null);
+    NodeStatus drained = new NodeStatus("1", 1, state, 0, 1, 1, false, 0, 0, 0, 0, null, null);
     List<ClusterNode> nodes = nodes(2, 0);
-    nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained));
+    nodes.add(new ClusterNode("n2", "", "member", true, false, 1, 0, 0, 0, drained, null));
     ClusterHealth expected = new ClusterHealth(Level.WARNING, "Node n2 is " + text, List.of());
 
-    assertEquals(expected, ClusterHealth.of(nodes, null));
-    assertEquals(expected, ClusterHealth.of(nodes, state));
+    assertEquals(expected, ClusterHealth.of(nodes, NodeState.OK));
+    assertEquals(expected, ClusterHealth.of(nodes, drained.state()));
   }
 
   @Test
@@ -87,6 +93,34 @@ class ClusterHealthTest {
             List.of(
                 "Nodes n0 and n1 are down.",
                 "Node self is low on disk space, and refusing new values.")),
-        ClusterHealth.of(nodes, "no quorum"));
+        ClusterHealth.of(nodes, NodeState.OK.with(Condition.NO_QUORUM, "no quorum")));
+  }
+
+  private static ClusterNode nodeWith(Condition condition) {
+    NodeStatus status =
+        new NodeStatus(
+            "1", 1, null, 0, 1, 1, false, 0, 0, 0, 0, null, Map.of(condition.code(), "why"));
+    return new ClusterNode("x", "", "member", true, false, 1, 0, 0, 0, status, null);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Condition.class)
+  void everyCondition_isShown(Condition condition) {
+    List<ClusterNode> nodes = nodes(2, 0);
+    nodes.add(nodeWith(condition));
+
+    assertEquals(
+        new ClusterHealth(Level.WARNING, "Node x is " + condition.summary() + ".", List.of()),
+        ClusterHealth.of(nodes, NodeState.OK));
+    assertEquals(
+        new NodeBadge(condition.label(), List.of("why")), NodeBadge.of(nodes.get(2).state()));
+  }
+
+  @Test
+  void degradedCluster_isNotSaidToServeAllRequests() {
+    List<ClusterNode> nodes = nodes(4, 2);
+    nodes.add(nodeWith(Condition.KEYS_WITHOUT_QUORUM));
+
+    assertEquals("Nodes n0 and n1 are down.", ClusterHealth.of(nodes, NodeState.OK).summary());
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cartwheel.cluster.node.DrainAdmin;
+import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.server.client.Replies;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each case spoils one thing in a healthy cluster, and expects exactly one finding. */
 class DoctorTest {
@@ -54,7 +56,7 @@ class DoctorTest {
           info     | storage_disk_low=1            | disk FAILURE b stores no more values
           info     | storage_disk_free=900000000   | disk WARNING b has only 858 MiB of disk free
           ring     | bytes=60000000000             | disk WARNING b has only 46 GiB of disk free, beside 55 GiB
-          info     | storage_stalled=1             | disk FAILURE the storage engine of b
+          info     | storage_stalled=1             | disk FAILURE b has a storage engine that accepts no writes
           info     | storage_unreachable=1         | disk FAILURE b cannot reach its database
           info     | heap_max=268435456            | heap WARNING b has a heap of only 256 MiB
           info     | heap_after_gc=1800000000      | heap WARNING b still uses 1716 MiB
@@ -91,6 +93,31 @@ class DoctorTest {
     nodes.get("b").info.put("state", DrainAdmin.WARMING_UP);
 
     assertFindings("members WARNING b is warming up");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Condition.class)
+  void everyCondition_givesOneFinding(Condition condition) {
+    nodes
+        .get("b")
+        .info
+        .putAll(Map.of("health", condition.severity().word(), "reason_" + condition.code(), "why"));
+    assertFindings(
+        switch (condition) {
+          case SITE_FILLING, SITE_REMOVED -> "sites FAILURE b cannot serve all requests: why";
+          case KEYS_WITHOUT_QUORUM -> "members FAILURE b why";
+          case SETTINGS_DIFFER -> "settings WARNING b why";
+          default -> "";
+        });
+  }
+
+  @Test
+  void settingThatTheNodesReportToo_givesOneFinding() {
+    nodes
+        .values()
+        .forEach(node -> node.info.putAll(pairs("health=warning reason_settings_differ=why")));
+    nodes.get("b").settings.put("reap.floor", "5000ms");
+    assertFindings("settings FAILURE reap.floor differs");
   }
 
   @Test

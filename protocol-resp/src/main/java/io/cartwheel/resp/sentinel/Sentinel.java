@@ -61,7 +61,7 @@ final class Sentinel {
 
   /** Reads the others' reports, and fails over if that is due. Call it several times a second. */
   synchronized void update() {
-    boolean isServing = !isStopped && ring.unavailableReason() == null;
+    boolean isServing = !isStopped && ring.state().isReady();
     // Checked before the reports are read, because heartbeats arrive on another thread.
     boolean mayChoose = isServing && hasHeardAllPeers();
     List<Node> nodes = withPeers(topology.own()).nodes();

@@ -13,6 +13,7 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.PartitionTable;
+import io.cartwheel.cluster.state.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +120,13 @@ public final class FixedRing implements RingView {
   }
 
   @Override
-  public String unavailableReason() {
-    return missingQuorum != null ? missingQuorum : notReadyReason();
+  public NodeState state() {
+    return condition ->
+        switch (condition) {
+          case NO_RING -> notReady;
+          case NO_QUORUM -> missingQuorum;
+          default -> null;
+        };
   }
 
   /** From now on the node has a table, but cannot serve. */

@@ -13,6 +13,8 @@ import java.util.List;
 
 /** What transactions count and measure. Safe for use by all threads. */
 public final class TransactionMetrics {
+  public static final String BLOCKED_KEYS = "transaction.blocked-keys";
+
   public static final List<Metric> ALL =
       List.of(
           histogram("transaction.time", "time taken by transactions that clients sent to this node")
@@ -37,7 +39,7 @@ public final class TransactionMetrics {
               "transaction.recovered",
               "commit records that this node delivered in place of their executor"),
           gauge(
-              "transaction.blocked-keys",
+              BLOCKED_KEYS,
               "linearizable keys that stay locked here because the nodes that know the outcome of a transaction are missing"),
           counter(
               "transaction.broken-locks",
@@ -66,6 +68,6 @@ public final class TransactionMetrics {
     inDoubt = registry.counter("transaction.in-doubt");
     recovered = registry.counter("transaction.recovered");
     brokenLocks = registry.counter("transaction.broken-locks");
-    blockedKeys = registry.counter("transaction.blocked-keys");
+    blockedKeys = registry.counter(BLOCKED_KEYS);
   }
 }

@@ -21,6 +21,7 @@ final class Resources implements Closeable {
   /** Connects to each server that has a part of the keys. */
   List<Shard> addShards(ServerUrl url, Shard.Options options) throws IOException {
     Shard first = add(Shard.open(url, options));
+    first.info().requireCompleteData();
     if (!first.info().isRedisCluster()) {
       return List.of(first);
     }

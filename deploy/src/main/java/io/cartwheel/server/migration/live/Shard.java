@@ -67,7 +67,7 @@ public final class Shard implements Closeable {
     return connection.url();
   }
 
-  ServerInfo info() {
+  public ServerInfo info() {
     return info;
   }
 

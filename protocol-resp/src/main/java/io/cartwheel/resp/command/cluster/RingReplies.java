@@ -55,7 +55,7 @@ final class RingReplies {
     RingView ring = call.services().ring();
     return new Reply.Verbatim(
         "cluster_state:"
-            + (ring.unavailableReason() == null ? "ok" : "fail")
+            + (ring.state().isReady() ? "ok" : "fail")
             + "\r\n"
             + told(ring).info
             + "cluster_stats_messages_sent:"

@@ -17,7 +17,7 @@ final class InfoPersistence {
   static Map<String, Object> fields(Services services) {
     Saves saves = services.process().saves();
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("loading", 0);
+    fields.put("loading", services.ring().state().incompleteReason() == null ? 0 : 1);
     fields.put("async_loading", 0);
     fields.put("rdb_changes_since_last_save", 0);
     fields.put("rdb_bgsave_in_progress", saves.inProgress() ? 1 : 0);

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.state.NodeState;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.ServerFacts;
 import io.cartwheel.resp.command.ServerMode;
@@ -179,7 +180,10 @@ final class InfoSections {
     fields.put(
         "members_reachable", ring.members().stream().filter(RingView.Peer::reachable).count());
     fields.put("partitions", ownership == null ? 0 : ownership.partitions());
-    fields.put("state", Objects.requireNonNullElse(ring.unavailableReason(), "ok"));
+    NodeState state = ring.state().snapshot();
+    fields.put("state", Objects.requireNonNullElse(state.unreadyReason(), "ok"));
+    fields.put("health", state.severity().word());
+    state.byCode().forEach((code, reason) -> fields.put("reason_" + code, reason));
     Migrations.ImportHealth imported = services.process().migrations().importHealth();
     fields.put("import_state", imported.state());
     fields.put("import_stalled", imported.isStalled() ? 1 : 0);

@@ -86,6 +86,7 @@ public final class StorageMetrics {
   final Histogram syncMicros;
   public final Counter stalls;
   public final Counter stalled;
+  public final Gauge<Long> unreachable;
   public final Counter overloads;
   public final Counter noSpace;
   public final Counter oldMerges;
@@ -93,8 +94,9 @@ public final class StorageMetrics {
   public final Counter cutYoungEntries;
 
   public StorageMetrics(MetricRegistry registry, StorageEngine engine) {
-    registry.register(
-        UNREACHABLE, (Gauge<Long>) () -> engine.gauges().getOrDefault("unavailable", 0L));
+    unreachable =
+        registry.register(
+            UNREACHABLE, (Gauge<Long>) () -> engine.gauges().getOrDefault("unavailable", 0L));
     readMicros = registry.histogram("storage.read");
     coldReadMicros = registry.histogram("storage.read.cold");
     waiting = registry.counter("storage.waiting");

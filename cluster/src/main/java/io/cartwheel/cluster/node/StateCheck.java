@@ -1,0 +1,212 @@
+package io.cartwheel.cluster.node;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.coordinate.operation.TransactionMetrics;
+import io.cartwheel.cluster.membership.Membership;
+import io.cartwheel.cluster.membership.MembershipView;
+import io.cartwheel.cluster.ring.Consistency;
+import io.cartwheel.cluster.ring.Member;
+import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.Ownership;
+import io.cartwheel.cluster.ring.Share;
+import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.site.Site;
+import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.site.SiteView;
+import io.cartwheel.cluster.state.Condition;
+import io.cartwheel.cluster.state.NodeState;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The one place that decides which conditions hold at this node. Safe for use by all threads. */
+final class StateCheck implements NodeState {
+  /** A reason names at most so many refusals. */
+  private static final int MAX_REFUSALS = 3;
+
+  private final Ring ring;
+  private final Membership membership;
+  private final SiteView siteView;
+  private final LocalData data;
+  private final DrainAdmin drain;
+  private final @Nullable SiteAdmin sites;
+  private final Counter blockedKeys;
+  private final Counter withoutVote;
+  private volatile NodeState process = NodeState.OK;
+
+  StateCheck(
+      ControlPlane control,
+      LocalData data,
+      NodeServices services,
+      DrainAdmin drain,
+      MetricRegistry metrics) {
+    this.ring = control.ring;
+    this.membership = control.membership;
+    this.siteView = control.siteView;
+    this.data = data;
+    this.drain = drain;
+    this.sites = services.sites == null ? null : services.sites.admin();
+    this.blockedKeys = metrics.counter(TransactionMetrics.BLOCKED_KEYS);
+    this.withoutVote = metrics.counter(NodeMetrics.WITHOUT_VOTE);
+  }
+
+  /** Sets who knows the conditions of the process around the node. */
+  void include(NodeState ofProcess) {
+    process = ofProcess;
+  }
+
+  @Override
+  public @Nullable String reason(Condition condition) {
+    String reason = check(condition);
+    // Prefixes and refusals are others' text, and must not add lines to INFO.
+    return reason == null ? null : reason.replaceAll("\\p{Cntrl}", " ");
+  }
+
+  private @Nullable String check(Condition condition) {
+    return switch (condition) {
+      case STOPPING, STARTING, STUCK, NO_USERS -> process.reason(condition);
+      case WARMING_UP -> drainedAs(DrainAdmin.WARMING_UP);
+      case DRAINED -> drainedAs(DrainAdmin.DRAINED);
+      case NO_RING -> withRefusals(missingRing());
+      case FOUNDING -> founding();
+      case NO_QUORUM -> withRefusals(missingQuorum(QuorumCheck::ofNode));
+      case SITE_FILLING ->
+          when(siteView.isFilling(), "this site is being filled; see RING SITE STATUS");
+      case SITE_REMOVED -> when(isSiteRemoved(), "this site has been removed, and takes no writes");
+      case KEYS_WITHOUT_QUORUM ->
+          has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
+      case KEYS_BLOCKED ->
+          counted(
+              "has ",
+              blockedKeys.getCount(),
+              " blocked keys, whose transactions only missing nodes can decide");
+      case STORAGE_STALLED ->
+          when(
+              data.disk.metrics().stalled.getCount() > 0,
+              "has a storage engine that accepts no writes");
+      // The engine of a node that stops may be closed already.
+      case STORAGE_UNREACHABLE ->
+          when(
+              !has(Condition.STOPPING) && data.disk.metrics().unreachable.getValue() > 0,
+              "cannot reach its database");
+      case DISK_LOW ->
+          when(ring.isDiskLow(ring.self()), "stores no more values: its disk is nearly full");
+      case REFILLING -> when(isRefilling(), "is still fetching its data from the other nodes");
+      case WITHOUT_VOTE ->
+          counted(
+              "does not count for linearizable keys in ", withoutVote.getCount(), " partitions");
+      case SETTINGS_DIFFER -> differingSettings();
+      case CLOCKS_DIFFER ->
+          when(
+              membership.heartbeats().clocks().wrong() > 0,
+              "finds a member's clock off by more than clock.tolerance");
+      case SITE_LAGGING -> laggingSite();
+    };
+  }
+
+  private @Nullable String drainedAs(String reason) {
+    return when(ring.isDrained(ring.self()) && drain.reason().equals(reason), reason);
+  }
+
+  private @Nullable String missingRing() {
+    String reason = membership.view().notReadyReason();
+    return reason != null
+        ? reason
+        : when(ring.ownership() == null, "the first table is being made");
+  }
+
+  /**
+   * Clients that wait for a new cluster must find all its commands and levels. An absent member is
+   * not waited for, and a cluster that has begun to serve without it is not taken out of service at
+   * its arrival.
+   */
+  private @Nullable String founding() {
+    MembershipView view = membership.view();
+    if (!view.isWhole()) {
+      return null;
+    } else if (membership.versions().isFounding()) {
+      return "the new cluster is activating its version";
+    }
+    return when(
+        view.keyspaceChange().isFounding()
+            && view.lasting().size() >= Consistency.STRICT_COPIES
+            && !hasKeys(),
+        "the new cluster is setting up its keyspaces");
+  }
+
+  private @Nullable String missingQuorum(Function<QuorumCheck, @Nullable String> which) {
+    Ownership ownership = ring.ownership();
+    if (ownership == null || missingRing() != null) {
+      return null;
+    }
+    String missing =
+        which.apply(
+            new QuorumCheck(ownership, ring.keyspaces().all(), ring::isReachable, this::hasVote));
+    if (missing == null) {
+      return null;
+    }
+    List<String> unreachable =
+        members().filter(name -> !ring.isReachable(name)).map(NodeName::value).toList();
+    return unreachable.isEmpty()
+        ? missing
+        : missing + "; unreachable: " + String.join(" ", unreachable);
+  }
+
+  private boolean hasVote(int partition) {
+    return data.shards
+        .get(Share.shardOf(partition, data.shards.size()))
+        .votes()
+        .countsIn(partition);
+  }
+
+  private @Nullable String withRefusals(@Nullable String reason) {
+    return reason == null
+        ? null
+        : Stream.concat(Stream.of(reason), membership.refusals().stream().limit(MAX_REFUSALS))
+            .collect(Collectors.joining("; "));
+  }
+
+  /** The nodes of a new cluster start empty too, but have nothing to fetch. */
+  private boolean isRefilling() {
+    return !data.freshness.isFilled() && hasKeys();
+  }
+
+  private boolean hasKeys() {
+    return members().anyMatch(name -> membership.heartbeats().loadOf(name).keys() > 0);
+  }
+
+  private @Nullable String differingSettings() {
+    List<String> names = membership.memberSettings().differing();
+    return when(!names.isEmpty(), "differs from another member in " + String.join(", ", names));
+  }
+
+  private boolean isSiteRemoved() {
+    Site.State own = sites == null ? null : sites.status().state();
+    return own != null && own.compareTo(Site.State.LEAVING) >= 0;
+  }
+
+  private @Nullable String laggingSite() {
+    long lagMillis =
+        sites == null
+            ? 0
+            : sites.status().links().stream().mapToLong(SiteAdmin.Link::lagMillis).max().orElse(0);
+    return when(
+        lagMillis > SiteAdmin.WORRYING_LAG_MILLIS,
+        "finds another site " + lagMillis / 1000 + " s behind");
+  }
+
+  private Stream<NodeName> members() {
+    return membership.view().members().stream().map(Member::name);
+  }
+
+  private static @Nullable String when(boolean holds, String reason) {
+    return holds ? reason : null;
+  }
+
+  private static @Nullable String counted(String before, long count, String after) {
+    return when(count > 0, before + count + after);
+  }
+}

@@ -1,0 +1,148 @@
+package io.cartwheel.cluster.state;
+
+import java.util.Locale;
+
+/**
+ * What can be wrong with a node. Where only one reason is shown, it is that of the first condition
+ * that holds. The names are public, in lower case: INFO shows them, and tools read them.
+ */
+public enum Condition {
+  STOPPING(
+      Severity.MAINTENANCE, "Stopping", "stopping", "Start it again, unless it has left the ring."),
+  STARTING(Severity.MAINTENANCE, "Starting", "starting", "Wait: it is opening its ports."),
+  STUCK(
+      Severity.UNAVAILABLE,
+      "Stuck",
+      "stuck in an event loop",
+      "Take a thread dump, and restart it."),
+  WARMING_UP(
+      Severity.MAINTENANCE,
+      "Warming up",
+      "warming up after a start",
+      "Wait: it is ready within a minute."),
+  DRAINED(
+      Severity.MAINTENANCE,
+      "Drained",
+      "drained for maintenance",
+      "When its maintenance is over, restart it or run cartwheel ring undrain there."),
+  NO_RING(
+      Severity.UNAVAILABLE,
+      "No ring",
+      "outside a ring",
+      "Start all its seeds, or join it to the ring; its log has the details."),
+  FOUNDING(
+      Severity.UNAVAILABLE,
+      "Founding",
+      "setting up the new cluster",
+      "Keep all members up until that has ended."),
+  NO_QUORUM(
+      Severity.UNAVAILABLE,
+      "No quorum",
+      "cut off from a quorum",
+      "Start or reconnect the nodes that it needs; its log has the details."),
+  NO_USERS(
+      Severity.UNAVAILABLE,
+      "Loading",
+      "waiting for the cluster's users",
+      "Start or reconnect another member."),
+  SITE_FILLING(
+      Severity.UNAVAILABLE,
+      "Filling",
+      "waiting for the data of the other sites",
+      "Wait: RING SITE STATUS counts to-receive down."),
+  SITE_REMOVED(
+      Severity.UNAVAILABLE,
+      "Site removed",
+      "in a site that has been removed",
+      "Send its clients to another site. It can still be backed up and exported."),
+  KEYS_WITHOUT_QUORUM(
+      Severity.DEGRADED,
+      "Degraded",
+      "without the quorum that some keys' consistency level needs",
+      "Start or reconnect the missing members."),
+  KEYS_BLOCKED(
+      Severity.DEGRADED,
+      "Keys blocked",
+      "holding blocked keys",
+      "Bring those nodes back. If they are lost for good, remove them, and send RING UNBLOCK to this one."),
+  STORAGE_STALLED(
+      Severity.DEGRADED,
+      "Stalled",
+      "unable to write to storage",
+      "Check the disk for errors and saturation (dmesg, iostat)."),
+  STORAGE_UNREACHABLE(
+      Severity.DEGRADED,
+      "No database",
+      "cut off from the JDBC database",
+      "Restore the database before the node's log fills."),
+  DISK_LOW(
+      Severity.DEGRADED,
+      "Disk low",
+      "low on disk space, and refusing new values",
+      "Enlarge the disk, delete keys or an old checkpoint, or add a node."),
+  REFILLING(
+      Severity.WARNING,
+      "Refilling",
+      "filling an empty data directory",
+      "Keep the other nodes up until that has ended; RING SYNC shows the progress."),
+  WITHOUT_VOTE(
+      Severity.WARNING,
+      "No vote",
+      "not yet counted for linearizable keys",
+      "It is copying them from both other owners. Keep all nodes up until that has ended."),
+  SETTINGS_DIFFER(
+      Severity.WARNING,
+      "Settings differ",
+      "configured differently from another member",
+      "It must be the same on all nodes: change it and restart them."),
+  CLOCKS_DIFFER(
+      Severity.WARNING,
+      "Clocks differ",
+      "reporting a wrong clock; RING NODES says whose",
+      "Run NTP on all machines, and check it with timedatectl or chronyc tracking."),
+  SITE_LAGGING(
+      Severity.WARNING,
+      "Site lags",
+      "holding writes that another site lacks; see RING SITE STATUS",
+      "RING SITE STATUS shows which, and why. Tombstones are kept until it is back or removed.");
+
+  private final Severity severity;
+  private final String label;
+  private final String summary;
+  private final String advice;
+
+  Condition(Severity severity, String label, String summary, String advice) {
+    this.severity = severity;
+    this.label = label;
+    this.summary = summary;
+    this.advice = advice;
+  }
+
+  public String code() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  public Severity severity() {
+    return severity;
+  }
+
+  /** Whether the cluster lacks keys that it should have, so that a copy of it would mislead. */
+  public boolean meansIncompleteData() {
+    return this == SITE_FILLING;
+  }
+
+  /** A word or two, for a table of nodes. */
+  public String label() {
+    return label;
+  }
+
+  /** Completes "the node is" and "the nodes are". */
+  public String summary() {
+    return summary;
+  }
+
+  /** What the operator should do. */
+  public String advice() {
+    return advice;
+  }
+}
