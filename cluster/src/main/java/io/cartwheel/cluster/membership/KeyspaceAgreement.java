@@ -91,9 +91,9 @@ public final class KeyspaceAgreement {
     return latest().replacedBy(wanted, false, configured);
   }
 
-  /** Why the cluster must not change to these keyspaces; null if it may. */
-  @Nullable String refusalOf(Keyspaces wanted) {
-    return KeyspaceCheck.ofChange(latest(), wanted, clusterOf(host.view().lasting()));
+  /** Why the cluster must not change between these keyspaces; null if it may. */
+  @Nullable String refusalOf(Keyspaces present, Keyspaces wanted) {
+    return KeyspaceCheck.ofChange(latest(), present, wanted, clusterOf(host.view().lasting()));
   }
 
   /** The cluster with these members, for {@link KeyspaceCheck}; from any thread. */
@@ -359,7 +359,7 @@ public final class KeyspaceAgreement {
         return;
       }
     }
-    String refusal = refusalOf(configured);
+    String refusal = refusalOf(change.to(), configured);
     if (refusal == null) {
       decide(change.replacedBy(configured, true, configured));
     } else if (++refusedTicks == WARNING_TICKS) {

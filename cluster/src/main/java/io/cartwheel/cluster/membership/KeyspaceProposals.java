@@ -130,7 +130,7 @@ public final class KeyspaceProposals {
         return;
       }
       boolean isRepetition = wanted.equals(present) && !agreement.latest().followsFiles();
-      String refusal = isRepetition ? null : agreement.refusalOf(wanted);
+      String refusal = isRepetition ? null : agreement.refusalOf(present, wanted);
       if (refusal != null) {
         done.accept(refusal);
       } else if (!isForced && !isMajority(answered::contains)) {

@@ -23,9 +23,12 @@ public final class KeyspaceCheck {
 
   private KeyspaceCheck() {}
 
-  /** Checks a change to the wanted keyspaces that would take the place of the latest one. */
+  /** Checks a change to the wanted keyspaces that would take the place of the latest one.
+ *
+ * @param present the keyspaces that the operator has edited
+ */
   public static @Nullable String ofChange(
-      KeyspaceChange latest, Keyspaces wanted, Cluster cluster) {
+      KeyspaceChange latest, Keyspaces present, Keyspaces wanted, Cluster cluster) {
     for (Keyspace keyspace : wanted.all()) {
       Set<String> options = keyspace.options().nonDefaultTexts().keySet();
       if (cluster.version < KeyspaceOptions.SINCE && !options.isEmpty()) {
@@ -37,7 +40,7 @@ public final class KeyspaceCheck {
         return contradiction;
       }
     }
-    if (dropsKeysIntoCache(latest.to(), wanted)) {
+    if (dropsKeysIntoCache(present, wanted)) {
       return "the keys of the deleted keyspace would fall into a cache, and could be evicted;"
           + " set the max-size of that cache to 0 first";
     }
@@ -45,7 +48,7 @@ public final class KeyspaceCheck {
       return "another change is committing, see RING KEYSPACE STATUS; try again";
     }
     // Only a rise is refused, so that an unfit cluster can lower its keyspaces one by one.
-    return latest.to().anyKey(wanted, KeyspaceChange::becomesLinearizable)
+    return present.anyKey(wanted, KeyspaceChange::becomesLinearizable)
         ? ofLinearizableOn(cluster)
         : null;
   }

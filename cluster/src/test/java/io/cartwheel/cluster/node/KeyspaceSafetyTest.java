@@ -128,8 +128,21 @@ class KeyspaceSafetyTest {
     running().forEach(m -> assertEquals(9_000, policy(m.index, "a").defaultTtlMillis()));
   }
 
-  @Test
-  void force_doesWithoutAMajority() {
+  /** The stored keyspaces still have the prefix, because its settings were each node's own. */
+@Test
+void prefixThatTheFilesHaveDropped_doesNotStandInTheWayOfACache() {
+create(1, edit("tmp: default-ttl 1s").apply(PLAIN));
+start();
+cluster.machine(0).kill();
+cluster.keyspaces = PLAIN;
+start();
+
+assertNull(set(0, "t max-size 1mb"));
+assertTrue(policy(0, "tmp:a").isCache());
+}
+
+@Test
+void force_doesWithoutAMajority() {
     create(2, PLAIN);
     start();
     cluster.machine(1).kill();

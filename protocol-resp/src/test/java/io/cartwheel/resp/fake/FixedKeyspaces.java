@@ -44,7 +44,7 @@ final class FixedKeyspaces implements KeyspaceAdmin {
   public void change(UnaryOperator<Keyspaces> edit, boolean isForced, Consumer<String> done) {
     try {
       Keyspaces wanted = edit.apply(change.to());
-      String refusal = KeyspaceCheck.ofChange(change, wanted, CLUSTER);
+      String refusal = KeyspaceCheck.ofChange(change, change.to(), wanted, CLUSTER);
       if (refusal != null) {
         done.accept(refusal);
         return;
