@@ -305,7 +305,8 @@ final class Server implements AutoCloseable {
    * Ends the process at once: an invariant or the disk has failed, and going on could lose data.
    */
   private static void halt(Throwable cause) {
-    log.error("stopping at once: {}", cause.getMessage(), cause);
+    // A refusal is no defect, and a stack trace would bury its reason.
+log.error("stopping at once: {}", cause.getMessage(), cause instanceof StartRefusedException ? null : cause);
     Runtime.getRuntime().halt(UserError.OTHER);
   }
 }
