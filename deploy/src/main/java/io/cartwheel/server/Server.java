@@ -306,7 +306,10 @@ final class Server implements AutoCloseable {
    */
   private static void halt(Throwable cause) {
     // A refusal is no defect, and a stack trace would bury its reason.
-log.error("stopping at once: {}", cause.getMessage(), cause instanceof StartRefusedException ? null : cause);
+    log.error(
+        "stopping at once: {}",
+        cause.getMessage(),
+        cause instanceof StartRefusedException ? null : cause);
     Runtime.getRuntime().halt(UserError.OTHER);
   }
 }

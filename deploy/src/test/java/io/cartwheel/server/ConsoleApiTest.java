@@ -233,9 +233,9 @@ class ConsoleApiTest {
       Thread.sleep(50);
     }
     JsonObject policy = get("/api/replicas?db=0&key=lru.a:1").json().getAsJsonObject("policy");
-assertEquals("lru.a:", policy.get("keyspace").getAsString());
-assertEquals("1048576", policy.getAsJsonObject("settings").get("max-size").getAsString());
-assertEquals(":1", client.line("DEL lru.a:1"));
+    assertEquals("lru.a:", policy.get("keyspace").getAsString());
+    assertEquals("1048576", policy.getAsJsonObject("settings").get("max-size").getAsString());
+    assertEquals(":1", client.line("DEL lru.a:1"));
     assertEquals("+OK", client.line("RING KEYSPACE DEL lru.a:"));
   }
 

@@ -8,11 +8,13 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.Reading;
 import java.util.List;
@@ -137,7 +139,7 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   private <R> void beginWrite(WriteRequest<R> request, Consumer<Result<R>> done) {
-    if (!admits(done)) {
+    if (!admits(done) || !hasOwnersFor(request.entries(), done)) {
       return;
     }
     String readOnly = null;
@@ -164,6 +166,24 @@ public final class ServingCoordinator implements Coordinator {
     } else {
       behind.write(request, counted(done));
     }
+  }
+
+  /**
+   * A cluster that was founded too small for these keys says so, rather than time their writes out.
+   */
+  private <R> boolean hasOwnersFor(List<? extends EntryId> keys, Consumer<Result<R>> done) {
+    Ring ring = node.ring();
+    boolean lacksOwners =
+        ring.keyspaceChange().isFounding()
+            && keys.stream()
+                .anyMatch(
+                    key ->
+                        ring.keyspaces().isLinearizable(key)
+                            && ring.ownersOf(key).copies() < Consistency.STRICT_COPIES);
+    if (lacksOwners) {
+      done.accept(new Result<>(null, new Failure.NotReady(Consistency.TOO_FEW_MEMBERS)));
+    }
+    return !lacksOwners;
   }
 
   private <R> Consumer<Result<R>> counted(Consumer<Result<R>> done) {
@@ -197,7 +217,7 @@ public final class ServingCoordinator implements Coordinator {
   }
 
   private <R> void beginTransaction(TransactionRequest<R> request, Consumer<Result<R>> done) {
-    if (!admits(done)) {
+    if (!admits(done) || !hasOwnersFor(request.keys(), done)) {
       return;
     }
     if (hold.tryBegin()) {

@@ -23,10 +23,11 @@ public final class KeyspaceCheck {
 
   private KeyspaceCheck() {}
 
-  /** Checks a change to the wanted keyspaces that would take the place of the latest one.
- *
- * @param present the keyspaces that the operator has edited
- */
+  /**
+   * Checks a change to the wanted keyspaces that would take the place of the latest one.
+   *
+   * @param present the keyspaces that the operator has edited
+   */
   public static @Nullable String ofChange(
       KeyspaceChange latest, Keyspaces present, Keyspaces wanted, Cluster cluster) {
     for (Keyspace keyspace : wanted.all()) {

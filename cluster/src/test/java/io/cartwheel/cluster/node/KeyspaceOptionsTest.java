@@ -93,6 +93,9 @@ class KeyspaceOptionsTest {
 
   private static String refusal(Keyspaces present, Keyspaces wanted, int version) {
     return KeyspaceCheck.ofChange(
-        KeyspaceChange.founding(present), present, wanted, new KeyspaceCheck.Cluster(version, 3, List.of()));
+        KeyspaceChange.founding(present),
+        present,
+        wanted,
+        new KeyspaceCheck.Cluster(version, 3, List.of()));
   }
 }

@@ -3,7 +3,6 @@ package io.cartwheel.cluster.node;
 import static io.cartwheel.cluster.node.SimulatedCluster.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.cartwheel.cluster.format.VersionRange;
 import io.cartwheel.cluster.kit.TestUpdates;
 import io.cartwheel.cluster.membership.StartRefusedException;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
+import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceEdit;
@@ -129,20 +129,20 @@ class KeyspaceSafetyTest {
   }
 
   /** The stored keyspaces still have the prefix, because its settings were each node's own. */
-@Test
-void prefixThatTheFilesHaveDropped_doesNotStandInTheWayOfACache() {
-create(1, edit("tmp: default-ttl 1s").apply(PLAIN));
-start();
-cluster.machine(0).kill();
-cluster.keyspaces = PLAIN;
-start();
+  @Test
+  void prefixThatTheFilesHaveDropped_doesNotStandInTheWayOfACache() {
+    create(1, edit("tmp: default-ttl 1s").apply(PLAIN));
+    start();
+    cluster.machine(0).kill();
+    cluster.keyspaces = PLAIN;
+    start();
 
-assertNull(set(0, "t max-size 1mb"));
-assertTrue(policy(0, "tmp:a").isCache());
-}
+    assertNull(set(0, "t max-size 1mb"));
+    assertTrue(policy(0, "tmp:a").isCache());
+  }
 
-@Test
-void force_doesWithoutAMajority() {
+  @Test
+  void force_doesWithoutAMajority() {
     create(2, PLAIN);
     start();
     cluster.machine(1).kill();
@@ -237,7 +237,8 @@ void force_doesWithoutAMajority() {
   void singleFounder_servesLinearizableKeysOnlyOnceTwoMoreHaveJoined() {
     create(1, LOCKS);
     start();
-    assertNotNull(cluster.get(0, "lock:a", 0).failure());
+    assertEquals(
+        new Failure.NotReady(Consistency.TOO_FEW_MEMBERS), cluster.set(0, "lock:a", "v").failure());
     assertNull(cluster.set(0, "other", "v").failure());
     assertFalse(isDone(cluster.machine(0)));
 

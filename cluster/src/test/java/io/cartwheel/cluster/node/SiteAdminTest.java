@@ -56,16 +56,16 @@ class SiteAdminTest extends TwoSites {
   }
 
   @Test
-void policyOfAKey_namesItsHome() {
-linkWithHomeInEast(1);
-KeyspaceAdmin keyspaces = west.machine(0).node.ring().admin().keyspaces();
+  void policyOfAKey_namesItsHome() {
+    linkWithHomeInEast(1);
+    KeyspaceAdmin keyspaces = west.machine(0).node.ring().admin().keyspaces();
 
-assertEquals("east", keyspaces.policyOf(TestUpdates.key("queue:a")).home());
-assertNull(keyspaces.policyOf(TestUpdates.key("other")).home());
-}
+    assertEquals("east", keyspaces.policyOf(TestUpdates.key("queue:a")).home());
+    assertNull(keyspaces.policyOf(TestUpdates.key("other")).home());
+  }
 
-@Test
-void home_movesOnlyWithAllItsWrites() {
+  @Test
+  void home_movesOnlyWithAllItsWrites() {
     linkWithHomeInEast(3);
     sites.isLost = message -> message instanceof SiteMessages.Ship;
     east.set(1, "queue:a", "last");

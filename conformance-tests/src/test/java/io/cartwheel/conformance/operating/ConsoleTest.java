@@ -202,7 +202,7 @@ class ConsoleTest {
       browser.find(".key-list a[href$='db=3&key=cart']").sendKeys(Keys.ENTER);
       browser.awaitText(".sibling", "milk");
       assertEquals(3, browser.count(".replica"));
-browser.awaitText("[aria-label='Effective settings']", "siblings");
+      browser.awaitText("[aria-label='Effective settings']", "siblings");
 
       for (int i = 0; i < 20 && browser.count("textarea:focus") == 0; i++) {
         browser.press(Keys.TAB);
