@@ -60,7 +60,7 @@ class SiteAdminTest extends TwoSites {
     linkWithHomeInEast(1);
     KeyspaceAdmin keyspaces = west.machine(0).node.ring().admin().keyspaces();
 
-    assertEquals("east", keyspaces.policyOf(TestUpdates.key("queue:a")).home());
+    assertEquals(east.siteName, keyspaces.policyOf(TestUpdates.key("queue:a")).home());
     assertNull(keyspaces.policyOf(TestUpdates.key("other")).home());
   }
 
