@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 
 /** One run of {@code cartwheel backup} or {@code cartwheel restore}, with a small heap. */
 public record BackupTool(int exitCode, String output) {
-  private static final Path LIB = Path.of("..", "deploy", "target", "lib");
+  /** The jars of this build. */
+  public static final Path LIB = Path.of("..", "deploy", "target", "lib");
+
   private static final Pattern HEAP_AFTER_GC = Pattern.compile("->(\\d+)M\\(");
 
   /** A run that may not have ended. Closing kills it. */

@@ -1,6 +1,7 @@
 package io.cartwheel.conformance.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cartwheel.cluster.format.DataFormat;
@@ -13,32 +14,44 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The real build of the latest release, which {@code deploy/bin/build-commit} makes from the
- * history.
- */
-record PreviousRelease(Path jars) {
-  /** Release 1.0.0. */
-  static final String COMMIT = "42c4515dc63538050a2c05c60ae9cfb51c003b6a";
+/** The real builds of releases, which {@code deploy/bin/build-commit} makes from the history. */
+enum PreviousRelease {
+  V1_0_0("42c4515dc63538050a2c05c60ae9cfb51c003b6a", 1),
+  V1_1_0("cc8aa43897048dc6a8501ce0ae052043a7c6d3ff", 2);
 
-  static final int CLUSTER_VERSION = 1;
+  /** The newest that it supports. */
+  final int clusterVersion;
 
-  static PreviousRelease build() throws IOException, InterruptedException {
+  private final String commit;
+
+  PreviousRelease(String commit, int clusterVersion) {
+    this.commit = commit;
+    this.clusterVersion = clusterVersion;
+  }
+
+  /** Builds the release, unless that has been done. */
+  Path jars() {
+    return assertDoesNotThrow(this::build);
+  }
+
+  private Path build() throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
-                LocalCluster.CHECKOUT.resolve("deploy/bin/build-commit").toString(), COMMIT)
+                LocalCluster.CHECKOUT.resolve("deploy/bin/build-commit").toString(), commit)
             .redirectErrorStream(true)
             .start();
     List<String> lines =
         new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
     assertEquals(0, process.waitFor(), String.join("\n", lines));
-    return new PreviousRelease(Path.of(lines.get(lines.size() - 1), "deploy/target/lib"));
+    return Path.of(lines.get(lines.size() - 1), "deploy/target/lib");
   }
 
   /** Starts all nodes with this release. */
   void start(TestCluster cluster) {
+    Path jars = jars();
     cluster.nodes().forEach(node -> node.withJars(jars).start());
     FaultyCluster.awaitWhole(cluster);
+    awaitStatus(cluster, "version=" + clusterVersion + " state=finalized");
   }
 
   /** Activates the newest cluster version of the checkout, which all nodes must run. */

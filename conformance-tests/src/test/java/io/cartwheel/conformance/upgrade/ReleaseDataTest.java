@@ -28,19 +28,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * This build opens the data directories and backups that the {@link PreviousRelease} writes. The
+ * This build opens the data directories and backups that each {@link PreviousRelease} writes. The
  * keys are imported from a real Redis, which then serves as the oracle.
  */
 @Tag("long")
 @Tag("upgrade")
 @Timeout(1_200)
+@ParameterizedClass
+@EnumSource(PreviousRelease.class)
 class ReleaseDataTest {
   private static final int WRITERS = 24;
   private static final int MAX_KILLS = 5;
@@ -53,11 +56,10 @@ class ReleaseDataTest {
   /** For each writer, the count that its last acknowledged transaction has answered. */
   private final Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
 
-  private PreviousRelease release;
+  private final PreviousRelease release;
 
-  @BeforeEach
-  void build() throws Exception {
-    release = PreviousRelease.build();
+  ReleaseDataTest(PreviousRelease release) {
+    this.release = release;
   }
 
   @Test
