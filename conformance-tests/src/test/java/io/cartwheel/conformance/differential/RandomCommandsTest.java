@@ -36,16 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A round is some hundred commands of {@code redis-grammar.txt}, which two connections at any of
  * the nodes send in pipelines, by turns. Each round has a seed and keys of its own, and can be
- * repeated alone. Rounds go on for a minute or 15,000 commands, whichever ends first; with {@code
- * -Dcartwheel.commands=N} for that many, and in the long tier for up to a million.
+ * repeated alone. The number of rounds is fixed, so that every machine tries the same seeds. With {@code -Dcartwheel.commands=N} they go on for that many commands, and in the long tier for up to a million.
  */
 @Tag("compatibility")
 @Tag("engines")
 class RandomCommandsTest {
   private static final long LEAST_COMMANDS =
       Long.getLong("cartwheel.commands", Tier.size(0, 100_000, 1_000_000));
-  private static final long USUAL_COMMANDS = 15_000;
-  private static final long USUAL_SECONDS = 60;
+  private static final int USUAL_ROUNDS = 54;
   private static final long FIRST_SEED = Long.getLong("seed", Tier.firstSeed(1));
   private static final int ROUNDS_AT_ONCE = 16;
   private static final int MAX_FAILED_ROUNDS = 25;
@@ -70,8 +68,8 @@ class RandomCommandsTest {
         RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
       Callable<Void> rounds =
           () -> {
-            while (failures.size() < MAX_FAILED_ROUNDS && !isEnough(begunNanos)) {
-              round(nextSeed.getAndIncrement(), grammar, redis, cluster);
+            for (long seed = nextSeed.getAndIncrement(); failures.size() < MAX_FAILED_ROUNDS && !isEnough(seed); seed = nextSeed.getAndIncrement()) {
+              round(seed, grammar, redis, cluster);
             }
             return null;
           };
@@ -82,15 +80,15 @@ class RandomCommandsTest {
       threads.shutdown();
     }
     System.out.printf(
-        "compared %s replies of the seeds from %d until %s in %d s%n",
-        compared, FIRST_SEED, nextSeed, secondsSince(begunNanos));
+        "compared %s replies of the seeds from %d on in %d s%n",
+        compared, FIRST_SEED, secondsSince(begunNanos));
     assertTrue(failures.isEmpty(), () -> String.join("\n\n", failures));
   }
 
-  private boolean isEnough(long begunNanos) {
+  private boolean isEnough(long seed) {
     return LEAST_COMMANDS > 0
         ? compared.get() >= LEAST_COMMANDS
-        : compared.get() >= USUAL_COMMANDS || secondsSince(begunNanos) >= USUAL_SECONDS;
+        : seed >= FIRST_SEED + USUAL_ROUNDS;
   }
 
   private static long secondsSince(long nanos) {
