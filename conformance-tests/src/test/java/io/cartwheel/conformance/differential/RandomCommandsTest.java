@@ -36,7 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A round is some hundred commands of {@code redis-grammar.txt}, which two connections at any of
  * the nodes send in pipelines, by turns. Each round has a seed and keys of its own, and can be
- * repeated alone. The number of rounds is fixed, so that every machine tries the same seeds. With {@code -Dcartwheel.commands=N} they go on for that many commands, and in the long tier for up to a million.
+ * repeated alone. The number of rounds is fixed, so that every machine tries the same seeds. With
+ * {@code -Dcartwheel.commands=N} they go on for that many commands, and in the long tier for up to
+ * a million.
  */
 @Tag("compatibility")
 @Tag("engines")
@@ -68,7 +70,9 @@ class RandomCommandsTest {
         RealRedis redis = RealRedis.reference(directory, "--rdbcompression", "no")) {
       Callable<Void> rounds =
           () -> {
-            for (long seed = nextSeed.getAndIncrement(); failures.size() < MAX_FAILED_ROUNDS && !isEnough(seed); seed = nextSeed.getAndIncrement()) {
+            for (long seed = nextSeed.getAndIncrement();
+                failures.size() < MAX_FAILED_ROUNDS && !isEnough(seed);
+                seed = nextSeed.getAndIncrement()) {
               round(seed, grammar, redis, cluster);
             }
             return null;

@@ -36,6 +36,9 @@ class LatestReleaseUpgradeTest {
   /** After each restart, the sites compare partitions over the slow link. */
   private static final String FEW_PARTITIONS = "cluster.partitions=16";
 
+  /** A node of 1.1.0 can hold up {@code RING SITE WAIT} for eight of these. */
+  private static final String REQUEST_TIMEOUT = "cartwheel.request-timeout=10s";
+
   @TempDir private Path place;
 
   private final Path oldJars = RELEASE.jars();
@@ -71,7 +74,8 @@ class LatestReleaseUpgradeTest {
 
   @Test
   void linkedSites_replicateThroughout_andFinalizeOnlyWhenBothCan() throws Exception {
-    Consumer<TestNode> released = node -> node.withJars(oldJars).with(KillTest.PATIENT).with(FEW_PARTITIONS);
+    Consumer<TestNode> released =
+        node -> node.withJars(oldJars).with(KillTest.PATIENT).with(FEW_PARTITIONS, REQUEST_TIMEOUT);
     try (DistantSite east = new DistantSite("east", released);
         DistantSite west = new DistantSite("west", released)) {
       KeyspaceClients.createKeyspaces(east.cluster);
@@ -83,22 +87,25 @@ class LatestReleaseUpgradeTest {
       upgradeFirstSite(east, west);
       String refusal = east.ask("RING", "UPGRADE", "FINALIZE");
       assertTrue(refusal.matches("-ERR cannot finalize .*west.*"), refusal);
-      rolling.rollBack(1);
-      rolling.upgrade(1);
-      upgradeSecondSite(east, west);
+      restartAtWest(east, west, west.cluster.node(0).withOwnClasses());
+      restartAtWest(east, west, west.cluster.node(0).withJars(oldJars));
+      for (TestNode node : west.cluster.nodes()) {
+        restartAtWest(east, west, node.withOwnClasses());
+      }
 
       rolling.finalizeUpgrade();
       assertReplicated(east, west);
       clients.assertCacheEvicts(east.cluster.node(0));
-      rolling.underLoad(
+      underLoadAtBoth(
+          east,
+          west,
+          west.cluster.node(1),
           load -> {
-            addVisitor(load, west.cluster.node(1));
             PreviousRelease.finalizeUpgrade(west.cluster);
             awaitSharedVersion(east);
             awaitSharedVersion(west);
           });
 
-      assertReplicated(east, west);
       verify(east.cluster);
       verify(west.cluster);
       clients.assertCacheEvicts(east.cluster.node(0));
@@ -124,17 +131,24 @@ class LatestReleaseUpgradeTest {
     clients.assertCacheEvicts(east.cluster.node(0));
   }
 
-  private void upgradeSecondSite(DistantSite east, DistantSite west) throws IOException {
-    TestCluster cluster = west.cluster;
-    for (int i = 0; i < cluster.size(); i++) {
-      TestNode upgraded = cluster.node(i).withOwnClasses();
-      TestNode serving = cluster.node((i + 1) % cluster.size());
-      rolling.underLoad(
-          load -> {
-            addVisitor(load, serving);
-            RollingUpgrade.restart(cluster, upgraded, load);
-          });
+  private void restartAtWest(DistantSite east, DistantSite west, TestNode node) throws IOException {
+    TestNode serving = west.cluster.node(node == west.cluster.node(0) ? 1 : 0);
+    underLoadAtBoth(east, west, serving, load -> RollingUpgrade.restart(west.cluster, node, load));
+  }
+
+  /** Runs a step with clients at one node of each site. */
+  private void underLoadAtBoth(
+      DistantSite east, DistantSite west, TestNode atWest, Consumer<StrictLoad> step)
+      throws IOException {
+    try (StrictLoad load = new StrictLoad("west" + visits + ":", List.of(atWest))) {
+      addVisitor(load, atWest);
+      addVisitor(load, east.cluster.node(0));
+      clients.addTo(load, east.cluster.node(0));
+      step.accept(load);
+      load.awaitProgress();
+      load.stopAndVerify(List.of(atWest));
       assertReplicated(east, west);
+      load.verify(List.of(east.cluster.node(0)));
     }
   }
 
