@@ -15,6 +15,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
+import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.node.SimulatedCluster.Machine;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
@@ -321,6 +322,29 @@ class TransactionRecoveryTest extends TransactionCluster {
     cluster.network.heal();
 
     valueOf(answer);
+  }
+
+  @Test
+  void attemptEndsWhileItsReplicasAreBeingLocked_theCoordinatorStopsAsking() {
+    start(5);
+    Machine coordinator = owner("a", 0);
+    Machine executor = owner("a", 4);
+    List<Lock> lost = new ArrayList<>();
+    lose(
+        (from, to, message) ->
+            message instanceof Lock lock && lock.isForReplica() && lost.add(lock));
+    List<Result<List<String>>> answer = begin(executor.index, multi(push("a", "t")));
+    cluster.await(() -> !lost.isEmpty(), "request for a replica's lock");
+
+    cluster.network.inject(
+        coordinator.address(), executor.address(), new Wound(1, lost.get(0).attempt().id()));
+    cluster.time.advanceMillis(50);
+    cluster.network.heal();
+    valueOf(answer);
+    cluster.time.advanceMillis(2_000);
+
+    assertEquals(0, coordinator.node.inFlight());
+    assertEquals("t", list(executor.index, "a"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.TransactionMessages.Lock;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.ring.Quorum;
+import io.cartwheel.cluster.shard.KeyLocks;
 import io.cartwheel.cluster.shard.LocalElements;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,6 +181,25 @@ public final class CollectionReadRepair extends QuorumRead {
   @Override
   protected boolean isComplete() {
     return pulls == 0;
+  }
+
+  @Override
+  protected void onTimer() {
+    if (hasLockEnded()) {
+      // Replicas refuse an attempt that has ended. They would count as busy and be asked again and
+      // again, which holds up whoever waits for this shard's requests to end.
+      finish(End.TOO_FEW);
+    } else {
+      super.onTimer();
+    }
+  }
+
+  private boolean hasLockEnded() {
+    if (locker == null) {
+      return false;
+    }
+    KeyLocks.Lock own = shard.locks().get(key.key());
+    return own == null || !own.holder().id().equals(locker.attempt().id());
   }
 
   @Override
