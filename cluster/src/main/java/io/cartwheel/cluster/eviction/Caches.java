@@ -6,6 +6,7 @@ import io.cartwheel.cluster.replica.eviction.SegmentStore;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
+import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -24,21 +25,27 @@ final class Caches {
   /**
    * @param byKeyspace by identity, which saves hashing a record for each row; never iterated over
    */
-  private record Snapshot(Keyspaces keyspaces, Map<Keyspace, Cache> byKeyspace) {
-    Snapshot(Keyspaces keyspaces) {
-      this(keyspaces, new IdentityHashMap<>());
+  private record Snapshot(
+      Keyspaces keyspaces, PrefixMap<Boolean> evictable, Map<Keyspace, Cache> byKeyspace) {
+    Snapshot(Keyspaces keyspaces, PrefixMap<Boolean> evictable) {
+      this(keyspaces, evictable, new IdentityHashMap<>());
     }
   }
 
-  /** Decides which keys belong to a cache: its path, and those of all keyspaces within it. */
-  private record Extent(String path, Set<String> nested) {
-    static Extent of(Keyspace cache, Keyspaces all) {
+  /**
+   * Decides which keys belong to a cache: its path, those of all keyspaces within it, and the keys
+   * that other sites want kept.
+   */
+  private record Extent(String path, Set<String> nested, PrefixMap<Boolean> kept) {
+    static Extent of(Keyspace cache, Keyspaces all, PrefixMap<Boolean> evictable) {
       return new Extent(
           cache.path(),
           all.all().stream()
               .filter(other -> other.prefix().startsWith(cache.prefix()))
               .map(Keyspace::path)
-              .collect(Collectors.toSet()));
+              .collect(Collectors.toSet()),
+          PrefixMap.from(all, cache::equals)
+              .combine(evictable, (isInside, mayGo) -> isInside && !mayGo));
     }
   }
 
@@ -64,7 +71,9 @@ final class Caches {
 
   @Nullable Cache of(EntryId id) {
     Snapshot current = snapshot;
-    return current == null ? null : current.byKeyspace.get(current.keyspaces.of(id));
+    return current == null || !current.evictable.get(id.database(), id.key())
+        ? null
+        : current.byKeyspace.get(current.keyspaces.of(id));
   }
 
   /** On the home shard's loop, like the following methods. An update does not change the result. */
@@ -80,14 +89,14 @@ final class Caches {
   }
 
   /** Keeps the caches whose keys stay the same, and creates the others. */
-  void update(Keyspaces keyspaces) {
+  void update(Keyspaces keyspaces, PrefixMap<Boolean> evictable) {
     Map<Extent, Cache> next = new LinkedHashMap<>();
-    Snapshot filled = new Snapshot(keyspaces);
+    Snapshot filled = new Snapshot(keyspaces, evictable);
     metricNames.forEach(registry::remove);
     metricNames.clear();
     for (Keyspace keyspace : keyspaces.all()) {
       if (keyspace.isCache()) {
-        Extent extent = Extent.of(keyspace, keyspaces);
+        Extent extent = Extent.of(keyspace, keyspaces, evictable);
         Cache cache =
             Objects.requireNonNullElseGet(
                 byExtent.get(extent), () -> new Cache(keyspace.path(), home, store, references()));

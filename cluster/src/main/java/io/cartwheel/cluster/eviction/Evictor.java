@@ -15,6 +15,7 @@ import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class Evictor implements ShardService, CacheTraffic {
   private final Map<Cache, EvictionPass> passes = new LinkedHashMap<>();
 
   private @Nullable Keyspaces keyspaces;
+  private @Nullable PrefixMap<Boolean> evictable;
   private boolean isBatchRunning;
   private boolean isTicking;
 
@@ -86,9 +88,11 @@ public final class Evictor implements ShardService, CacheTraffic {
   @Override
   public void onRing() {
     Keyspaces latest = home.ring().keyspaces().declared();
-    if (isAllowed() && !Objects.equals(latest, keyspaces)) {
+    PrefixMap<Boolean> agreed = home.ring().sites().evictable();
+    if (isAllowed() && !(Objects.equals(latest, keyspaces) && Objects.equals(agreed, evictable))) {
+      evictable = agreed;
       keyspaces = latest;
-      follow(latest);
+      follow(latest, agreed);
     }
     if (!isTicking && latest.all().stream().anyMatch(Keyspace::isCache)) {
       isTicking = true;
@@ -101,9 +105,9 @@ public final class Evictor implements ShardService, CacheTraffic {
     return home.ring().clusterVersion() >= KeyspaceOptions.SINCE;
   }
 
-  private void follow(Keyspaces latest) {
+  private void follow(Keyspaces latest, PrefixMap<Boolean> agreed) {
     Collection<Cache> before = caches.all();
-    caches.update(latest);
+    caches.update(latest, agreed);
     for (Cache cache : before) {
       if (!caches.all().contains(cache)) {
         cache.retire();

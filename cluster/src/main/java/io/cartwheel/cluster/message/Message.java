@@ -19,6 +19,7 @@ public sealed interface Message
         Control,
         CacheMessage,
         SiteMessages.Flush,
+        SiteMessages.CheckEmpty,
         SiteMessages.Publish,
         SiteMessages.Report,
         ScanMessages.Count,
@@ -170,7 +171,7 @@ public sealed interface Message
   }
 
   /** The reply to one of the {@link SiteMessages}. */
-  sealed interface SiteReply extends Reply permits SiteMessages.Done {}
+  sealed interface SiteReply extends Reply permits SiteMessages.Done, SiteMessages.EmptyChecked {}
 
   /** The reply to a transaction's message. */
   sealed interface TransactionReply extends Reply

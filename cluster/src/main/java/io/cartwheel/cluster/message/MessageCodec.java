@@ -40,6 +40,7 @@ public final class MessageCodec {
               ClusterEventFormats.ALL,
               SystemFormats.ALL,
               SiteFormats.ALL,
+              SiteFormats.OF_JOINS,
               VoteFormats.ALL,
               ElementFormats.ALL,
               BulkFormats.ALL,

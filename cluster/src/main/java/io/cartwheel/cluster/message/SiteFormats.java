@@ -61,6 +61,24 @@ final class SiteFormats {
           .<Format<?>>map(format -> format.since(SiteMessages.SINCE))
           .toList();
 
+  static final List<Format<?>> OF_JOINS =
+      List.of(
+          new Format<>(
+                  213,
+                  SiteMessages.CheckEmpty.class,
+                  (out, m) -> out.writeLong(m.id()),
+                  in -> new SiteMessages.CheckEmpty(in.readLong()))
+              .since(SiteMessages.CheckEmpty.SINCE),
+          new Format<>(
+                  214,
+                  SiteMessages.EmptyChecked.class,
+                  (out, m) ->
+                      out.writeLong(m.id()).writeBoolean(m.isEmpty()).writeBoolean(m.isFenced()),
+                  in ->
+                      new SiteMessages.EmptyChecked(
+                          in.readLong(), in.readBoolean(), in.readBoolean()))
+              .since(SiteMessages.CheckEmpty.SINCE));
+
   private SiteFormats() {}
 
   private static void writeReport(ByteWriter out, Report report) {

@@ -31,6 +31,17 @@ public final class SiteMessages {
   public record Publish(long id, byte[] channel, byte[] payload, boolean sharded)
       implements Message {}
 
+  /** Asks a member of a joining cluster whether it stores any row after its present requests. */
+  public record CheckEmpty(long id) implements Message {
+    public static final int SINCE = 3;
+  }
+
+  /**
+   * @param isFenced whether the member refused writes already when it was asked
+   */
+  public record EmptyChecked(long id, boolean isEmpty, boolean isFenced)
+      implements Message.SiteReply {}
+
   public record Done(long id) implements Message.SiteReply {}
 
   /**

@@ -150,4 +150,21 @@ public final class KeyspaceCheck {
   public static @Nullable String ofEngine(Keyspaces keyspaces, boolean isDurable) {
     return keyspaces.hasLinearizable() && !isDurable ? Consistency.NOT_DURABLE : null;
   }
+
+  /**
+   * Checks that a site, as the home of keys, would keep the levels that they have been promised.
+   */
+  public static @Nullable String ofHome(
+      PrefixMap<Consistency> promised, PrefixMap<Consistency> offered, String site) {
+    for (PrefixMap.Rule<List<Consistency>> both :
+        promised.combine(offered, (needed, there) -> List.of(needed, there)).rules()) {
+      Consistency needed = both.value().get(0);
+      Consistency there = both.value().get(1);
+      if (there.compareTo(needed) < 0) {
+        return "%s are %s, but site %s has the weaker consistency %s; raise it there first"
+            .formatted(both.keys(), needed.word(), site, there.word());
+      }
+    }
+    return null;
+  }
 }

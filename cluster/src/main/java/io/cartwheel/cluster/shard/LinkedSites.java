@@ -3,6 +3,7 @@ package io.cartwheel.cluster.shard;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PrefixMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface LinkedSites {
   /** Of a cluster that stands alone. */
   LinkedSites NONE = new LinkedSites() {};
+
+  PrefixMap<Boolean> ALL_KEYS = PrefixMap.of(true, List.of());
 
   default boolean isLinked() {
     return false;
@@ -56,6 +59,16 @@ public interface LinkedSites {
   /** Why clients may not write the key at this site; null if they may. */
   default @Nullable String readOnlyReason(EntryId key) {
     return null;
+  }
+
+  /** The same for an entry of the system database. */
+  default @Nullable String readOnlyReasonOfEntry(String name) {
+    return null;
+  }
+
+  /** The keys whose eviction the other sites accept. */
+  default PrefixMap<Boolean> evictable() {
+    return ALL_KEYS;
   }
 
   /** Whether this site has yet to receive the data of the others. */

@@ -28,9 +28,10 @@ public interface Ring {
    */
   KeyspaceChange keyspaceChange();
 
-  /** Whether the entry is in a cache. */
+  /** Whether the entry is in a cache, here and at all linked sites. */
   default boolean isCached(EntryId entry) {
-    return keyspaces().of(entry).isCache();
+    return keyspaces().of(entry).isCache()
+        && sites().evictable().get(entry.database(), entry.key());
   }
 
   /** The active cluster version, whose formats are to be sent and stored. It only rises. */

@@ -12,10 +12,22 @@ import java.util.Arrays;
  *
  * @param database or {@link Database#ALL}
  * @param time hybrid time of the operator's command; the latest wins a conflict
+ * @param siteId {@link #ALL_SITES} while a first home waits for the writes of the others
  * @param nextSiteId differs from {@code siteId} during a move, when no site takes writes
  */
 record Home(int database, String prefix, long time, long siteId, long nextSiteId) {
   static final String PREFIX = "sites/home/";
+
+  /** No cluster has this id. From cluster version 3 on. */
+  static final long ALL_SITES = 0;
+
+  boolean isFirst() {
+    return siteId == ALL_SITES;
+  }
+
+  boolean isOf(int otherDatabase, String otherPrefix) {
+    return database == otherDatabase && prefix.equals(otherPrefix);
+  }
 
   String entryName() {
     return PREFIX + database + "/" + prefix;

@@ -41,6 +41,7 @@ final class PartitionFeed {
   private final int partition;
   private final NodeName target;
   private final SiteCalls calls;
+  private final ThirdSiteRows skipped = new ThirdSiteRows();
 
   /** Not yet acknowledged, the oldest first. */
   private final Set<Batch> open = new LinkedHashSet<>();
@@ -65,6 +66,10 @@ final class PartitionFeed {
 
   NodeName target() {
     return target;
+  }
+
+  ThirdSiteRows skipped() {
+    return skipped;
   }
 
   /** Queues a changed row for {@link #flush}, in place of an earlier state of its entry. */
@@ -144,7 +149,7 @@ final class PartitionFeed {
     if (!isRepaired()) {
       return 0;
     }
-    return open.isEmpty() ? vouchedTime : open.iterator().next().vouchedBefore;
+    return skipped.limit(open.isEmpty() ? vouchedTime : open.iterator().next().vouchedBefore);
   }
 
   boolean isRepaired() {
@@ -158,17 +163,26 @@ final class PartitionFeed {
   boolean needsRepair() {
     return !isRepairing
         && !isEnded()
-        && (!isRepaired || ports.shard().nanos() - repairDueNanos >= 0);
+        && (isRepairDue() || skipped.needRepair(ports.shard().hybrid().now()));
+  }
+
+  private boolean isRepairDue() {
+    return !isRepaired || ports.shard().nanos() - repairDueNanos >= 0;
   }
 
   /** Returns what to run when the repair is complete. */
   Runnable beginRepair() {
     isRepairing = true;
+    boolean isScheduled = isRepairDue();
+    long begunTime = ports.shard().hybrid().tick();
     return () -> {
       // Trees leave tombstones out, so the first repair misses a deleted value that is still on its
       // way there. The second comes when no such row is accepted any more.
       long pauseMillis = isRepaired ? ports.repairIntervalMillis() : ports.maxRowAgeMillis();
-      repairDueNanos = ports.shard().nanos() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+      if (isScheduled) {
+        repairDueNanos = ports.shard().nanos() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+      }
+      skipped.onDelivered(begunTime);
       isRepairing = false;
       isRepaired = true;
     };

@@ -5,9 +5,11 @@ import io.cartwheel.cluster.environment.ByteBudget;
 import io.cartwheel.cluster.replica.ReplicaService;
 import io.cartwheel.cluster.replica.RowRanges;
 import io.cartwheel.cluster.ring.Owners;
+import io.cartwheel.cluster.ring.StorageKey;
 import io.cartwheel.cluster.shard.InSyncState;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.shard.Shard;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
@@ -50,5 +52,18 @@ public record ShardPorts(
     return owners.ownPlace() >= 0
         && owners.head(ring::isReachable, ring::isDrained).equals(ring.self())
         && replica.roots().isReady(partition);
+  }
+
+  /**
+   * Whether the node stores no row, dead or alive, and this shard expects none of a transaction.
+   */
+  void isEmpty(Consumer<Boolean> done) {
+    boolean hasLocks = !shard.locks().isEmpty();
+    ranges()
+        .versions(
+            StorageKey.startOf(0, partitions()),
+            StorageKey.endOf(partitions() - 1, partitions()),
+            entry -> true,
+            page -> done.accept(!hasLocks && page.rows().isEmpty()));
   }
 }

@@ -45,11 +45,15 @@ public record Site(
     return new Site(id, name, number, addedTime, next, seeds);
   }
 
+  String entryName() {
+    return PREFIX + ClusterIdentity.text(id);
+  }
+
   SystemDatabase.Change toChange() {
     ByteWriter out =
         new ByteWriter().writeLong(id).writeString(name).writeByte(number).writeLong(addedTime);
     out.writeString(state.name()).writeList(seeds, ByteWriter::writeString);
-    return new SystemDatabase.Change.Put(PREFIX + ClusterIdentity.text(id), out.toByteArray());
+    return new SystemDatabase.Change.Put(entryName(), out.toByteArray());
   }
 
   static Site decode(byte[] value) {

@@ -25,6 +25,7 @@ public interface SiteAdmin {
       int sharedVersion,
       List<Link> links,
       List<HomeStatus> homes,
+      List<Difference> differences,
       List<String> refusals) {}
 
   /**
@@ -32,9 +33,20 @@ public interface SiteAdmin {
    * @param lagMillis that site may lack this site's writes of the last so many milliseconds
    * @param toSend partitions that this site has yet to compare and send
    * @param toReceive the same in the opposite direction
+   * @param downReason why this node hears nothing from that site; null if it does
    */
   record Link(
-      Site site, int nodes, long lagMillis, int toSend, int toReceive, boolean agreesOnCaches) {}
+      Site site,
+      int nodes,
+      long lagMillis,
+      int toSend,
+      int toReceive,
+      boolean agreesOnCaches,
+      @Nullable String downReason) {}
+
+  /** A setting of some keys that another site does not share. */
+  record Difference(
+      String site, int database, String prefix, String setting, String here, String there) {}
 
   /**
    * @param nextSite null unless the home is moving
@@ -48,6 +60,11 @@ public interface SiteAdmin {
 
   Status status();
 
+  ReadOnlyKeys readOnlyKeys();
+
+  /** For how long a site may lack the writes of those that take the keys with a prefix now. */
+  long lagOfHomeMillis(int database, String prefix, String name);
+
   /** Null if all nodes of the other sites are known to support a cluster version. */
   @Nullable UpgradeObstacle obstacleTo(int version);
 
@@ -60,11 +77,14 @@ public interface SiteAdmin {
       Consumer<@Nullable String> done);
 
   /**
-   * Looks for the sites at which this cluster has been added. The caller checks that it is empty.
+   * Looks for the sites at which this cluster has been added. It must have no rows, and takes no
+   * writes from then on. Its system database is emptied, so the caller checks for users and
+   * functions.
    */
   void join(List<String> seeds, boolean allowsSiblings, Consumer<@Nullable String> done);
 
   /**
+   * @param name this cluster's own undoes its {@link #join}
    * @param isForced whether to go on without the writes that the site has yet to send
    */
   void remove(String name, boolean isForced, Consumer<@Nullable String> done);

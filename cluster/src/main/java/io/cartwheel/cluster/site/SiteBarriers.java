@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Waits until other sites have the writes of this one. First every reachable member finishes its
- * requests, so that their rows are at the partitions' leaders. The replies also carry the members'
- * clocks, so no earlier watermark can reach the time that is taken then. On the first shard's loop.
+ * Waits until other sites have the writes of this one, and its {@link ThirdSiteRows}. First every
+ * reachable member finishes its requests, so that their rows are at the partitions' leaders. The
+ * replies also carry the members' clocks, so no earlier watermark can reach the time that is taken
+ * then. On the first shard's loop.
  */
 final class SiteBarriers {
   private final Shard shard;

@@ -4,10 +4,12 @@ import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param all in the order in which they were added, removed ones included
  * @param others the sites with which this one exchanges rows
  * @param homes each before those that enclose it
- * @param joinSeeds where this cluster has been told to look for the others
+ * @param isCandidate whether it has been given JOIN, and has yet to meet the others
+ * @param givenSeeds where operators have told it to look for the others; none while a candidate
+ *     checks that it is empty
+ * @param profiles by the site's id
  */
 record SiteDirectory(
     long ownId,
@@ -27,8 +32,10 @@ record SiteDirectory(
     List<Site> all,
     List<Site> others,
     List<Home> homes,
-    List<String> joinSeeds,
-    SiteVersions versions) {
+    boolean isCandidate,
+    List<String> givenSeeds,
+    SiteVersions versions,
+    Map<Long, SiteProfile> profiles) {
   static final String PREFIX = "sites/";
 
   static SiteDirectory of(SystemDatabase.Contents contents, long ownId) {
@@ -36,15 +43,20 @@ record SiteDirectory(
         winners(contents, Site.PREFIX, Site::decode, Comparator.comparing(Site::state))
             .sorted(Comparator.comparingLong(Site::addedTime))
             .toList();
-    List<String> joinSeeds =
-        contents.under(joinEntry(ownId)).values().stream()
-            .flatMap(entry -> entry.values().stream())
-            .flatMap(value -> new ByteReader(value).readList(ByteReader::readString).stream())
-            .toList();
+    List<String> joinSeeds = seedsIn(contents, joinEntry(ownId));
     Site own = all.stream().filter(site -> site.id() == ownId).findAny().orElse(null);
     if (own == null) {
+      boolean isCandidate = all.isEmpty() && contents.get(joinEntry(ownId)) != null;
       return new SiteDirectory(
-          ownId, null, List.of(), List.of(), List.of(), joinSeeds, new SiteVersions(Map.of()));
+          ownId,
+          null,
+          List.of(),
+          List.of(),
+          List.of(),
+          isCandidate,
+          isCandidate ? joinSeeds : List.of(),
+          new SiteVersions(Map.of()),
+          Map.of());
     }
     List<Site> others =
         all.stream()
@@ -58,7 +70,27 @@ record SiteDirectory(
         winners(contents, Home.PREFIX, Home::decode, Comparator.comparingLong(Home::time))
             .sorted(Comparator.comparing(Home::prefix).thenComparingInt(Home::database).reversed())
             .toList();
-    return new SiteDirectory(ownId, own, all, others, homes, List.of(), SiteVersions.of(contents));
+    List<String> seeds = new ArrayList<>();
+    if (others.stream().anyMatch(site -> site.addedTime() < own.addedTime())) {
+      seeds.addAll(joinSeeds);
+    }
+    others.forEach(site -> seeds.addAll(seedsIn(contents, seedsEntry(site.id()))));
+    Map<Long, SiteProfile> profiles = new TreeMap<>();
+    for (Site site : all) {
+      SiteProfile profile = SiteProfile.of(contents, site.id());
+      if (profile != null) {
+        profiles.put(site.id(), profile);
+      }
+    }
+    return new SiteDirectory(
+        ownId, own, all, others, homes, false, seeds, SiteVersions.of(contents), profiles);
+  }
+
+  static List<String> seedsIn(SystemDatabase.Contents contents, String name) {
+    return contents.under(name).values().stream()
+        .flatMap(entry -> entry.values().stream())
+        .flatMap(value -> new ByteReader(value).readList(ByteReader::readString).stream())
+        .toList();
   }
 
   private static <T> Stream<T> winners(
@@ -70,13 +102,54 @@ record SiteDirectory(
         .flatMap(entry -> entry.values().stream().map(decode).max(order).stream());
   }
 
-  private static String joinEntry(long id) {
+  /** The seeds that a cluster was given with JOIN. */
+  static String joinEntry(long id) {
     return PREFIX + "join/" + ClusterIdentity.text(id);
   }
 
-  SystemDatabase.Change join(List<String> seeds) {
+  /** The seeds with which a site was added. */
+  static String seedsEntry(long id) {
+    return PREFIX + "seeds/" + ClusterIdentity.text(id);
+  }
+
+  static SystemDatabase.Change putSeeds(String entry, List<String> seeds) {
     return new SystemDatabase.Change.Put(
-        joinEntry(ownId), new ByteWriter().writeList(seeds, ByteWriter::writeString).toByteArray());
+        entry, new ByteWriter().writeList(seeds, ByteWriter::writeString).toByteArray());
+  }
+
+  /** Tells these sites from any that began with another first ADD; 0 if this cluster is no site. */
+  long groupId() {
+    return all.isEmpty() ? 0 : (all.get(0).id() ^ all.get(0).addedTime()) | 1;
+  }
+
+  /** Whether all sites announce their versions and profiles. */
+  boolean isAnnouncing() {
+    return versions.shared() >= SiteVersions.ANNOUNCING;
+  }
+
+  /**
+   * Whether a site is known to have got no row from this one, which ships only to announced sites.
+   */
+  boolean isUnmet(Site site) {
+    return versions.activeAt(site.id()) < versions.shared();
+  }
+
+  @Nullable SiteProfile ownProfile() {
+    return profiles.get(ownId);
+  }
+
+  boolean hasReleased(long siteId, Home home) {
+    SiteProfile profile = profiles.get(siteId);
+    return profile != null && profile.releasedHomes().contains(home.time());
+  }
+
+  /** For a command, which is refused if there is no such site. */
+  Site named(String name) {
+    Site site = find(name);
+    if (site == null) {
+      throw new RefusedException("no site has that name", false);
+    }
+    return site;
   }
 
   boolean isIn(Site.State state) {
@@ -100,6 +173,9 @@ record SiteDirectory(
   }
 
   String nameOf(long id) {
+    if (id == Home.ALL_SITES) {
+      return "none";
+    }
     Site site = find(id);
     return site == null ? ClusterIdentity.text(id) : site.name();
   }

@@ -48,6 +48,8 @@ final class SiteFeeds {
       }
     }
     feeds.values().removeIf(PartitionFeed::isEnded);
+    long delivered = deliveredByThirdSites();
+    feeds.values().forEach(feed -> feed.skipped().onDelivered(delivered));
     long watermark = Long.MAX_VALUE;
     int unrepaired = 0;
     for (int p = led.nextSetBit(0); p >= 0; p = led.nextSetBit(p + 1)) {
@@ -62,13 +64,33 @@ final class SiteFeeds {
     return new Progress(siteId, watermark, unrepaired);
   }
 
+  private long deliveredByThirdSites() {
+    SiteDirectory directory = view.directory();
+    return directory.others().stream()
+        .filter(site -> site.id() != siteId)
+        .mapToLong(site -> view.reports().watermark(site.id(), siteId))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** A row of another site has been merged, and is not passed on. */
+  void onSkipped(int partition, long originId) {
+    PartitionFeed feed = feeds.get(partition);
+    if (feed != null && originId != siteId) {
+      feed.skipped().onSkipped(ports.shard().hybrid().now());
+    }
+  }
+
+  void onBarrier(long time) {
+    feeds.values().forEach(feed -> feed.skipped().onBarrier(time));
+  }
+
   /** The senior site fills a new one alone, so that the data crosses once. */
   private boolean mayShip() {
     SiteDirectory directory = view.directory();
     Site site = directory.find(siteId);
     return site != null
-        && directory.versions().activeAt(siteId) >= directory.versions().shared()
-        && view.agreesOnCaches(siteId)
+        && !directory.isUnmet(site)
         && (site.state() != Site.State.JOINING
             || directory.seniorId() == directory.ownId()
             || view.reports().watermark(directory.seniorId(), siteId) > 0);

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Admits only the nodes of listed sites, and remembers the site of each. */
 final class SiteGate implements Network.Gate {
-  private record Admitted(long siteId, VersionRange build) {}
+  /**
+   * @param groupId 0 if the node was no site, or its build does not tell
+   */
+  private record Admitted(long siteId, long groupId, VersionRange build) {}
 
   private final SitePort port;
   private final SiteView view;
@@ -57,9 +60,24 @@ final class SiteGate implements Network.Gate {
     return known != null && known.build.contains(version);
   }
 
+  /**
+   * Whether a node still is of this one's group, which can have changed since the handshake. From
+   * any thread.
+   */
+  boolean isOfOwnGroup(NodeName node) {
+    Admitted known = admitted.get(node);
+    return known != null && !isOtherGroup(known.groupId);
+  }
+
+  private boolean isOtherGroup(long groupId) {
+    long own = view.directory().groupId();
+    return own != 0 && groupId != 0 && groupId != own;
+  }
+
+  /** Checkpoints mean nothing between sites, so their field carries the group's id. */
   @Override
   public ClusterIdentity identity() {
-    return cluster.identity();
+    return new ClusterIdentity(cluster.identity().id(), view.directory().groupId());
   }
 
   @Override
@@ -79,7 +97,7 @@ final class SiteGate implements Network.Gate {
     }
     if (directory.own() == null) {
       // The other side has the list, and checks this cluster against it.
-      return directory.joinSeeds().isEmpty() ? here + " has not been given RING SITE JOIN" : null;
+      return directory.givenSeeds().isEmpty() ? here + " has not been given RING SITE JOIN" : null;
     }
     Site site = directory.find(theirs.id());
     if (site == null) {
@@ -108,9 +126,37 @@ final class SiteGate implements Network.Gate {
       return "the sites use cluster version %d; send RING UPGRADE FINALIZE to %s"
           .formatted(shared, peer);
     }
+    boolean tellsGroup = theirs.supported().newest() >= SiteVersions.ANNOUNCING;
+    long groupId = tellsGroup ? identity.restoredFrom() : 0;
+    String refusal = tellsGroup ? refuseGroup(peer, identity.id(), groupId) : null;
+    if (refusal != null) {
+      return refusal;
+    }
     Map<NodeName, Admitted> next = new HashMap<>(admitted);
-    next.put(peer, new Admitted(identity.id(), theirs.supported()));
+    next.put(peer, new Admitted(identity.id(), groupId, theirs.supported()));
     admitted = next;
     return null;
+  }
+
+  /**
+   * Linked clusters merge their directories and rows, so both must stem from the same first ADD.
+   */
+  private @Nullable String refuseGroup(NodeName peer, long siteId, long groupId) {
+    SiteDirectory directory = view.directory();
+    if (isOtherGroup(groupId)) {
+      return "%s and site %s have separate lists of sites; if the new cluster was given RING SITE ADD, undo that with REMOVE, and send it JOIN"
+          .formatted(peer, port.siteName());
+    }
+    if (groupId != 0) {
+      return null;
+    }
+    Site site = directory.find(siteId);
+    if (site == null) {
+      return "neither %s nor site %s has been given RING SITE ADD".formatted(peer, port.siteName());
+    }
+    return site.state() == Site.State.JOINING
+        ? null
+        : "%s has the id of site %s, but not its data; remove that site with FORCE, and link a cluster with another node.name"
+            .formatted(peer, site.name());
   }
 }

@@ -66,6 +66,11 @@ final class SiteLinks {
     return gate.supports(node, version);
   }
 
+  /** As {@link SiteGate#isOfOwnGroup}. */
+  boolean isOfOwnGroup(NodeName node) {
+    return gate.isOfOwnGroup(node);
+  }
+
   boolean send(int shard, NodeName to, Message message) {
     Network.Links opened = links;
     return opened != null && opened.send(shard, to, message);
@@ -102,12 +107,13 @@ final class SiteLinks {
   void maintain() {
     Network.Links opened = Objects.requireNonNull(links);
     SiteDirectory directory = view.directory();
-    SortedSet<String> wanted = new TreeSet<>(directory.joinSeeds());
+    SortedSet<String> wanted = new TreeSet<>(directory.givenSeeds());
     directory.others().forEach(site -> wanted.addAll(site.seeds()));
     if (!wanted.equals(dialled)) {
       dialled.stream().filter(address -> !wanted.contains(address)).forEach(opened::forget);
       wanted.stream().filter(address -> !dialled.contains(address)).forEach(opened::dial);
       dialled = wanted;
+      opened.checkPeers();
     }
     if (!checkedSites.equals(directory.all())) {
       checkedSites = directory.all();
@@ -116,6 +122,8 @@ final class SiteLinks {
     for (NodeName node : connected) {
       if (opened.silentNanos(node) > SILENCE_NANOS) {
         opened.disconnect(node, "it is silent");
+      } else if (!isOfOwnGroup(node)) {
+        opened.disconnect(node, "it has a separate list of sites");
       }
     }
   }

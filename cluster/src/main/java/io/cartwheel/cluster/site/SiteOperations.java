@@ -1,35 +1,46 @@
 package io.cartwheel.cluster.site;
 
-import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.node.SnapshotAdmin.Status;
-import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.version.HybridClock;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@link SiteAdmin} by way of the system database. */
 final class SiteOperations implements SiteAdmin {
+  /** How long HOME waits for a first home to begin; the hand-over goes on without it. */
+  private static final int FIRST_HOME_MILLIS = 3_000;
+
+  private static final Logger log = LoggerFactory.getLogger(SiteOperations.class);
+
   private final Shard shard;
   private final SiteView view;
-  private final SystemDatabase system;
+  private final DirectoryWriter writer;
   private final SiteLinks links;
   private final SiteBarriers barriers;
-  private final long startedMillis;
+  private final SiteJoin join;
 
-  SiteOperations(
-      Shard shard, SiteView view, SystemDatabase system, SiteLinks links, SiteBarriers barriers) {
-    this.shard = shard;
-    this.view = view;
-    this.system = system;
+  SiteOperations(DirectoryWriter writer, SiteLinks links, SiteBarriers barriers, SiteJoin join) {
+    this.shard = writer.shard();
+    this.view = writer.view();
+    this.writer = writer;
     this.links = links;
     this.barriers = barriers;
-    this.startedMillis = shard.clock().wallMillis();
+    this.join = join;
   }
 
   @Override
@@ -51,23 +62,119 @@ final class SiteOperations implements SiteAdmin {
                         directory.nameOf(home.siteId()),
                         home.isMoving() ? directory.nameOf(home.nextSiteId()) : null))
             .toList(),
+        directory.others().stream().flatMap(this::differences).toList(),
         links.refusals());
   }
 
   private Link link(long ownId, Site site) {
     SiteReports reports = view.reports();
-    long watermark = reports.watermark(ownId, site.id());
-    long sinceMillis =
-        watermark > 0
-            ? HybridClock.millisOf(watermark)
-            : Math.max(startedMillis, HybridClock.millisOf(site.addedTime()));
     return new Link(
         site,
         reports.of(site.id()).size(),
-        Math.max(0, shard.hybrid().nowMillis() - sinceMillis),
+        lagMillis(ownId, site.id()),
         reports.unrepaired(ownId, site.id()),
         reports.unrepaired(site.id(), ownId),
-        view.agreesOnCaches(site.id()));
+        view.caches().cachesAt(site.id()).stream().allMatch(own(Keyspace::isCache)::equals),
+        downReason(site));
+  }
+
+  /** Without any watermark, the lag is the age of the link. */
+  private long lagMillis(long fromId, long toId) {
+    long since =
+        view.directory().all().stream()
+            .filter(site -> site.id() == fromId || site.id() == toId)
+            .mapToLong(Site::addedTime)
+            .reduce(view.lastWatermark(fromId, toId), Math::max);
+    return Math.max(0, shard.hybrid().nowMillis() - HybridClock.millisOf(since));
+  }
+
+  private @Nullable String downReason(Site site) {
+    if (view.reports().isHeard(site.id())) {
+      return null;
+    }
+    if (!view.reports().of(site.id()).isEmpty()) {
+      return "its nodes are connected, but silent";
+    }
+    Set<String> addresses = new TreeSet<>(site.seeds());
+    addresses.addAll(
+        SiteDirectory.seedsIn(writer.system().contents(), SiteDirectory.seedsEntry(site.id())));
+    return links.refusals().stream()
+        .filter(
+            line ->
+                (" " + line).contains(" " + site.name() + "/")
+                    || addresses.stream().anyMatch(line::contains))
+        .findFirst()
+        .orElse("no node answers at " + String.join(",", addresses));
+  }
+
+  private <T> PrefixMap<T> own(Function<Keyspace, T> setting) {
+    return PrefixMap.from(shard.ring().keyspaces(), setting);
+  }
+
+  private Stream<Difference> differences(Site site) {
+    List<Difference> found = new ArrayList<>();
+    view.caches()
+        .cachesAt(site.id())
+        .forEach(theirs -> found.addAll(compare(site, "cache", Keyspace::isCache, theirs)));
+    SiteProfile profile = view.directory().profiles().get(site.id());
+    if (profile != null) {
+      found.addAll(compare(site, "conflicts", Keyspace::conflicts, profile.conflicts()));
+      found.addAll(compare(site, "consistency", Keyspace::consistency, profile.levels()));
+    }
+    return found.stream().distinct();
+  }
+
+  private <T> List<Difference> compare(
+      Site site, String name, Function<Keyspace, T> setting, PrefixMap<T> theirs) {
+    return own(setting)
+        .combine(theirs, (here, there) -> List.of(word(here), word(there)))
+        .rules()
+        .stream()
+        .map(
+            rule ->
+                new Difference(
+                    site.name(),
+                    rule.database(),
+                    rule.prefix(),
+                    name,
+                    rule.value().get(0),
+                    rule.value().get(1)))
+        .filter(one -> !one.here().equals(one.there()))
+        .toList();
+  }
+
+  private static String word(Object value) {
+    return value instanceof Boolean isSet
+        ? (isSet ? "yes" : "no")
+        : value.toString().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public ReadOnlyKeys readOnlyKeys() {
+    return view.readOnlyKeys();
+  }
+
+  @Override
+  public long lagOfHomeMillis(int database, String prefix, String name) {
+    SiteDirectory directory = view.directory();
+    Site next = directory.find(name);
+    Home home = homeOf(database, prefix);
+    return next == null
+        ? 0
+        : directory.all().stream()
+            .filter(
+                site ->
+                    (home == null || home.isFirst())
+                        ? site.state() != Site.State.REMOVED
+                        : site.id() == home.siteId())
+            .filter(site -> site.id() != next.id())
+            .mapToLong(site -> lagMillis(site.id(), next.id()))
+            .max()
+            .orElse(0);
+  }
+
+  private @Nullable Home homeOf(int database, String prefix) {
+    return view.directory().homeOf(database, prefix.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override
@@ -106,7 +213,7 @@ final class SiteOperations implements SiteAdmin {
       List<String> seeds,
       boolean allowsSiblings,
       Consumer<@Nullable String> done) {
-    change(
+    writer.write(
         edit ->
             edit.add(
                 new Site(
@@ -129,12 +236,28 @@ final class SiteOperations implements SiteAdmin {
 
   @Override
   public void join(List<String> seeds, boolean allowsSiblings, Consumer<@Nullable String> done) {
-    change(edit -> edit.join(seeds, allowsSiblings), done);
+    join.join(seeds, allowsSiblings, done);
   }
 
   @Override
   public void remove(String name, boolean isForced, Consumer<@Nullable String> done) {
-    change(edit -> edit.remove(name, isForced), done);
+    SiteDirectory directory = view.directory();
+    if (directory.isCandidate() && name.equals(links.port().siteName())) {
+      join.undo(done);
+      return;
+    }
+    Site site = directory.find(name);
+    writer.write(
+        edit -> edit.remove(name, isForced),
+        refusal -> {
+          if (isForced && refusal == null && site != null) {
+            log.warn(
+                "site {} is removed by force; its writes of the last {} ms may be lost",
+                name,
+                lagMillis(site.id(), directory.ownId()));
+          }
+          done.accept(refusal);
+        });
   }
 
   @Override
@@ -144,7 +267,35 @@ final class SiteOperations implements SiteAdmin {
       @Nullable String name,
       boolean isForced,
       Consumer<@Nullable String> done) {
-    change(edit -> edit.moveHome(database, prefix, name, isForced), done);
+    writer.write(
+        edit -> {
+          HomeEdit home =
+              new HomeEdit(edit.directory(), edit.keyspaces(), database, prefix, edit.time());
+          return name == null ? home.remove(isForced) : home.moveTo(name, isForced);
+        },
+        refusal -> {
+          if (refusal == null) {
+            awaitFirstHome(database, prefix, FIRST_HOME_MILLIS, done);
+          } else {
+            done.accept(refusal);
+          }
+        });
+  }
+
+  /** Programs write right after they have set a first home. */
+  private void awaitFirstHome(
+      int database, String prefix, int leftMillis, Consumer<@Nullable String> done) {
+    Home home = homeOf(database, prefix);
+    if (home != null && home.isFirst() && leftMillis > 0) {
+      shard
+          .loop()
+          .schedule(
+              SiteSender.TICK_MILLIS,
+              () -> awaitFirstHome(database, prefix, leftMillis - SiteSender.TICK_MILLIS, done));
+    } else {
+      // Brings the outcome to all members.
+      writer.write(edit -> List.of(), done);
+    }
   }
 
   @Override
@@ -157,39 +308,5 @@ final class SiteOperations implements SiteAdmin {
                     reached -> reached.size() >= sites,
                     timeoutMillis,
                     reached -> done.accept(reached.size())));
-  }
-
-  private void change(
-      Function<DirectoryEdit, List<SystemDatabase.Change>> command,
-      Consumer<@Nullable String> done) {
-    if (shard.ring().table() == null || view.directory().ownId() == 0) {
-      done.accept("the ring has not formed yet");
-      return;
-    }
-    if (shard.ring().clusterVersion() < SiteMessages.SINCE) {
-      done.accept("sites need cluster version " + SiteMessages.SINCE + "; see RING UPGRADE");
-      return;
-    }
-    AtomicReference<@Nullable String> refusal = new AtomicReference<>();
-    system.write(
-        contents -> {
-          try {
-            return command.apply(
-                new DirectoryEdit(
-                    contents,
-                    view.directory(),
-                    shard.ring().keyspaces().declared(),
-                    shard.ring().clusterVersion(),
-                    shard.hybrid().tick()));
-          } catch (DirectoryEdit.RefusedException e) {
-            refusal.set(e.getMessage());
-            return List.of();
-          }
-        },
-        result ->
-            done.accept(
-                refusal.get() != null || result.failure() == null
-                    ? refusal.get()
-                    : "no majority of this site has stored the change; it may still take effect"));
   }
 }

@@ -38,7 +38,7 @@ final class SiteReceiver {
     this.sender = sender;
   }
 
-  void onRequest(NodeName from, Message.Request request) {
+  void onRequest(long siteId, NodeName from, Message.Request request) {
     if (!ports.leads(request.partition())) {
       refuse(from, request);
     } else if (request instanceof Ship ship && isValid(ship)) {
@@ -47,7 +47,7 @@ final class SiteReceiver {
           .merge(
               ship.rows(),
               ship.readTime(),
-              sender::onReceived,
+              (entry, merged) -> sender.onReceived(siteId, entry, merged),
               isStored ->
                   shard.send(
                       from, isStored ? new Done(ship.id()) : new Message.Overloaded(ship.id())));

@@ -109,6 +109,11 @@ final class SiteReports {
         && IntStream.range(0, partitions).allMatch(p -> leader(siteId, p) != null);
   }
 
+  /** Whether some node of a site has reported within the last second. */
+  synchronized boolean isHeard(long siteId) {
+    return latest.values().stream().anyMatch(heard -> heard.siteId == siteId && isFresh(heard));
+  }
+
   synchronized boolean isCalm(NodeName node) {
     Heard heard = latest.get(node);
     return heard != null && isFresh(heard) && heard.report.isCalm();

@@ -42,6 +42,8 @@ final class SiteSender implements RowStore.Listener, ShardService {
     }
   }
 
+  private record Received(long siteId, Row row) {}
+
   private final ShardPorts ports;
   private final Shard shard;
   private final SiteView view;
@@ -49,7 +51,7 @@ final class SiteSender implements RowStore.Listener, ShardService {
   private final Set<PartitionFeed> unflushed = new LinkedHashSet<>();
 
   /** The rows that are being merged for another site. Never iterated over. */
-  private final Map<EntryId, Row> received = new HashMap<>();
+  private final Map<EntryId, Received> received = new HashMap<>();
 
   private List<Long> siteIds = List.of();
   private List<SiteFeeds> sites = List.of();
@@ -78,11 +80,16 @@ final class SiteSender implements RowStore.Listener, ShardService {
   }
 
   /** This merged row is about to be staged. Its origin sends it to all sites itself. */
-  void onReceived(EntryId entry, Row merged) {
+  void onReceived(long siteId, EntryId entry, Row merged) {
     if (received.isEmpty()) {
       shard.loop().execute(received::clear);
     }
-    received.put(entry, merged);
+    received.put(entry, new Received(siteId, merged));
+  }
+
+  /** Later watermarks also vouch for the rows that have come from third sites so far. */
+  void onBarrier() {
+    sites.forEach(site -> site.onBarrier(shard.hybrid().tick()));
   }
 
   @Override
@@ -91,10 +98,13 @@ final class SiteSender implements RowStore.Listener, ShardService {
       return;
     }
     int partition = id.partition(ports.partitions());
-    Row merged = received.remove(id);
+    Received merged = received.remove(id);
     // A replica that is behind may learn a write of its own site this way, which a third site
     // lacks.
-    if (merged != null && knowsAllOf(merged, after.row()) && ports.inSync().isCurrent(partition)) {
+    if (merged != null
+        && knowsAllOf(merged.row, after.row())
+        && ports.inSync().isCurrent(partition)) {
+      sites.forEach(site -> site.onSkipped(partition, merged.siteId));
       return;
     }
     KeyedRow row = new KeyedRow(id, after.row());
@@ -187,11 +197,14 @@ final class SiteSender implements RowStore.Listener, ShardService {
 
   @Override
   public void onReachability(NodeName peer, boolean reachable) {
+    // The peer may have begun a barrier without this node.
+    onBarrier();
     disturbedNanos = shard.nanos();
   }
 
   @Override
   public void onHadUsDown(NodeName peer) {
+    onBarrier();
     disturbedNanos = shard.nanos();
   }
 

@@ -1,34 +1,40 @@
 package io.cartwheel.cluster.site;
 
 import io.cartwheel.cluster.request.SystemDatabase;
+import io.cartwheel.cluster.request.SystemDatabase.Change;
+import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.Ring;
+import io.cartwheel.cluster.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * Completes what an operator has begun: a join, a removal, or the move of a home. Each step follows
- * from the directory alone and can be repeated, so any node can take over. On the first shard's
- * loop.
+ * Keeps this site's entries current, and completes what an operator has begun, as far as that needs
+ * no {@link HandOvers}. Each step follows from the directory and can be repeated, so any node can
+ * take over. On the first shard's loop.
  */
 final class SiteTransitions {
-  /** A hand-over starts again after this long, with whatever else has become due. */
-  private static final long BARRIER_MILLIS = 60_000;
+  /** After a restart, the lag is overstated by at most this. Each step is a write at all nodes. */
+  private static final long WATERMARK_STEP_MILLIS = 10_000;
+
+  private static final int MAX_FORMER_SEEDS = 64;
 
   private final Ring ring;
   private final SiteView view;
   private final SystemDatabase system;
-  private final SiteBarriers barriers;
   private final SiteLinks links;
   private boolean isWriting;
-  private boolean isHandingOver;
 
-  SiteTransitions(
-      Ring ring, SiteView view, SystemDatabase system, SiteBarriers barriers, SiteLinks links) {
+  SiteTransitions(Ring ring, SiteView view, SystemDatabase system, SiteLinks links) {
     this.ring = ring;
-    this.links = links;
     this.view = view;
     this.system = system;
-    this.barriers = barriers;
+    this.links = links;
   }
 
   void advance() {
@@ -36,78 +42,128 @@ final class SiteTransitions {
       isWriting = true;
       system.write(contents -> dueChanges(), result -> isWriting = false);
     }
-    SiteDirectory before = view.directory();
-    if (!isHandingOver && !handOvers(before, before.others()).isEmpty()) {
-      isHandingOver = true;
-      // An empty write brings the directory to all reachable members, which then refuse writes.
-      system.write(
-          contents -> List.of(),
-          result -> {
-            if (result.failure() == null) {
-              handOver(before);
-            } else {
-              isHandingOver = false;
-            }
-          });
-    }
   }
 
-  private void handOver(SiteDirectory before) {
-    barriers.await(
-        reached -> !before.equals(view.directory()) || !handOvers(before, reached).isEmpty(),
-        BARRIER_MILLIS,
-        reached ->
-            system.write(
-                contents ->
-                    before.equals(view.directory()) ? handOvers(before, reached) : List.of(),
-                result -> isHandingOver = false));
-  }
-
-  private List<SystemDatabase.Change> dueChanges() {
+  private List<Change> dueChanges() {
     SiteDirectory directory = view.directory();
     Site own = directory.own();
-    List<SystemDatabase.Change> versions =
-        directory.versions().due(directory.ownId(), ring.clusterVersion(), directory.others());
-    if (own != null && !versions.isEmpty()) {
-      return versions;
+    if (own == null || own.state() == Site.State.REMOVED) {
+      return List.of();
     }
-    if (own != null
-        && own.state() == Site.State.JOINING
+    List<Change> changes =
+        new ArrayList<>(
+            directory.versions().due(own.id(), ring.clusterVersion(), directory.others()));
+    if (ring.clusterVersion() >= SiteVersions.ANNOUNCING) {
+      SiteProfile profile = profile(directory);
+      if (!profile.equals(directory.ownProfile())) {
+        changes.add(profile.toChange(own.id()));
+      }
+    }
+    if (isFilled(directory) || mustStay(directory, own)) {
+      changes.add(own.in(Site.State.ACTIVE).toChange());
+    } else if (!own.seeds().containsAll(links.ownAddresses())) {
+      // The other sites learn of new nodes this way.
+      changes.add(own.at(addresses(own)).toChange());
+    }
+    boolean isSenior = own.state() == Site.State.ACTIVE && directory.seniorId() == own.id();
+    for (Site site : directory.others()) {
+      // A site cannot announce its own removal, because that closes its links. One that the senior
+      // site has not met was never filled, and has no writes.
+      if (site.state() == Site.State.DRAINED
+          || (site.state() == Site.State.LEAVING && isSenior && directory.isUnmet(site))) {
+        changes.add(site.in(Site.State.REMOVED).toChange());
+      }
+    }
+    for (Home home : directory.homes()) {
+      if (home.isFirst() && home.nextSiteId() == own.id() && isReleased(directory, home)) {
+        changes.add(home.moved().toChange());
+      } else if (isSenior && directory.isAnnouncing() && isOrphaned(directory, home)) {
+        changes.add(adopted(directory, home).toChange());
+      }
+    }
+    return changes;
+  }
+
+  private boolean isFilled(SiteDirectory directory) {
+    return directory.isIn(Site.State.JOINING)
         && directory.others().stream()
             .allMatch(
                 site ->
                     site.state() == Site.State.JOINING
-                        || view.reports().watermark(site.id(), own.id()) > 0)) {
-      return List.of(own.in(Site.State.ACTIVE).toChange());
-    }
-    if (own != null && !own.seeds().containsAll(links.ownAddresses())) {
-      // The other sites learn of new nodes this way.
-      return List.of(own.at(links.ownAddresses()).toChange());
-    }
-    // A site cannot announce its own removal, because that closes its links.
-    return directory.others().stream()
-        .filter(site -> site.state() == Site.State.DRAINED)
-        .map(site -> site.in(Site.State.REMOVED).toChange())
+                        || view.reports().watermark(site.id(), directory.ownId()) > 0);
+  }
+
+  /** If the sites have all removed each other at once, the oldest stays. */
+  private static boolean mustStay(SiteDirectory directory, Site own) {
+    return own.state() == Site.State.LEAVING
+        && directory.others().stream()
+            .noneMatch(
+                site ->
+                    site.state() == Site.State.ACTIVE
+                        || (site.state() == Site.State.LEAVING
+                            && site.addedTime() < own.addedTime()));
+  }
+
+  /** The operator's seeds stay in the entry, unless they have one of their own. */
+  private List<String> addresses(Site own) {
+    boolean keepsSeeds =
+        system.contents().get(SiteDirectory.seedsEntry(own.id())) == null
+            && !own.equals(view.directory().all().get(0));
+    return Stream.concat(
+            own.seeds().stream().limit(keepsSeeds ? MAX_FORMER_SEEDS : 0),
+            links.ownAddresses().stream())
+        .distinct()
         .toList();
   }
 
-  /** What this site can give up once those sites have all its writes. */
-  private static List<SystemDatabase.Change> handOvers(
-      SiteDirectory directory, List<Site> reached) {
-    List<SystemDatabase.Change> changes = new ArrayList<>();
-    for (Home home : directory.homes()) {
-      if (home.isMoving()
-          && home.siteId() == directory.ownId()
-          && reached.stream().anyMatch(site -> site.id() == home.nextSiteId())) {
-        changes.add(home.moved().toChange());
-      }
+  private static boolean isReleased(SiteDirectory directory, Home home) {
+    return directory.others().stream()
+        .allMatch(site -> directory.hasReleased(site.id(), home) || directory.isUnmet(site));
+  }
+
+  /** One site can move a home to a site that another is removing. */
+  private static boolean isOrphaned(SiteDirectory directory, Home home) {
+    return !isListed(directory, home.nextSiteId())
+        || !(home.isFirst() || isListed(directory, home.siteId()));
+  }
+
+  private static Home adopted(SiteDirectory directory, Home home) {
+    long heirId =
+        LongStream.of(home.nextSiteId(), home.siteId())
+            .filter(id -> isListed(directory, id))
+            .findFirst()
+            .orElse(directory.ownId());
+    return new Home(home.database(), home.prefix(), home.time() + 1, Home.ALL_SITES, heirId);
+  }
+
+  private static boolean isListed(SiteDirectory directory, long id) {
+    return id == directory.ownId() || directory.isLinkedTo(id);
+  }
+
+  private SiteProfile profile(SiteDirectory directory) {
+    return new SiteProfile(
+        PrefixMap.from(ring.keyspaces(), Keyspace::conflicts),
+        PrefixMap.from(ring.keyspaces(), Keyspace::consistency),
+        view.caches().evictable(directory),
+        directory.homes().stream()
+            .filter(home -> home.isFirst() && directory.hasReleased(directory.ownId(), home))
+            .map(Home::time)
+            .toList(),
+        watermarks(directory));
+  }
+
+  private SortedMap<Long, Long> watermarks(SiteDirectory directory) {
+    SiteProfile profile = directory.ownProfile();
+    SortedMap<Long, Long> stored = profile == null ? new TreeMap<>() : profile.watermarks();
+    SortedMap<Long, Long> latest = new TreeMap<>();
+    boolean isDue = false;
+    for (Site site : directory.others()) {
+      long watermark = view.lastWatermark(directory.ownId(), site.id());
+      latest.put(site.id(), watermark);
+      isDue |=
+          HybridClock.millisOf(watermark) - HybridClock.millisOf(stored.getOrDefault(site.id(), 0L))
+              >= WATERMARK_STEP_MILLIS;
     }
-    Site own = directory.own();
-    if (own != null
-        && own.state() == Site.State.LEAVING
-        && reached.containsAll(directory.others())) {
-      changes.add(own.in(Site.State.DRAINED).toChange());
-    }
-    return changes;
+    return isDue ? latest : stored;
   }
 }

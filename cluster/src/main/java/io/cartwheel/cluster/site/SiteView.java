@@ -9,10 +9,12 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.NodeName;
+import io.cartwheel.cluster.ring.PrefixMap;
 import io.cartwheel.cluster.shard.LinkedSites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +24,16 @@ import org.jspecify.annotations.Nullable;
  * setting still keeps tombstones and respects homes. Safe for use by all threads.
  */
 public final class SiteView implements LinkedSites {
+  private static final String CANDIDATE =
+      "this cluster has been given RING SITE JOIN, and takes no writes until it is filled";
+
   private record Parsed(SystemDatabase.Contents contents, SiteDirectory directory) {}
 
   private final Supplier<SystemDatabase.Contents> contents;
   private final LongSupplier clusterId;
   private final Supplier<Keyspaces> keyspaces;
   private final SiteReports reports;
+  private final CacheAgreement caches;
   private volatile @Nullable Parsed parsed;
   private volatile long stableTime;
 
@@ -41,6 +47,7 @@ public final class SiteView implements LinkedSites {
     this.clusterId = clusterId;
     this.keyspaces = keyspaces;
     this.reports = new SiteReports(partitions, clock);
+    this.caches = new CacheAgreement(reports);
   }
 
   // Contents are immutable, so the same object means the same entries.
@@ -60,33 +67,21 @@ public final class SiteView implements LinkedSites {
     return reports;
   }
 
-  /**
-   * The databases and prefixes of the keyspaces that evict keys; and, marked, of those within them
-   * that do not.
-   */
-  List<String> caches() {
-    List<Keyspace> all = keyspaces.get().declared().all();
-    List<Keyspace> caches = all.stream().filter(Keyspace::isCache).toList();
-    return all.stream()
-        .filter(keyspace -> caches.stream().anyMatch(cache -> isWithin(keyspace, cache)))
-        .map(
-            keyspace ->
-                (keyspace.isCache() ? "" : "!") + keyspace.database() + "/" + keyspace.prefix())
-        .sorted()
-        .toList();
+  CacheAgreement caches() {
+    return caches;
   }
 
-  private static boolean isWithin(Keyspace inner, Keyspace outer) {
-    return inner.prefix().startsWith(outer.prefix())
-        && (inner.database() == outer.database()
-            || inner.database() == Database.ALL
-            || outer.database() == Database.ALL);
+  @Override
+  public PrefixMap<Boolean> evictable() {
+    return isLinked() ? caches.evictable(directory()) : ALL_KEYS;
   }
 
-  /** If not, one site's evictions would delete what the other has promised to keep. */
-  boolean agreesOnCaches(long siteId) {
-    List<String> own = caches();
-    return reports.of(siteId).stream().allMatch(report -> report.caches().equals(own));
+  /** The latest watermark known, also from before this process; 0 for none. */
+  long lastWatermark(long fromId, long toId) {
+    SiteProfile profile = directory().profiles().get(fromId);
+    return Math.max(
+        reports.watermark(fromId, toId),
+        profile == null ? 0 : profile.watermarks().getOrDefault(toId, 0L));
   }
 
   void updateStableTime() {
@@ -137,7 +132,7 @@ public final class SiteView implements LinkedSites {
     List<NodeName> peers = new ArrayList<>();
     for (Site site : directory().others()) {
       NodeName leader = reports.leader(site.id(), partition);
-      if (leader == null || !reports.isCalm(leader) || !agreesOnCaches(site.id())) {
+      if (leader == null || !reports.isCalm(leader)) {
         return null;
       }
       peers.add(leader);
@@ -149,14 +144,46 @@ public final class SiteView implements LinkedSites {
   public @Nullable String readOnlyReason(EntryId key) {
     SiteDirectory directory = directory();
     if (directory.own() == null || key.database() == Database.SYSTEM) {
-      return null;
+      return directory.isCandidate() ? CANDIDATE : null;
+    }
+    return readOnlyReason(
+        directory,
+        directory.homeOf(key.database(), key.key()),
+        keyspaces.get().of(key).consistency());
+  }
+
+  @Override
+  public @Nullable String readOnlyReasonOfEntry(String name) {
+    return directory().isCandidate() && !name.startsWith(SiteDirectory.PREFIX) ? CANDIDATE : null;
+  }
+
+  ReadOnlyKeys readOnlyKeys() {
+    SiteDirectory directory = directory();
+    PrefixMap<Optional<Home>> homes =
+        PrefixMap.of(
+            Optional.empty(),
+            directory.homes().stream()
+                .map(
+                    home -> new PrefixMap.Rule<>(home.database(), home.prefix(), Optional.of(home)))
+                .toList());
+    return new ReadOnlyKeys(
+        homes.combine(
+            PrefixMap.from(keyspaces.get(), Keyspace::consistency),
+            (home, level) ->
+                Objects.requireNonNullElse(
+                    readOnlyReason(directory, home.orElse(null), level), "")));
+  }
+
+  private static @Nullable String readOnlyReason(
+      SiteDirectory directory, @Nullable Home home, Consistency level) {
+    if (directory.own() == null) {
+      return directory.isCandidate() ? CANDIDATE : null;
     }
     if (directory.own().state().compareTo(Site.State.LEAVING) >= 0) {
       return "this site has been removed; write at another site";
     }
-    Home home = directory.homeOf(key.database(), key.key());
     if (home == null) {
-      return isLinked() && keyspaces.get().of(key).consistency() != Consistency.EVENTUAL
+      return !directory.others().isEmpty() && level != Consistency.EVENTUAL
           ? "a keyspace that is not eventual needs a home; see RING SITE HOME"
           : null;
     }

@@ -34,6 +34,8 @@ public final class Sites implements ShardService {
   private final List<SiteReceiver> receivers = new ArrayList<>();
   private final SiteBarriers barriers;
   private final SiteTransitions transitions;
+  private final HandOvers handOvers;
+  private final SiteJoin join;
   private final SiteAdmin admin;
   private volatile long purgeBlockedMillis;
 
@@ -53,8 +55,11 @@ public final class Sites implements ShardService {
     this.system = system;
     this.links = new SiteLinks(port, view, gate);
     this.barriers = new SiteBarriers(first, view);
-    this.transitions = new SiteTransitions(first.ring(), view, system, barriers, links);
-    this.admin = new SiteOperations(first, view, system, links, barriers);
+    this.transitions = new SiteTransitions(first.ring(), view, system, links);
+    this.handOvers = new HandOvers(view, system, barriers);
+    DirectoryWriter writer = new DirectoryWriter(first, view, system);
+    this.join = new SiteJoin(shards, view, writer);
+    this.admin = new SiteOperations(writer, links, barriers, join);
     SiteMetrics metrics = new SiteMetrics(registry);
     for (ShardPorts ports : shards) {
       SiteSender sender = new SiteSender(ports, view, metrics);
@@ -115,11 +120,15 @@ public final class Sites implements ShardService {
       links.connected().forEach(node -> first.send(node, report));
     }
     view.updateStableTime();
+    if (first.ring().table() != null) {
+      view.caches().update(view.directory(), first.ring().keyspaces());
+    }
     purgeBlockedMillis =
         view.purgePeers(0) == null ? purgeBlockedMillis + SiteSender.TICK_MILLIS : 0;
     barriers.advance();
     if (shards.get(0).leads(0)) {
       transitions.advance();
+      handOvers.advance();
     }
   }
 
@@ -140,7 +149,13 @@ public final class Sites implements ShardService {
                         .reduce(Progress::and)
                         .orElseThrow())
             .toList();
-    return new Report(0, led, isCalm, progress, links.port().address(), view.caches());
+    return new Report(
+        0,
+        led,
+        isCalm,
+        progress,
+        links.port().address(),
+        CacheAgreement.describe(first.ring().keyspaces().declared()));
   }
 
   /** From the members of this site. */
@@ -148,6 +163,8 @@ public final class Sites implements ShardService {
   public boolean onMessage(NodeName from, Message message) {
     if (message instanceof Report report) {
       view.reports().onReport(view.directory().ownId(), from, report);
+    } else if (message instanceof SiteMessages.CheckEmpty asked) {
+      join.onCheckEmpty(from, asked);
     } else if (message instanceof Flush flush
         && first.ring().clusterVersion() >= SiteMessages.SINCE) {
       AtomicInteger left = new AtomicInteger(shards.size());
@@ -156,6 +173,7 @@ public final class Sites implements ShardService {
             .writes()
             .afterLocalRequests(
                 () -> {
+                  senders.get(ports.shard().index()).onBarrier();
                   if (left.decrementAndGet() == 0) {
                     ports.shard().send(from, new Done(flush.id()));
                   }
@@ -167,9 +185,23 @@ public final class Sites implements ShardService {
     return true;
   }
 
+  /**
+   * A candidate takes its directory through one node, or it could merge those of two groups that
+   * have both added it.
+   */
+  private boolean listensTo(NodeName remote) {
+    SiteDirectory directory = view.directory();
+    return directory.own() == null
+        ? !directory.givenSeeds().isEmpty() && shards.get(0).leads(0)
+        : links.isOfOwnGroup(remote);
+  }
+
   private final class LinkEvents implements Transport.Listener {
     @Override
     public void onMessage(int shard, NodeName from, Message message) {
+      if (!listensTo(from)) {
+        return;
+      }
       long siteId = links.siteOf(from);
       if (message instanceof Message.Reply reply) {
         shards.get(shard).shard().calls().onReply(from, reply);
@@ -177,7 +209,7 @@ public final class Sites implements ShardService {
         view.reports().onReport(siteId, from, report);
       } else if (message instanceof Message.Request request) {
         if (view.directory().isLinkedTo(siteId)) {
-          receivers.get(shard).onRequest(from, request);
+          receivers.get(shard).onRequest(siteId, from, request);
         } else {
           receivers.get(shard).refuse(from, request);
         }

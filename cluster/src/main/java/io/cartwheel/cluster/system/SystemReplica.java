@@ -173,6 +173,16 @@ public final class SystemReplica implements SystemDatabase, ShardService {
   }
 
   private void apply(List<Change> changes, Consumer<Result<Contents>> done) {
+    for (Change change : changes) {
+      String reason =
+          change instanceof Change.Evict
+              ? null
+              : shard.ring().sites().readOnlyReasonOfEntry(change.name());
+      if (reason != null) {
+        answer(done, new Failure.ReadOnly(reason));
+        return;
+      }
+    }
     if (!fits(changes)) {
       answer(done, new Failure.TooLarge());
       return;

@@ -18,16 +18,20 @@ import io.cartwheel.cluster.request.Coordinator.QueryRequest;
 import io.cartwheel.cluster.request.Coordinator.WriteRequest;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.Update.Event;
+import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.ring.KeyspaceOptions;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
+import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.VersionVector;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,6 +177,22 @@ final class SimulatedSites implements AutoCloseable {
     return running(site).findFirst().orElseThrow().node.ring().admin().sites();
   }
 
+  static void setOption(
+      SimulatedCluster site, String prefix, String name, String value, Consumer<String> done) {
+    KeyspaceOptions options = KeyspaceOptions.DEFAULTS.with(Map.of(name, value));
+    running(site)
+        .findFirst()
+        .orElseThrow()
+        .node
+        .ring()
+        .admin()
+        .keyspaces()
+        .change(
+            all ->
+                all.with(all.at(Database.ALL, prefix).atLevel(options.consistency()).with(options)),
+            done);
+  }
+
   static void cut(SimulatedCluster one, SimulatedCluster other) {
     machines(one)
         .forEach(
@@ -241,6 +261,40 @@ final class SimulatedSites implements AutoCloseable {
                 VersionVector.EMPTY,
                 0),
             done);
+  }
+
+  /** Runs as EXPIRE of a string does; nobody hears of its end. */
+  void beginExpire(Machine at, String key, long inMillis) {
+    byte[] number = OneCollection.name(updates.size());
+    TestUpdate expire =
+        new TestUpdate() {
+          @Override
+          public Decision decide(List<Reading> current, long nowMillis) {
+            Reading read = current.get(0);
+            return new Decision(
+                List.of(
+                    read.exists()
+                        ? Change.Put.expiring(read.single(), nowMillis + inMillis)
+                        : Change.NONE),
+                number);
+          }
+
+          @Override
+          public byte[] encode() {
+            return number;
+          }
+        };
+    updates.add(expire);
+    at.node
+        .coordinator()
+        .write(
+            new WriteRequest<>(
+                List.of(TestUpdates.key(key)),
+                ForwardMessages.Write.Kind.READ_MODIFY_WRITE,
+                expire,
+                VersionVector.EMPTY,
+                0),
+            result -> {});
   }
 
   void write(SimulatedCluster site, String key, Consumer<Draft> command) {

@@ -20,13 +20,11 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
-import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.site.Site;
+import io.cartwheel.cluster.site.SiteAdmin;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,14 +43,11 @@ class SiteAdminTest extends TwoSites {
     return site.set(0, "queue:probe", "v").failure() instanceof Failure.ReadOnly;
   }
 
-  private static void awaitRefusal(SimulatedCluster site, String reason) {
-    site.awaitLasting(() -> admin(site).status().refusals().toString().contains(reason), reason);
-  }
-
   private void linkWithHomeInEast(int size) {
     link(size);
     assertNull(home(east, east, false));
-    west.awaitLasting(() -> isReadOnly(west), "home");
+    west.awaitLasting(
+        () -> isReadOnly(west) && admin(west).status().homes().get(0).nextSite() == null, "home");
   }
 
   @Test
@@ -185,20 +180,6 @@ class SiteAdminTest extends TwoSites {
     assertTrue(sites.join(west).contains("restored copy"));
   }
 
-  @Test
-  void sitesThatDisagreeOnCaches_exchangeNoRows() {
-    link(1);
-    setOption(east, KeyspaceOptions.MAX_SIZE, "1gb");
-    east.set(0, "k", "v");
-
-    assertEquals(0, await(east, 1, 2_000));
-    assertFalse(admin(west).status().links().get(0).agreesOnCaches());
-
-    setOption(west, KeyspaceOptions.MAX_SIZE, "1gb");
-    sites.sync();
-    assertEverywhere("k", "v");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"transactional", "linearizable"})
   void keyspaceThatIsNotEventual_needsAHome_whoseRowsTheOthersAccept(String level) {
@@ -219,30 +200,88 @@ class SiteAdminTest extends TwoSites {
     assertEverywhere("queue:n", "2");
   }
 
-  @Test
-  void durableKeyspaceWithinACache_mustBeAtAllSites() {
-    link(1);
-    sites.all.forEach(site -> setOption(site, KeyspaceOptions.MAX_SIZE, "1gb"));
-    setOption(east, "queue:kept:", KeyspaceOptions.MAX_SIZE, "0");
-    east.set(0, "queue:kept:a", "v");
-    assertEquals(0, await(east, 1, 2_000), "the west could evict it");
-    setOption(west, "queue:kept:", KeyspaceOptions.MAX_SIZE, "0");
-    sites.sync();
-    assertEverywhere("queue:kept:a", "v");
-  }
-
   private void setOption(SimulatedCluster site, String name, String value) {
     setOption(site, "queue:", name, value);
   }
 
-  private void setOption(SimulatedCluster site, String prefix, String name, String value) {
-    KeyspaceAdmin admin = site.machine(0).node.ring().admin().keyspaces();
-    UnaryOperator<Keyspaces> edit =
-        all ->
-            all.with(
-                all.at(Database.ALL, prefix)
-                    .with(KeyspaceOptions.DEFAULTS.with(Map.of(name, value))));
-    assertNull(site.<String>call(done -> admin.change(edit, done), "KEYSPACE"));
-    pass(5_000);
+  @Test
+  void waitAndMove_coverWritesOfAThirdSite_thatIsCutOff() {
+    linkWithHomeInEast(1);
+    SimulatedCluster north = sites.add(3, 1);
+    pass(2 * FLOOR_MILLIS);
+    cut(east, north);
+    east.set(0, "k", "v");
+    pass(200);
+    assertEquals(2, await(west, 2, 5_000));
+    assertEverywhere("k", "v");
+
+    east.set(0, "queue:a", "last");
+    assertNull(home(east, west, false));
+    west.awaitLasting(() -> !isReadOnly(west), "first move");
+    assertNull(home(west, north, false));
+    north.awaitLasting(() -> !isReadOnly(north), "second move");
+    assertEverywhere("queue:a", "last");
+  }
+
+  @Test
+  void firstHome_waitsForTheWritesOfAllSites() {
+    link(1);
+    cut(east, west);
+    assertNull(home(east, east, false));
+    assertNull(west.set(0, "queue:a", "last").failure());
+    assertTrue(isReadOnly(east));
+
+    sites.heal();
+
+    east.awaitLasting(() -> !isReadOnly(east), "home");
+    assertEverywhere("queue:a", "last");
+    assertTrue(isReadOnly(west));
+  }
+
+  @Test
+  void weakerSite_isReported_andCanNeitherTakeNorRemoveTheHome() {
+    linkWithHomeInEast(1);
+    setOption(east, KeyspaceOptions.CONSISTENCY, "transactional");
+
+    assertEquals(
+        List.of(
+            new SiteAdmin.Difference(
+                "s1", Database.ALL, "queue:", "consistency", "transactional", "eventual")),
+        admin(east).status().differences());
+    assertTrue(home(east, west, false).contains("weaker consistency"));
+    assertTrue(
+        west.<String>call(
+                done -> admin(west).moveHome(Database.ALL, "queue:", null, false, done), "HOME")
+            .contains("must have a home"));
+  }
+
+  @Test
+  void sitesThatRemoveEachOther_leaveTheOldest() {
+    link(1);
+    cut(east, west);
+    west.set(0, "k", "v");
+    assertNull(removeWest(false));
+    assertNull(west.<String>call(done -> admin(west).remove("s0", false, done), "REMOVE"));
+
+    sites.heal();
+
+    awaitRefusal(west, "has been removed");
+    assertFalse(isReadOnly(east));
+    assertEquals(List.of("v"), east.values(0, "k"));
+  }
+
+  @Test
+  void lag_survivesARestart_andIsWhatAForcedHomeGivesUp() {
+    linkWithHomeInEast(1);
+    pass(40_000);
+    cut(east, west);
+    pass(20_000);
+    east.machine(0).kill();
+    east.startAll();
+
+    SiteAdmin.Link link = admin(east).status().links().get(0);
+    assertEquals(25_500, (double) link.lagMillis(), 5_500);
+    assertEquals("no node answers at " + west.machine(0).siteAddress(), link.downReason());
+    assertEquals(20_500, (double) admin(west).lagOfHomeMillis(Database.ALL, "queue:", "s1"), 500);
   }
 }

@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -44,5 +45,17 @@ abstract class TwoSites {
   @AfterEach
   void stop() {
     sites.close();
+  }
+
+  void setOption(SimulatedCluster site, String prefix, String name, String value) {
+    assertNull(
+        site.<String>call(
+            done -> SimulatedSites.setOption(site, prefix, name, value, done), "KEYSPACE"));
+    pass(5_000);
+  }
+
+  static void awaitRefusal(SimulatedCluster site, String reason) {
+    site.awaitLasting(
+        () -> SimulatedSites.admin(site).status().refusals().toString().contains(reason), reason);
   }
 }

@@ -48,7 +48,7 @@ class ClusterHealthTest {
     Site west = new Site(1, "west", 1, 0, Site.State.ACTIVE, List.of());
     ClusterHealth health =
         ClusterHealth.of(List.of(nodeWith(Condition.SITE_LAGGING)), NodeState.OK)
-            .with(List.of(new SiteAdmin.Link(west, 0, 31_000, 0, 0, true)));
+            .with(List.of(new SiteAdmin.Link(west, 0, 31_000, 0, 0, true, null)));
 
     assertEquals(Level.WARNING, health.level());
     assertEquals(List.of("Site west is 31.0 s behind."), health.findings());

@@ -1,19 +1,17 @@
 package io.cartwheel.resp.command.ring;
 
-import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
-import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.argument.Arguments;
-import io.cartwheel.resp.command.plan.Failures;
 import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -24,12 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class SiteCommand {
   private static final String SYNTAX =
       "STATUS | ADD name cluster-id seeds [SIBLINGS] | JOIN seeds [SIBLINGS] | REMOVE name [FORCE]"
-          + " | HOME prefix site [DB index] [FORCE] | WAIT count timeout";
+          + " | HOME prefix site [DB index] [FORCE] | WAIT count timeout | READONLY";
 
-  private static final Reply FORCED_HOME =
-      new Reply.Simple(
-          "OK, but the keyspace's guarantee is void: the old home's last writes may be missing here,"
-              + " and it takes more until it hears of this");
+  private static final String FORCED_HOME =
+      "OK, but the keyspace's guarantee is void: the old home's last writes may be missing here,"
+          + " and it takes more until it hears of this; lag-seconds=";
 
   /** A wait outlives its client, so it must end by itself. */
   private static final long MAX_WAIT_MILLIS = 3_600_000;
@@ -68,6 +65,10 @@ final class SiteCommand {
       }
       case "HOME" -> home(call, admin);
       case "WAIT" -> await(call, admin);
+      case "READONLY" -> {
+        require(call.argc() == 3);
+        yield new Plan.Local(() -> readOnlyKeys(admin));
+      }
       default -> throw syntaxError();
     };
   }
@@ -100,20 +101,12 @@ final class SiteCommand {
           Reply.err(
               "a cluster whose users were changed by ACL commands cannot join; use requirepass or aclfile until it has"));
     }
-    Coordinator coordinator = call.services().coordinator();
-    return new Plan.Task(
-        done ->
-            coordinator.countKeys(
-                PartitionSet.ALL,
-                counted -> {
-                  if (counted.failure() != null) {
-                    done.accept(Failures.reply(counted.failure()));
-                  } else if (counted.value().stream().anyMatch(count -> count.live() > 0)) {
-                    done.accept(Reply.err("only a cluster without keys can join"));
-                  } else {
-                    admin.join(seeds, allowsSiblings, answer(done, Reply.OK));
-                  }
-                }));
+    if (!call.services().functions().libraries().all().isEmpty()) {
+      throw new ReplyException(
+          Reply.err(
+              "a cluster with functions cannot join, because it gets those of the other sites; send FUNCTION FLUSH first"));
+    }
+    return new Plan.Task(done -> admin.join(seeds, allowsSiblings, answer(done, Reply.OK)));
   }
 
   private static Plan home(Call call, SiteAdmin admin) throws ReplyException {
@@ -123,9 +116,12 @@ final class SiteCommand {
     String prefix = KeyspaceCommand.prefix(call.arg(3));
     String site = Args.is(call.arg(4), "NONE") ? null : Args.text(call.arg(4));
     return new Plan.Task(
-        done ->
-            admin.moveHome(
-                database, prefix, site, isForced, answer(done, isForced ? FORCED_HOME : Reply.OK)));
+        done -> {
+          long lagMillis =
+              isForced && site != null ? admin.lagOfHomeMillis(database, prefix, site) : 0;
+          Reply success = isForced ? new Reply.Simple(FORCED_HOME + seconds(lagMillis)) : Reply.OK;
+          admin.moveHome(database, prefix, site, isForced, answer(done, success));
+        });
   }
 
   private static Plan await(Call call, SiteAdmin admin) throws ReplyException {
@@ -183,25 +179,37 @@ final class SiteCommand {
     for (SiteAdmin.Link link : status.links()) {
       site(text, link.site().name(), link.site().id(), link.site().state())
           .pair("nodes", link.nodes())
-          .pair("lag-seconds", String.format(Locale.ROOT, "%.3f", link.lagMillis() / 1000.0))
+          .pair("lag-seconds", seconds(link.lagMillis()))
           .pair("to-send", link.toSend())
           .pair("to-receive", link.toReceive())
           .pair("caches", link.agreesOnCaches() ? "agree" : "differ")
+          .pair("link", link.downReason() == null ? "up" : "down")
           .end();
     }
     for (SiteAdmin.HomeStatus home : status.homes()) {
-      new Line(text)
-          .pair(
-              "keyspace",
-              home.prefix().isEmpty() ? "default" : KeyspaceCommand.shown(home.prefix()))
-          .pair("db", home.database() == Database.ALL ? "all" : home.database())
+      keys(new Line(text), home.database(), home.prefix())
           .pair("home", home.site())
           .pair("moving-to", Objects.requireNonNullElse(home.nextSite(), "none"))
           .end();
     }
-    status
-        .refusals()
-        .forEach(reason -> new Line(text).pair("refused", reason.replaceAll("[^ -~]", "?")).end());
+    for (SiteAdmin.Difference one : status.differences()) {
+      keys(
+              new Line(text).pair("differs", one.setting()).pair("at", one.site()),
+              one.database(),
+              one.prefix())
+          .pair("here", one.here())
+          .pair("there", one.there())
+          .end();
+    }
+    for (SiteAdmin.Link link : status.links()) {
+      if (link.downReason() != null) {
+        new Line(text)
+            .pair("down", link.site().name())
+            .pair("reason", printable(link.downReason()))
+            .end();
+      }
+    }
+    status.refusals().forEach(reason -> new Line(text).pair("refused", printable(reason)).end());
     return new Reply.Verbatim(text.toString());
   }
 
@@ -210,5 +218,31 @@ final class SiteCommand {
         .pair("site", name)
         .pair("id", ClusterIdentity.text(id))
         .pair("state", state == null ? "unlinked" : state.name().toLowerCase(Locale.ROOT));
+  }
+
+  private static Line keys(Line line, int database, String prefix) {
+    return line.pair("keyspace", prefix.isEmpty() ? "default" : KeyspaceCommand.shown(prefix))
+        .pair("db", database == Database.ALL ? "all" : database);
+  }
+
+  private static String printable(String text) {
+    return text.replaceAll("[^ -~]", "?");
+  }
+
+  private static String seconds(long millis) {
+    return String.format(Locale.ROOT, "%.3f", millis / 1000.0);
+  }
+
+  private static Reply readOnlyKeys(SiteAdmin admin) {
+    return new Reply.Array(
+        admin.readOnlyKeys().reasons().rules().stream()
+            .<Reply>map(
+                rule ->
+                    new Reply.Array(
+                        List.of(
+                            Reply.integer(rule.database()),
+                            Reply.bulk(rule.prefix().getBytes(StandardCharsets.UTF_8)),
+                            Reply.bulk(rule.value()))))
+            .toList());
   }
 }
