@@ -2,6 +2,7 @@ package io.cartwheel.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.ring.KeyspaceOptions;
@@ -25,6 +26,10 @@ record KeyspaceLine(Map<String, String> pairs) {
 
   private String get(String name) {
     return pairs.getOrDefault(name, "");
+  }
+
+  boolean isEventual() {
+    return List.of("", Consistency.EVENTUAL.word()).contains(get(KeyspaceOptions.CONSISTENCY));
   }
 
   private boolean isOfAllDatabases() {

@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.MalformedException;
 import io.cartwheel.resp.protocol.Reply;
@@ -8,14 +9,18 @@ import io.cartwheel.server.backup.RestoreOptions.Mode;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
 import io.cartwheel.server.client.RedisConnection;
+import io.cartwheel.server.client.Replies;
 import io.cartwheel.server.client.Retries;
 import io.cartwheel.server.client.ServerUrl;
+import io.cartwheel.server.client.TargetSite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a backup to a cluster, through one of its nodes. It knows no address of the original. */
 public final class RestoreJob {
@@ -62,7 +67,7 @@ public final class RestoreJob {
       throw new IOException("backup " + id + " is damaged; nothing was restored");
     }
     Manifest manifest = repository.manifest(id);
-    if (!options.selectsAll() && !hasSelectedKey(manifest)) {
+    if (!options.selectsAll() && firstSelected(manifest, any -> true) == null) {
       listener.note("warning: the selection by --prefix and --db matches no key of the backup");
     }
     return manifest;
@@ -72,6 +77,7 @@ public final class RestoreJob {
   private RestorePosition plan(Manifest manifest, RedisConnection target) throws IOException {
     requireFit(manifest, target);
     RestorePosition start = startOf(jobOf(manifest), target);
+    requireWritable(manifest, start, target);
     DefinitionChanges changes = new DefinitionChanges(definitionsOf(manifest), start.mode());
     for (Kind kind : Kind.values()) {
       boolean isAhead = kind == Kind.USERS || start.chunk() == RestorePosition.PREPARING;
@@ -85,19 +91,60 @@ public final class RestoreJob {
     return start;
   }
 
-  /** Reads the backup up to the first selected key. */
-  private boolean hasSelectedKey(Manifest manifest) throws IOException {
+  private void requireWritable(Manifest manifest, RestorePosition start, RedisConnection target)
+      throws IOException {
+    ReadOnlyKeys readOnly = TargetSite.readOnlyKeys(target);
+    String refusal = null;
+    if (!readOnly.isEmpty()) {
+      StoredPart found =
+          firstSelected(manifest, part -> readOnly.refusalOf(part.database(), part.key()) != null);
+      if (found != null) {
+        refusal = readOnly.refusalOf(found.database(), found.key());
+      } else if (start.mode() == Mode.REPLACE) {
+        refusal = new TargetKeys(target, options).refusalToDelete(readOnly);
+      }
+    }
+    if (refusal != null) {
+      throw new IOException(
+          "nothing was restored, because "
+              + refusal
+              + "; move the home here, or select other keys with --prefix or --db");
+    }
+    if (restores(Kind.KEYSPACES, start) && TargetSite.isLinked(target)) {
+      requireNoNewLevel(manifest, target);
+    }
+  }
+
+  /** A keyspace that stops being eventual at a site takes no writes until it has a home. */
+  private void requireNoNewLevel(Manifest manifest, RedisConnection target) throws IOException {
+    List<KeyspaceLine> present =
+        KeyspaceLine.parse(Replies.text(target.call("RING", "KEYSPACE", "LIST")).lines().toList());
+    for (KeyspaceLine line : KeyspaceLine.parse(definitionsOf(manifest).keyspaces())) {
+      if (!line.isEventual()
+          && present.stream()
+              .noneMatch(there -> there.name().equals(line.name()) && !there.isEventual())) {
+        throw new IOException(
+            "nothing was restored, because keyspace "
+                + line.name()
+                + " is not eventual in the backup; give it that consistency and a home here, or pass --skip keyspaces");
+      }
+    }
+  }
+
+  /** Reads the backup up to the first selected key that meets a condition. */
+  private @Nullable StoredPart firstSelected(Manifest manifest, Predicate<StoredPart> condition)
+      throws IOException {
     try (Manifest.Segments segments = manifest.openSegments()) {
       while (segments.hasNext()) {
         ByteReader records = new ByteReader(repository.chunks().get(segments.next().chunks()));
         while (records.remaining() > 0) {
           StoredPart stored = StoredPart.read(records);
-          if (options.selects(stored.database(), stored.key())) {
-            return true;
+          if (options.selects(stored.database(), stored.key()) && condition.test(stored)) {
+            return stored;
           }
         }
       }
-      return false;
+      return null;
     }
   }
 

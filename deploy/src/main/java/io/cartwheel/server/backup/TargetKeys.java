@@ -1,5 +1,6 @@
 package io.cartwheel.server.backup;
 
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.server.client.RedisConnection;
@@ -8,7 +9,9 @@ import io.cartwheel.server.client.Retries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The selected keys that the target of a restore has already. */
 final class TargetKeys {
@@ -17,7 +20,7 @@ final class TargetKeys {
   @FunctionalInterface
   private interface PageVisitor {
     /** Returns whether to go on. */
-    boolean visit(List<byte[]> keys) throws IOException;
+    boolean visit(int database, List<byte[]> keys) throws IOException;
   }
 
   private final RedisConnection target;
@@ -29,14 +32,29 @@ final class TargetKeys {
   }
 
   boolean exist() throws IOException {
-    return !scan(List::isEmpty);
+    return !scan((database, keys) -> keys.isEmpty());
+  }
+
+  /** Why one of them cannot be deleted; null if all can. */
+  @Nullable String refusalToDelete(ReadOnlyKeys readOnly) throws IOException {
+    List<String> refusals = new ArrayList<>();
+    scan(
+        (database, keys) -> {
+          keys.stream()
+              .map(key -> readOnly.refusalOf(database, key))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .ifPresent(refusals::add);
+          return refusals.isEmpty();
+        });
+    return refusals.isEmpty() ? null : refusals.get(0);
   }
 
   /** Leaves tombstones, as any delete does; the restore's writes supersede them. */
   void delete(Listener listener) throws IOException {
     long[] deleted = {0};
     scan(
-        keys -> {
+        (database, keys) -> {
           if (!keys.isEmpty()) {
             List<Object> command = new ArrayList<>(List.of("UNLINK"));
             command.addAll(keys);
@@ -57,7 +75,7 @@ final class TargetKeys {
         List<Reply> page =
             Replies.items(
                 Retries.call(target, "SCAN", cursor, "MATCH", pattern(), "COUNT", PAGE_KEYS), 2);
-        if (!visitor.visit(Replies.strings(page.get(1)))) {
+        if (!visitor.visit(database, Replies.strings(page.get(1)))) {
           return false;
         }
         cursor = Replies.text(page.get(0));

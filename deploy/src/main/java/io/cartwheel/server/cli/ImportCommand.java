@@ -2,10 +2,13 @@ package io.cartwheel.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.server.client.ErrorReplyException;
 import io.cartwheel.server.client.LinkException;
+import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.client.TargetLimits;
+import io.cartwheel.server.client.TargetSite;
 import io.cartwheel.server.migration.UserImport;
 import io.cartwheel.server.migration.file.FileImport;
 import io.cartwheel.server.migration.file.ScratchNode;
@@ -182,9 +185,22 @@ final class ImportCommand implements Callable<Integer> {
     return new Foreground(output, report)
         .run(
             () -> {
-              new FileImport(what, scratch, report).run(sink);
+              FileImport job = new FileImport(what, scratch, report);
+              job.requireWritable(readOnlyKeysOf(target));
+              job.run(sink);
               return output.summarize(report.describe(new Status()), isDryRun);
             });
+  }
+
+  private ReadOnlyKeys readOnlyKeysOf(ServerUrl target) throws IOException {
+    try (RedisConnection connection = RedisConnection.open(target)) {
+      return TargetSite.readOnlyKeys(connection);
+    } catch (LinkException e) {
+      if (!isDryRun) {
+        throw e;
+      }
+      return ReadOnlyKeys.NONE;
+    }
   }
 
   /** A dry run needs no cluster. */

@@ -4,6 +4,7 @@ import io.cartwheel.cluster.node.RingView;
 import io.cartwheel.cluster.request.SystemDatabase;
 import io.cartwheel.cluster.request.SystemDatabase.Change;
 import io.cartwheel.cluster.request.SystemDatabase.Contents;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Migrations;
 import io.cartwheel.resp.command.collection.Snapshot;
 import io.cartwheel.resp.command.plan.ReplyException;
@@ -12,10 +13,12 @@ import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.JobRecord.Fact;
 import io.cartwheel.server.migration.report.FailureText;
 import io.cartwheel.server.migration.report.Status;
+import io.cartwheel.server.migration.sink.Selection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -98,6 +101,15 @@ public final class NodeMigrations implements Migrations {
       done.accept(Reply.err(refusal));
       return;
     }
+    String readOnly = readOnlyRefusal(request, url);
+    if (readOnly != null) {
+      done.accept(
+          new Reply.Error(
+              "READONLY nothing was imported, because "
+                  + readOnly
+                  + "; move the home here, or select other keys with MATCH or DB"));
+      return;
+    }
     ServerUrl source = request.password() == null ? url : url.withPassword(request.password());
     change(
         contents ->
@@ -106,6 +118,16 @@ public final class NodeMigrations implements Migrations {
                 : List.of(),
         Reply.err("an import is running; see RING IMPORT STATUS"),
         done);
+  }
+
+  /** By the selection, because a running source can create any key later. */
+  private @Nullable String readOnlyRefusal(ImportRequest request, ServerUrl url) {
+    SiteAdmin sites = ring.admin().sites();
+    Set<Integer> databases =
+        request.databases().isEmpty() ? Selection.of(url).databases() : request.databases();
+    return sites == null || request.flags().contains(Migrations.ImportFlag.DRYRUN)
+        ? null
+        : new Selection(request.match(), databases).refusalBy(sites.readOnlyKeys());
   }
 
   private @Nullable String refusalOf(ImportRequest request, ServerUrl url) {

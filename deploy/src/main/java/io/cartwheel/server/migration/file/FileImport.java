@@ -1,5 +1,6 @@
 package io.cartwheel.server.migration.file;
 
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.rdb.RdbRecord;
 import io.cartwheel.server.client.RedisConnection;
 import io.cartwheel.server.client.ServerUrl;
@@ -68,6 +69,30 @@ public final class FileImport {
     } else {
       copySnapshots(files, target);
     }
+  }
+
+  /** Makes a trial run if the selection allows a key that the target may not write. */
+  public void requireWritable(ReadOnlyKeys readOnly) throws IOException {
+    if (options.selection.refusalBy(readOnly) != null) {
+      new FileImport(options, starter, new Report(problem -> {}, warning -> {}))
+          .run(() -> new WritableCheck(readOnly));
+    }
+  }
+
+  private record WritableCheck(ReadOnlyKeys readOnly) implements KeySink {
+    @Override
+    public void write(RdbRecord.Key key, OnConflict onConflict) throws IOException {
+      String refusal = readOnly.refusalOf(key.database(), key.name());
+      if (refusal != null) {
+        throw new IOException(
+            "nothing was imported, because "
+                + refusal
+                + "; move the home here, or select other keys with --match or --db");
+      }
+    }
+
+    @Override
+    public void write(RdbRecord.Library library, OnConflict onConflict) {}
   }
 
   private List<SavedFile> check(List<Path> paths) throws IOException {

@@ -2,15 +2,19 @@ package io.cartwheel.server.migration.sink;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.protocol.GlobPattern;
 import io.cartwheel.server.client.ServerUrl;
 import io.cartwheel.server.migration.report.Status;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Which keys a migration concerns. */
 public final class Selection {
@@ -74,5 +78,20 @@ public final class Selection {
 
   public boolean includes(int database, byte[] name) {
     return includesDatabase(database) && includesName(name);
+  }
+
+  /** Why some key that it could select cannot be written; null if there is none. */
+  public @Nullable String refusalBy(ReadOnlyKeys readOnly) {
+    int literal = 0;
+    while (literal < match.length && "*?[\\".indexOf(match[literal]) < 0) {
+      literal++;
+    }
+    for (int database : databases.isEmpty() ? Set.of(Database.ALL) : databases()) {
+      String refusal = readOnly.refusalWithin(database, Arrays.copyOf(match, literal));
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return null;
   }
 }

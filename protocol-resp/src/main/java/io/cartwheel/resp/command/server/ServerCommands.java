@@ -6,6 +6,8 @@ import static io.cartwheel.resp.command.Handler.local;
 import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.PartitionSet;
+import io.cartwheel.cluster.site.ReadOnlyKeys;
+import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Args;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.CommandSpec;
@@ -113,7 +115,9 @@ public final class ServerCommands {
     Coordinator coordinator = call.services().coordinator();
     int partitions = call.services().ownership().partitions();
     PartitionSet scope = call.services().scope();
+    SiteAdmin sites = call.services().ring().admin().sites();
+    ReadOnlyKeys readOnly = sites == null ? ReadOnlyKeys.NONE : sites.readOnlyKeys();
     return new Plan.Task(
-        done -> Flush.run(coordinator, call.ledger(), database, partitions, scope, done));
+        done -> Flush.run(coordinator, call.ledger(), database, partitions, scope, readOnly, done));
   }
 }

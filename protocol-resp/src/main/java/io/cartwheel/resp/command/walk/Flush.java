@@ -9,6 +9,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.ring.Position;
+import io.cartwheel.cluster.site.ReadOnlyKeys;
 import io.cartwheel.resp.command.plan.Fanout;
 import io.cartwheel.resp.command.plan.WriteLedger;
 import io.cartwheel.resp.command.update.DeleteUpdate;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the keys of one database, or of all, in some partitions: partition by partition, page by
@@ -27,6 +29,9 @@ import java.util.function.Consumer;
  * replica that was away would bring the keys back. Each page and each deletion has the time of one
  * request; all of them together take as long as they take. A page is read from enough owners to see
  * every acknowledged write.
+ *
+ * <p>At a site that may not write some keys, a first pass looks for those, and nothing is deleted
+ * if it finds one.
  */
 public final class Flush {
   private static final int PARTITIONS_AT_ONCE = 4;
@@ -44,6 +49,11 @@ public final class Flush {
   private final int database;
   private final int ringPartitions;
   private final List<Integer> partitions;
+
+  /** Not empty in the pass that only looks for such keys. */
+  private final ReadOnlyKeys readOnly;
+
+  private volatile @Nullable String refusal;
   private final AtomicInteger flushed = new AtomicInteger();
   private final AtomicInteger failed = new AtomicInteger();
 
@@ -52,7 +62,9 @@ public final class Flush {
       WriteLedger ledger,
       int database,
       int ringPartitions,
-      List<Integer> partitions) {
+      List<Integer> partitions,
+      ReadOnlyKeys readOnly) {
+    this.readOnly = readOnly;
     this.coordinator = coordinator;
     this.ledger = ledger;
     this.database = database;
@@ -73,23 +85,44 @@ public final class Flush {
       int database,
       int ringPartitions,
       PartitionSet scope,
+      ReadOnlyKeys readOnly,
       Consumer<Reply> done) {
     List<Integer> partitions = scope.list(ringPartitions);
-    Flush flush = new Flush(coordinator, ledger, database, ringPartitions, partitions);
+    Flush deletion =
+        new Flush(coordinator, ledger, database, ringPartitions, partitions, ReadOnlyKeys.NONE);
+    if (readOnly.refusalWithin(database, new byte[0]) == null) {
+      deletion.walk(done);
+      return;
+    }
+    new Flush(coordinator, ledger, database, ringPartitions, partitions, readOnly)
+        .walk(
+            checked -> {
+              if (checked instanceof Reply.Error) {
+                done.accept(checked);
+              } else {
+                deletion.walk(done);
+              }
+            });
+  }
+
+  private void walk(Consumer<Reply> done) {
     Fanout.run(
         partitions.size(),
         PARTITIONS_AT_ONCE,
-        (index, end) -> flush.partition(partitions.get(index), end),
-        () -> done.accept(flush.reply()));
+        (index, end) -> partition(partitions.get(index), end),
+        () -> done.accept(reply()));
   }
 
   private Reply reply() {
+    if (refusal != null) {
+      return new Reply.Error("READONLY " + refusal);
+    }
     int left = partitions.size() - flushed.get();
     return left == 0
         ? Reply.OK
         : new Reply.Error(
             "NOQUORUM "
-                + left
+                + (readOnly.isEmpty() ? left : partitions.size())
                 + " of "
                 + partitions.size()
                 + " partitions are left to flush; repeat the command when more nodes are"
@@ -97,7 +130,7 @@ public final class Flush {
   }
 
   private void partition(int partition, Runnable end) {
-    if (failed.get() >= HOPELESS) {
+    if (failed.get() >= HOPELESS || refusal != null) {
       end.run();
       return;
     }
@@ -121,7 +154,7 @@ public final class Flush {
                     retries.after(page.failure(), again, () -> onFailed(end));
                     return;
                   }
-                  delete(
+                  onPage(
                       page.value().keys(),
                       all -> {
                         if (!all) {
@@ -140,6 +173,20 @@ public final class Flush {
   private void onFailed(Runnable end) {
     failed.incrementAndGet();
     end.run();
+  }
+
+  private void onPage(List<Key> keys, Consumer<Boolean> done) {
+    if (readOnly.isEmpty()) {
+      delete(keys, done);
+      return;
+    }
+    for (Key key : keys) {
+      String reason = readOnly.refusalOf(key.database(), key.key());
+      if (reason != null) {
+        refusal = "nothing was deleted, because " + reason;
+      }
+    }
+    done.accept(refusal == null);
   }
 
   private void delete(List<Key> keys, Consumer<Boolean> done) {
@@ -166,6 +213,10 @@ public final class Flush {
               result -> {
                 if (result.failure() == null) {
                   ledger.note(keys, result);
+                  end.run();
+                } else if (result.failure() instanceof Failure.ReadOnly refused) {
+                  refusal = "the flush has stopped midway: " + refused.reason();
+                  all.set(false);
                   end.run();
                 } else {
                   retries.after(
