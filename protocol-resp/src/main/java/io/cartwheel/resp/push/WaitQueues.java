@@ -297,6 +297,19 @@ public final class WaitQueues {
       }
     }
 
+    /**
+     * Replaces the attempt by one on a key that the client prefers. The keys of the old attempt have
+     * elements, so they count as called.
+     */
+    public Attempt turnTo(int preferred) {
+      synchronized (WaitQueues.this) {
+        List<Queue> left = Objects.requireNonNull(attempt).keys.stream().map(queues::get).toList();
+        left.forEach(Queue::onRequestEnded);
+        callQueues(left);
+        return begin(List.of(preferred));
+      }
+    }
+
     /** The client waits for a call. */
     public void park() {
       synchronized (WaitQueues.this) {

@@ -3,6 +3,7 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Stream;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,6 +106,39 @@ class ConsistencyLevelsTest {
         waiting.stream().map(call -> String.join(" ", call.texts())).toList());
     assertEquals("2", ask("LRANGE taken 0 -1"));
     assertEquals("", ask("BLPOP q 0.1"));
+  }
+
+  @Test
+  void blockingPop_prefersItsFirstKey_whenOneTransactionFillsBoth() {
+    for (int i = 0; i < 12; i++) {
+      String high = (i % 3 == 0 ? "{q}high" : "high") + i;
+      String low = "{q}low" + i;
+      List<Call> workers = Stream.generate(() -> block("BLPOP " + high + " " + low + " 0")).limit(1 + i % 2).toList();
+
+      simulation.query(Call.transaction(List.of(new Call("RPUSH", low, "x"), new Call("RPUSH", high, "x", "x"))));
+
+      workers.forEach(worker -> assertEquals(high + " x", replyTo(worker)));
+    }
+  }
+
+  @Test
+  void blockingPop_leavesItsFirstKeyToAnOlderClient() {
+    for (int i = 0; i < 12; i++) {
+      Call older = block("BZPOPMIN high" + i + " 0");
+      Call younger = block("BZPOPMIN high" + i + " low" + i + " 0");
+
+      simulation.query(Call.transaction(List.of(new Call("ZADD", "low" + i, 1, "x"), new Call("ZADD", "high" + i, 1, "x"))));
+      simulation.time.advanceMillis(200);
+
+      assertEquals(List.of("low" + i, "x"), younger.texts());
+      assertEquals(List.of("high" + i, "x"), older.texts());
+    }
+  }
+
+  private Call block(String line) {
+    Call call = begin(line);
+    simulation.time.advanceMillis(20);
+    return call;
   }
 
   @Test

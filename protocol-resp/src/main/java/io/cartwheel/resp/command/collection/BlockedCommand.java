@@ -208,12 +208,16 @@ final class BlockedCommand {
       CollectionUpdate part,
       List<BlockingQueues.Claim> claims,
       Consumer<UpdateResult> then) {
-    isTrying = true;
     BlockedAttemptUpdate attempt = new BlockedAttemptUpdate(part, claims, wait != null);
     CommandUpdate update =
         !claims.isEmpty() && needsTransaction()
             ? new ProbeUpdate(attempt)
             : NoLoopUpdate.of(attempt, call.client().tracker());
+    submit(tried, update, then);
+  }
+
+  private void submit(List<Key> tried, CommandUpdate update, Consumer<UpdateResult> then) {
+    isTrying = true;
     update.send(
         call.services().coordinator(),
         tried,
@@ -237,13 +241,30 @@ final class BlockedCommand {
     } else if (call.client().blocking().isClosed()) {
       answer(Reply.NULL_ARRAY);
     } else {
-      send(attempt, isMove(), List.of(), taken -> onTaken(attempt, taken));
+      take(attempt);
     }
+  }
+
+  /** A probe has said that it is this client's turn. */
+  private void take(WaitQueues.Attempt attempt) {
+    List<Integer> probed = attempt.keys();
+    int end = probed.get(probed.size() - 1) + 1;
+    if (demand.mode() != Demand.Mode.POP || end == probed.size()) {
+      send(attempt, isMove(), List.of(), taken -> onTaken(attempt, taken));
+      return;
+    }
+    BlockedAttemptUpdate pop = new BlockedAttemptUpdate(command.onKeys(probed), List.of(), wait != null);
+    submit(
+        keys.subList(0, end),
+        NoLoopUpdate.of(new PriorityPopUpdate(pop, probed, demand.kind().type()), call.client().tracker()),
+        taken -> onTaken(attempt, taken));
   }
 
   /** An attempt that answers a call stays open, so that leaving passes the call on. */
   private void onTaken(WaitQueues.Attempt attempt, UpdateResult result) {
-    if (!(result instanceof UpdateResult.Blocked)) {
+    if (result instanceof UpdateResult.Continued other && lastWord == null) {
+      send(member.turnTo(PriorityPopUpdate.preferredKey(other)));
+    } else if (!(result instanceof UpdateResult.Blocked || result instanceof UpdateResult.Continued)) {
       if (attempt.claims().stream().noneMatch(BlockingQueues.Claim::isCalled)) {
         member.onAnswered(false, new BitSet());
       }
