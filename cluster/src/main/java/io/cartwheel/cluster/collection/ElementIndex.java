@@ -220,6 +220,18 @@ public final class ElementIndex {
         : Items.expiryMillisOf(tree.items(first, first + 1).get(0));
   }
 
+  /** As {@link #nextExpiryMillis}, among the elements that are live at this time. */
+  long nextExpiryAfter(long nowMillis) {
+    long expired = expired(nowMillis);
+    if (expired == 0) {
+      return nextExpiryMillis();
+    }
+    long rank = rankOf(Integer.MAX_VALUE) + expired;
+    return rank == tree.size()
+        ? Long.MAX_VALUE
+        : Items.expiryMillisOf(tree.items(rank, rank + 1).get(0));
+  }
+
   /** How many elements have expired. */
   public long expired(long nowMillis) {
     if (pack != null && pack.nextExpiryMillis() > nowMillis) {

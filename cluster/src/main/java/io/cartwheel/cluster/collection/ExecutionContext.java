@@ -3,6 +3,8 @@ package io.cartwheel.cluster.collection;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.HybridClock;
+import io.cartwheel.cluster.version.Lifetimes;
+import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import java.util.SplittableRandom;
@@ -77,6 +79,7 @@ public final class ExecutionContext {
   private long maxRead = MAX_READ;
   private long maxChanged = MAX_CHANGED;
   private long command;
+  private long firstNewExpiryMillis = Lifetimes.NEVER;
   private int importMark = Sibling.NOT_IMPORTED;
   private boolean isAbandoned;
   private boolean isOverdue;
@@ -161,7 +164,17 @@ public final class ExecutionContext {
 
   /** An expiry as this request stores it. */
   long storedExpiry(long millis) {
-    return importMark == Sibling.NOT_IMPORTED ? millis : HeldExpiry.of(millis);
+    long absolute = RelativeExpiry.resolve(millis, nowMillis);
+    long stored = importMark == Sibling.NOT_IMPORTED ? absolute : HeldExpiry.of(absolute);
+    if (stored > nowMillis) {
+      firstNewExpiryMillis = Math.min(firstNewExpiryMillis, stored);
+    }
+    return stored;
+  }
+
+  /** The earliest expiry of the live values that it has written, or {@link Lifetimes#NEVER}. */
+  public long firstNewExpiryMillis() {
+    return firstNewExpiryMillis;
   }
 
   /** How many elements have been read or changed, or could have been while scripts ran. */

@@ -12,6 +12,7 @@ import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
@@ -365,6 +366,32 @@ public final class RemoteKey implements StoredKey {
       sizeBytes -= packedBytes(pack);
       pack = Pack.EMPTY;
     }
+  }
+
+  /** Whether a command has changed it. */
+  public boolean isChanged() {
+    return isChanged;
+  }
+
+  /** The key's own row. */
+  public Row head() {
+    return head.row();
+  }
+
+  /**
+   * The first expiry of the key or one of its fields after this time, or {@link Lifetimes#NEVER}. A
+   * value counts even if its replica has dropped it since.
+   *
+   * @throws CacheMiss as the index does
+   */
+  public long nextExpiryAfter(long nowMillis) {
+    long next =
+        index().count(ElementKind.FIELD) == 0 ? Lifetimes.NEVER : index.nextExpiryAfter(nowMillis);
+    for (int i = 0; i < head().count(); i++) {
+      long millis = head().sibling(i).expiryMillis();
+      next = millis > nowMillis ? Math.min(next, millis) : next;
+    }
+    return next;
   }
 
   /** Whether it has no elements and no changes, so that a new copy would be the same. */

@@ -37,6 +37,9 @@ public enum DataFormat {
   COMMIT_RECORD(1),
   /** The operations that a node forwards to a key's coordinator. */
   UPDATE(1),
+
+  /** Times in those operations; 2 adds relative expiries, and a step that reports its instant. */
+  UPDATE_TIMES(1, 1, 2),
   /** The stored members, partition table and keyspaces. */
   RING(5),
   /** A keyspace in the stored ring and in gossip; 2 adds options, if it has any. */

@@ -100,7 +100,7 @@ public interface Coordinator {
 
   /**
    * @param entries to write, without duplicates; of one slot for {@link Write.Kind#CONTEXT}
-   * @param update decides what is written; its times are absolute
+   * @param update decides what is written
    * @param past for {@link Write.Kind#CONTEXT}, else empty
    * @param w how many acknowledgements to wait for, 0 for the keyspace's w; the caller has checked
    *     1..N

@@ -19,7 +19,10 @@ public interface TransactionRun<R> {
   /** The id that the transaction's values bear; the same in every run. */
   RequestId id();
 
-  /** The time by which expiry is judged. It stands still during a run. */
+  /**
+   * The run's instant, by which expiry is judged. If a key that it reads later was not valid then,
+   * the run is repeated.
+   */
   long nowMillis();
 
   /**

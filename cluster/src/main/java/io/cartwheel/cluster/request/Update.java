@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.request;
 
+import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,17 @@ public interface Update<R> {
     Change NONE = new None();
     Change DELETE = new Delete();
 
+    /** The same change with an absolute expiry. */
+    static Change resolved(Change change, long nowMillis) {
+      if (change instanceof Put put && RelativeExpiry.isRelative(put.expiryMillis)) {
+        long expiryMillis = RelativeExpiry.resolve(put.expiryMillis, nowMillis);
+        return new Put(put.value, put.type, expiryMillis, put.isIncrement);
+      } else if (change instanceof Edit edit && RelativeExpiry.isRelative(edit.expiryMillis)) {
+        return new Edit(edit.value, RelativeExpiry.resolve(edit.expiryMillis, nowMillis));
+      }
+      return change;
+    }
+
     /** The key stays as it is. */
     record None() implements Change {}
 
@@ -139,7 +151,8 @@ public interface Update<R> {
     /**
      * Overwrites the key; or, with the value and type of its collection, changes only the expiry.
      *
-     * @param expiryMillis absolute, {@link io.cartwheel.cluster.version.Sibling#NO_EXPIRY} for none
+     * @param expiryMillis absolute or a {@link RelativeExpiry}; {@link
+     *     io.cartwheel.cluster.version.Sibling#NO_EXPIRY} for none
      * @param isIncrement whether the value is the string or document that was read plus some
      *     amount, perhaps none; if they are numbers, concurrent amounts add up. Only for a
      *     read-modify-write.

@@ -84,7 +84,7 @@ public final class WorkingSet {
     return values != null ? values.length : drafts().size();
   }
 
-  /** The time by which expiry is judged. It stands still while the update runs. */
+  /** The update's instant, by which expiry is judged and from which relative times count. */
   public long nowMillis() {
     return nowMillis;
   }
@@ -169,7 +169,7 @@ public final class WorkingSet {
   /** Changes a key as a whole. */
   public void apply(int key, Change change) {
     if (values != null) {
-      values[key].change = Change.both(values[key].change, change);
+      values[key].change = Change.both(values[key].change, Change.resolved(change, nowMillis));
     } else if (change instanceof Change.Put put) {
       put(drafts().get(key), put);
     } else if (change instanceof Change.Edit edit) {

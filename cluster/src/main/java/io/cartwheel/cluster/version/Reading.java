@@ -17,12 +17,24 @@ import org.jspecify.annotations.Nullable;
  * @param context what a reader has seen; the token is made from it
  * @param live the live siblings, in order of their dots; more than one if writes were concurrent
  * @param hidden the live values that a JSON document hides
+ * @param instantMillis the time at which a read of replicas has found this; 0 for any other
+ *     reading, or if nothing in it expires
  */
-public record Reading(VersionVector context, List<Sibling> live, List<Sibling> hidden) {
+public record Reading(
+    VersionVector context, List<Sibling> live, List<Sibling> hidden, long instantMillis) {
   public static final Reading NOTHING = new Reading(VersionVector.EMPTY, List.of());
 
   public Reading(VersionVector context, List<Sibling> live) {
     this(context, live, List.of());
+  }
+
+  public Reading(VersionVector context, List<Sibling> live, List<Sibling> hidden) {
+    this(context, live, hidden, 0);
+  }
+
+  /** The same with an {@link #instantMillis}. */
+  public Reading at(long millis) {
+    return new Reading(context, live, hidden, millis);
   }
 
   /** A new list of the values that are shown, followed by the hidden ones. */

@@ -21,11 +21,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Registers, locks and counters on five processes, under kills, pauses and network cuts. */
+/**
+ * Registers, locks, leases and counters on five processes, under kills, pauses and network cuts.
+ */
 @Tag("long")
 @Tag("faults")
 @Timeout(1_800)
@@ -67,8 +70,12 @@ class LinearizableHistoryTest {
     Weather weather = new Weather(faulty, log, random.split());
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     List<Future<?>> clients = new ArrayList<>();
+    LeaseClients leases = new LeaseClients("lease:" + level);
     isOver = false;
     try {
+      for (int i = 0; i < 5; i++) {
+        leases.startAt(faulty.node(i));
+      }
       for (int i = 0; i < CLIENTS; i++) {
         RecordingClient client =
             new RecordingClient(
@@ -91,6 +98,7 @@ class LinearizableHistoryTest {
     } finally {
       isOver = true;
       threads.shutdown();
+      leases.stop();
     }
     for (Future<?> client : clients) {
       client.get();
@@ -102,7 +110,11 @@ class LinearizableHistoryTest {
     System.out.printf(
         "%s: %d of %d operations answered, violations on %d keys%n",
         level, answered(log), history.size(), violations.size());
-    return violations;
+    List<String> ofLeases = leases.violations();
+    // The checker of registers must find the faults of eventual keys by itself.
+    return level.equals("eventual")
+        ? violations
+        : Stream.concat(violations.stream(), ofLeases.stream()).toList();
   }
 
   private static void awaitReplies(HistoryLog log) {

@@ -298,8 +298,8 @@ public final class WaitQueues {
     }
 
     /**
-     * Replaces the attempt by one on a key that the client prefers. The keys of the old attempt have
-     * elements, so they count as called.
+     * Replaces the attempt by one on a key that the client prefers. The keys of the old attempt
+     * have elements, so they count as called.
      */
     public Attempt turnTo(int preferred) {
       synchronized (WaitQueues.this) {

@@ -3,7 +3,6 @@ package io.cartwheel.resp.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.Stream;
 import io.cartwheel.cluster.ring.Consistency;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,9 +113,14 @@ class ConsistencyLevelsTest {
     for (int i = 0; i < 12; i++) {
       String high = (i % 3 == 0 ? "{q}high" : "high") + i;
       String low = "{q}low" + i;
-      List<Call> workers = Stream.generate(() -> block("BLPOP " + high + " " + low + " 0")).limit(1 + i % 2).toList();
+      List<Call> workers =
+          Stream.generate(() -> block("BLPOP " + high + " " + low + " 0"))
+              .limit(1 + i % 2)
+              .toList();
 
-      simulation.query(Call.transaction(List.of(new Call("RPUSH", low, "x"), new Call("RPUSH", high, "x", "x"))));
+      simulation.query(
+          Call.transaction(
+              List.of(new Call("RPUSH", low, "x"), new Call("RPUSH", high, "x", "x"))));
 
       workers.forEach(worker -> assertEquals(high + " x", replyTo(worker)));
     }
@@ -127,7 +132,9 @@ class ConsistencyLevelsTest {
       Call older = block("BZPOPMIN high" + i + " 0");
       Call younger = block("BZPOPMIN high" + i + " low" + i + " 0");
 
-      simulation.query(Call.transaction(List.of(new Call("ZADD", "low" + i, 1, "x"), new Call("ZADD", "high" + i, 1, "x"))));
+      simulation.query(
+          Call.transaction(
+              List.of(new Call("ZADD", "low" + i, 1, "x"), new Call("ZADD", "high" + i, 1, "x"))));
       simulation.time.advanceMillis(200);
 
       assertEquals(List.of("low" + i, "x"), younger.texts());

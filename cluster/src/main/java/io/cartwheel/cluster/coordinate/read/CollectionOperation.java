@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.read;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.ExecutionContext;
 import io.cartwheel.cluster.collection.StepTooLarge;
+import io.cartwheel.cluster.collection.StoredKey;
 import io.cartwheel.cluster.collection.tree.CacheMiss;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
@@ -13,6 +14,7 @@ import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.shard.LocalElements;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +51,10 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
   private @Nullable ReadCheck readCheck;
   private long patienceNanos;
 
-  /** When the first step began; 0 before. All runs look for the same elements. */
+  /** When the read-check of queries began. */
+  private long askedMillis;
+
+  /** The instant of the latest step; 0 before the first. */
   private long nowMillis;
 
   private long stepElements;
@@ -96,7 +101,13 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
                 PendingRequest.lastDeadlineNanos(left),
                 null,
                 this::onChecked);
+    askedMillis = isReadOnly() ? shard.hybrid().expiry().nowMillis() : 0;
     readCheck.start();
+  }
+
+  /** Whether the requests are queries, which do not keep writes from their keys. */
+  protected boolean isReadOnly() {
+    return true;
   }
 
   /** Why no step may run now; null if one may. */
@@ -151,8 +162,25 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
     }
   }
 
+  private long instantMillis() {
+    if (readCheck instanceof ExactReadCheck exact) {
+      return exact.instantMillis();
+    }
+    long clockMillis = shard.hybrid().expiry().nowMillis();
+    if (readCheck == null || !isReadOnly()) {
+      // A run after a cache miss must look for the same elements.
+      return nowMillis == 0 ? clockMillis : nowMillis;
+    }
+    long instant = askedMillis;
+    for (int k = 0; k < keys.replicas().size() && instant != clockMillis; k++) {
+      StoredRow head = keys.get(k).find(keys.get(k).key(), StoredKey.Use.READ);
+      instant = head == null ? instant : ReadInstant.of(head.row(), instant, clockMillis);
+    }
+    return instant;
+  }
+
   private void step() {
-    nowMillis = nowMillis == 0 ? shard.hybrid().expiry().nowMillis() : nowMillis;
+    nowMillis = instantMillis();
     stepElements = 0;
     List<T> executed = new ArrayList<>(left.size());
     List<T> later = new ArrayList<>(0);

@@ -30,6 +30,7 @@ final class ExactReadCheck extends ReadCheck {
   private Row head = Row.EMPTY;
   private long digest;
   private long arrivals;
+  private long notedMillis;
   private boolean isConfirmed;
 
   ExactReadCheck(RequestShard shard, PinnedKeys held, Listener listener) {
@@ -58,10 +59,16 @@ final class ExactReadCheck extends ReadCheck {
       digest = key.index().digest();
       head = ownHead();
       arrivals = key.arrivals();
+      notedMillis = shard.hybrid().expiry().nowMillis();
       return true;
     } catch (CacheMiss miss) {
       return false;
     }
+  }
+
+  /** When this node's copy was valid, once that is confirmed. */
+  long instantMillis() {
+    return notedMillis;
   }
 
   private Row ownHead() {

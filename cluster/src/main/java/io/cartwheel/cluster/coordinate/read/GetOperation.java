@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * usual case this node has the row cached, and others only have to confirm it.
  */
 public final class GetOperation {
+  /** In place of the time of a question, for a row that no other replica has to confirm. */
+  private static final long JUST_NOW = Long.MAX_VALUE;
+
   private final RequestShard shard;
   private final EntryId entry;
   private final int r;
@@ -36,6 +39,9 @@ public final class GetOperation {
 
   /** Hybrid time before anything of the row was read that may be stored somewhere. */
   private long readTime;
+
+  /** When the replicas were asked, see {@link ReadInstant}. */
+  private long askedMillis = JUST_NOW;
 
   public GetOperation(RequestShard shard, GetRequest request, Consumer<Result<Reading>> done) {
     this.shard = shard;
@@ -62,7 +68,7 @@ public final class GetOperation {
     boolean isEnough =
         keyspace.quorums(owners.copies()).read(request.r()).isOne() && owners.ownPlace() >= 0;
     StoredRow stored = isEnough ? lookIfCurrent(shard, entry, owners.partition()) : null;
-    return stored == null ? null : show(shard, keyspace, stored.row());
+    return stored == null ? null : show(shard, keyspace, stored.row(), JUST_NOW);
   }
 
   /** The loop itself sees more, and notes which rows are read. */
@@ -81,6 +87,9 @@ public final class GetOperation {
     KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
     Quorum quorum = key.policy().read(r);
     Row own = currentRow(key.owners());
+    if (own != null && own.mayExpire()) {
+      askedMillis = shard.hybrid().expiry().nowMillis();
+    }
     if (own != null && quorum.isOne()) {
       answer(own);
     } else if (own == null
@@ -111,6 +120,7 @@ public final class GetOperation {
 
   private void gather() {
     readTime = shard.hybrid().now();
+    askedMillis = shard.hybrid().expiry().nowMillis();
     KeyReplicas key = KeyReplicas.of(shard.ring(), entry);
     QuorumRead.Plan plan = QuorumRead.Plan.forClient(key.policy().read(r), deadline);
     new RowQuorumRead(shard, key, plan, true, this::onGathered).start();
@@ -133,11 +143,17 @@ public final class GetOperation {
           gather();
           return;
         }
+        long nowMillis = shard.hybrid().expiry().nowMillis();
+        Row merged = gather.answers().merged();
+        if (ReadInstant.lacksValue(merged, askedMillis, nowMillis)) {
+          gather();
+          return;
+        }
         if (!gather.answers().hasOwner()) {
           shard.events().onReadWithoutOwners(entry);
         }
-        answer(gather.answers().merged());
-        repair(gather, shard.hybrid().expiry().nowMillis());
+        answer(merged);
+        repair(gather, nowMillis);
       }
     }
   }
@@ -153,15 +169,16 @@ public final class GetOperation {
   }
 
   private void answer(Row row) {
-    finish(new Result<>(show(shard, keyspace, row), null));
+    finish(new Result<>(show(shard, keyspace, row, askedMillis), null));
   }
 
-  private static Reading show(RequestShard shard, Keyspace keyspace, Row row) {
+  private static Reading show(RequestShard shard, Keyspace keyspace, Row row, long askedMillis) {
     boolean newest = keyspace.conflicts() == Keyspace.Conflicts.NEWEST;
     long nowMillis = row.mayExpire() ? shard.hybrid().expiry().nowMillis() : 0;
-    Reading reading = Reading.of(row, newest, nowMillis);
+    // A later write was live when it was made, so its timestamp need not be trusted here.
+    Reading reading = Reading.of(row, newest, Math.min(askedMillis, nowMillis));
     shard.metrics().siblingsPerRead.update(reading.live().size());
-    return reading;
+    return row.mayExpire() ? reading.at(ReadInstant.of(row, askedMillis, nowMillis)) : reading;
   }
 
   private void finish(Result<Reading> result) {

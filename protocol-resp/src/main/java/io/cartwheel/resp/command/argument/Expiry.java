@@ -1,13 +1,15 @@
 package io.cartwheel.resp.command.argument;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.HeldExpiry;
+import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.protocol.Reply;
 
-/** Times to live, turned into absolute times where the command arrives, so all replicas agree. */
+/** Turns the times that clients give into the expiries of updates. */
 public final class Expiry {
   private static final long MILLIS = 1000;
 
@@ -49,7 +51,7 @@ public final class Expiry {
     if (time <= 0) {
       throw invalid(call);
     }
-    return absolute(call, time, unit);
+    return expiry(call, time, unit);
   }
 
   /**
@@ -58,10 +60,10 @@ public final class Expiry {
    * @throws ReplyException with Redis's errors
    */
   public static long ofKey(Call call, byte[] word, Unit unit) throws ReplyException {
-    return absolute(call, Arguments.integer(word), unit);
+    return expiry(call, Arguments.integer(word), unit);
   }
 
-  private static long absolute(Call call, long time, Unit unit) throws ReplyException {
+  private static long expiry(Call call, long time, Unit unit) throws ReplyException {
     long millis = time;
     if (unit.seconds) {
       if (time > Long.MAX_VALUE / MILLIS || time < Long.MIN_VALUE / MILLIS) {
@@ -69,12 +71,24 @@ public final class Expiry {
       }
       millis = time * MILLIS;
     }
+    if (unit.relative && countsFromExecution(call, millis)) {
+      return RelativeExpiry.of(Math.max(0, millis));
+    }
     long now = unit.relative ? call.nowMillis() : 0;
     if (millis > Long.MAX_VALUE - now) {
       throw invalid(call);
     }
-    // A client's time, 217 million years from now, must not be taken for an import's.
-    return HeldExpiry.isHeld(now + millis) ? HeldExpiry.END : now + millis;
+    // A client's time, 217 million years from now, must not be taken for a reserved one.
+    long absolute = now + millis;
+    return HeldExpiry.isHeld(absolute) || RelativeExpiry.isRelative(absolute)
+        ? HeldExpiry.END
+        : absolute;
+  }
+
+  /** The updates of a script never travel, so they need no cluster version. */
+  private static boolean countsFromExecution(Call call, long ttlMillis) {
+    return ttlMillis <= RelativeExpiry.MAX_TTL_MILLIS
+        && (call.isInScript() || DataFormat.UPDATE_TIMES.at(call.clusterVersion()) > 1);
   }
 
   private static ReplyException invalid(Call call) {
@@ -88,6 +102,11 @@ public final class Expiry {
    */
   public static long ofKeyspace(Call call, Key key) {
     long ttlMillis = call.keyspaceOf(key).defaultTtlMillis();
-    return ttlMillis == 0 ? Sibling.NO_EXPIRY : call.nowMillis() + ttlMillis;
+    if (ttlMillis == 0) {
+      return Sibling.NO_EXPIRY;
+    }
+    return countsFromExecution(call, ttlMillis)
+        ? RelativeExpiry.of(ttlMillis)
+        : call.nowMillis() + ttlMillis;
   }
 }

@@ -253,10 +253,12 @@ final class BlockedCommand {
       send(attempt, isMove(), List.of(), taken -> onTaken(attempt, taken));
       return;
     }
-    BlockedAttemptUpdate pop = new BlockedAttemptUpdate(command.onKeys(probed), List.of(), wait != null);
+    BlockedAttemptUpdate pop =
+        new BlockedAttemptUpdate(command.onKeys(probed), List.of(), wait != null);
     submit(
         keys.subList(0, end),
-        NoLoopUpdate.of(new PriorityPopUpdate(pop, probed, demand.kind().type()), call.client().tracker()),
+        NoLoopUpdate.of(
+            new PriorityPopUpdate(pop, probed, demand.kind().type()), call.client().tracker()),
         taken -> onTaken(attempt, taken));
   }
 
@@ -264,7 +266,8 @@ final class BlockedCommand {
   private void onTaken(WaitQueues.Attempt attempt, UpdateResult result) {
     if (result instanceof UpdateResult.Continued other && lastWord == null) {
       send(member.turnTo(PriorityPopUpdate.preferredKey(other)));
-    } else if (!(result instanceof UpdateResult.Blocked || result instanceof UpdateResult.Continued)) {
+    } else if (!(result instanceof UpdateResult.Blocked
+        || result instanceof UpdateResult.Continued)) {
       if (attempt.claims().stream().noneMatch(BlockingQueues.Claim::isCalled)) {
         member.onAnswered(false, new BitSet());
       }

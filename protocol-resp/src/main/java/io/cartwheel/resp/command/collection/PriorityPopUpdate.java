@@ -1,22 +1,23 @@
 package io.cartwheel.resp.command.collection;
 
-import java.util.List;
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
-import io.cartwheel.cluster.request.WorkingSet;
-import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.UpdateResult;
+import java.util.List;
 
 /**
- * The transaction of a blocking pop whose command lists other keys before those that it has probed. It
- * pops only while these are empty. Otherwise it yields {@link UpdateResult.Continued}, and the client
- * asks for its turn at the {@link #preferredKey}, where older clients may be waiting.
+ * The transaction of a blocking pop whose command lists other keys before those that it has probed.
+ * It pops only while these are empty. Otherwise it yields {@link UpdateResult.Continued}, and the
+ * client asks for its turn at the {@link #preferredKey}, where older clients may be waiting.
  *
  * @param pop on the probed keys
  * @param probed their indices among the keys of the request
  * @param type of the keys from which the command can pop
  */
-record PriorityPopUpdate(BlockedAttemptUpdate pop, List<Integer> probed, byte type) implements CommandUpdate.OfElements {
+record PriorityPopUpdate(BlockedAttemptUpdate pop, List<Integer> probed, byte type)
+    implements CommandUpdate.OfElements {
   static int preferredKey(UpdateResult.Continued result) {
     return new ByteReader(result.state()).readInt();
   }

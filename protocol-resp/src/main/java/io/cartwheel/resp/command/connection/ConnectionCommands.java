@@ -7,6 +7,7 @@ import io.cartwheel.resp.command.CommandSpec;
 import io.cartwheel.resp.command.CommandSpec.Order;
 import io.cartwheel.resp.command.CommandTable;
 import io.cartwheel.resp.command.argument.Arguments;
+import io.cartwheel.resp.command.plan.Plan;
 import io.cartwheel.resp.command.plan.ReplyException;
 import io.cartwheel.resp.command.session.Client;
 import io.cartwheel.resp.protocol.Reply;
@@ -58,7 +59,11 @@ public final class ConnectionCommands {
             .tips("nondeterministic_output")
             .since("2.6.0")
             .group("server")
-            .build("Returns the time of this node.", local(ConnectionCommands::time)));
+            .build(
+                "Returns the time of this node.",
+                call ->
+                    new Plan.Local(
+                        new Plan.TimedAnswer(call::nowMillis, ConnectionCommands::time))));
   }
 
   private static List<CommandSpec> reading() {
@@ -141,8 +146,8 @@ public final class ConnectionCommands {
     return Reply.OK;
   }
 
-  private static Reply time(Call call) {
-    long micros = call.services().coordinator().nowMillis() * MICROS_PER_MILLI;
+  private static Reply time(long nowMillis) {
+    long micros = nowMillis * MICROS_PER_MILLI;
     return new Reply.Array(
         List.of(
             Reply.bulk(Long.toString(micros / 1_000_000)),

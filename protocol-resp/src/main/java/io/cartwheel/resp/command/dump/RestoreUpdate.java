@@ -18,7 +18,8 @@ import java.util.List;
  * than that while it waits.
  *
  * @param replaces whether it overwrites whatever is there; else it is refused if anything is
- * @param expiryMillis absolute, or {@link Sibling#NO_EXPIRY}; if it has passed, no key is left
+ * @param expiryMillis absolute, relative, or {@link Sibling#NO_EXPIRY}; if it has passed, no key is
+ *     left
  * @param payload as the client has sent it
  * @param maxBytes of the value
  */

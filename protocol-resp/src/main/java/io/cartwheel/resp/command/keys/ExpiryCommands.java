@@ -115,15 +115,16 @@ final class ExpiryCommands {
   private static Plan ttl(Call call, boolean seconds, boolean relative) {
     return new Plan.Read(
         call.key(),
-        (key, reading) -> {
-          long expiry = latestExpiry(reading);
-          if (expiry < 0) {
-            return Reply.integer(expiry);
-          }
-          long now = call.nowMillis();
-          long millis = relative ? Math.max(0, expiry - now) : expiry;
-          return Reply.integer(seconds ? roundedSeconds(millis) : millis);
-        });
+        new Plan.TimedView(
+            call::nowMillis,
+            (reading, now) -> {
+              long expiry = latestExpiry(reading);
+              if (expiry < 0) {
+                return Reply.integer(expiry);
+              }
+              long millis = relative ? Math.max(0, expiry - now) : expiry;
+              return Reply.integer(seconds ? roundedSeconds(millis) : millis);
+            }));
   }
 
   /** As Redis rounds: half a second up. */

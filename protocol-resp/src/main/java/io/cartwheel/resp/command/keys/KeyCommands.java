@@ -19,6 +19,9 @@ import java.util.List;
 /** All commands on keys; here DEL, UNLINK, EXISTS, TOUCH, TYPE. */
 public final class KeyCommands {
   private static final Reply NONE = new Reply.Simple("none");
+  private static final Plan.MetadataView TYPE = KeyCommands::type;
+  private static final Plan.MetadataView EXISTENCE =
+      (key, reading) -> reading.exists() ? Reply.ONE : Reply.ZERO;
 
   private KeyCommands() {}
 
@@ -63,8 +66,7 @@ public final class KeyCommands {
             .key("RO")
             .arguments("key")
             .build(
-                "Returns what kind of value a key has.",
-                call -> new Plan.Read(call.key(), KeyCommands::type)));
+                "Returns what kind of value a key has.", call -> new Plan.Read(call.key(), TYPE)));
   }
 
   private static CommandSpec.Builder ofMany(String name, String since, String... keyFlags) {
@@ -83,14 +85,8 @@ public final class KeyCommands {
 
   private static Plan exists(Call call) {
     List<Plan.Read> reads =
-        call.keys().stream()
-            .map(each -> new Plan.Read(each, (key, reading) -> oneIfExists(reading)))
-            .toList();
+        call.keys().stream().map(each -> new Plan.Read(each, EXISTENCE)).toList();
     return new Plan.Each(reads, Join.SUM, "read");
-  }
-
-  private static Reply oneIfExists(Reading reading) {
-    return reading.exists() ? Reply.ONE : Reply.ZERO;
   }
 
   private static Reply type(Key key, Reading reading) {

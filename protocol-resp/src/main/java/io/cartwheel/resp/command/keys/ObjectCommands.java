@@ -65,8 +65,7 @@ final class ObjectCommands {
                     new CollectionCommand(
                         argv -> step -> encoding(step.key(0), step.limits()), true)),
             ofKey("freq", "4.0.0").build(FREQ, call -> read(call, value -> NO_FREQUENCY)),
-            ofKey("idletime", "2.2.3")
-                .build(IDLETIME, call -> read(call, value -> idleSeconds(call, value))),
+            ofKey("idletime", "2.2.3").build(IDLETIME, ObjectCommands::idleTime),
             ofKey("refcount", "2.2.3").build(REFCOUNT, call -> read(call, value -> Reply.ONE)),
             subcommand("object", "help", 2)
                 .flags("loading", "stale")
@@ -88,7 +87,8 @@ final class ObjectCommands {
   }
 
   private static Plan read(Call call, Function<Sibling, Reply> describe) {
-    return new Plan.Read(call.key(), (key, reading) -> ofLatest(reading, describe));
+    Plan.MetadataView view = (key, reading) -> ofLatest(reading, describe);
+    return new Plan.Read(call.key(), view);
   }
 
   /** Of several values the latest is described: tools that survey all keys expect no error. */
@@ -118,8 +118,16 @@ final class ObjectCommands {
     return Reply.bulk(RedisNumbers.parseLong(value.value()).isPresent() ? "int" : "embstr");
   }
 
-  private static Reply idleSeconds(Call call, Sibling value) {
-    long idleMillis = call.nowMillis() - HybridClock.millisOf(value.time());
+  private static Plan idleTime(Call call) {
+    return new Plan.Read(
+        call.key(),
+        new Plan.TimedView(
+            call::nowMillis,
+            (reading, now) -> ofLatest(reading, value -> idleSeconds(value, now))));
+  }
+
+  private static Reply idleSeconds(Sibling value, long nowMillis) {
+    long idleMillis = nowMillis - HybridClock.millisOf(value.time());
     return Reply.integer(TimeUnit.MILLISECONDS.toSeconds(Math.max(0, idleMillis)));
   }
 }

@@ -6,6 +6,7 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -23,15 +24,25 @@ public abstract class AtomicExecutor {
    * @return makes the plan's reply, once the steps have been executed
    */
   public final Supplier<Reply> add(Plan plan) {
-    if (plan instanceof Plan.Local local) {
+    if (plan instanceof Plan.Local local && local.answer() instanceof Plan.TimedAnswer timed) {
+      LongSupplier instant = instant();
+      return () -> timed.at().apply(instant.getAsLong());
+    } else if (plan instanceof Plan.Local local) {
       return local::reply;
     } else if (plan instanceof Plan.Waiting waiting) {
       return add(waiting.atOnce());
     } else if (plan instanceof Plan.Steps several) {
       return add(several.atOnce());
+    } else if (plan instanceof Plan.Read read && read.view() instanceof Plan.TimedView timed) {
+      Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
+      LongSupplier instant = instant();
+      return () -> timed.at().apply(reading.get(), instant.getAsLong());
+    } else if (plan instanceof Plan.Read read && read.view() instanceof Plan.MetadataView) {
+      Supplier<Reading> reading = read(AtomicStep.Read.ofMetadata(indexOf(read.key())));
+      return () -> show(read, reading.get());
     } else if (plan instanceof Plan.Read read && read.r() == 0) {
       Supplier<UpdateResult> result =
-          addStep(new AtomicStep.Read(indexOf(read.key()), reading -> show(read, reading)));
+          addStep(new AtomicStep.Read(indexOf(read.key()), true, reading -> show(read, reading)));
       return () ->
           result.get() instanceof UpdateResult.Read whole
               ? growth.show(whole.reading(), () -> show(read, whole.reading()))
@@ -44,7 +55,8 @@ public abstract class AtomicExecutor {
       return () -> each.join(parts.stream().map(Supplier::get).toArray(Reply[]::new));
     } else if (plan instanceof Plan.Combine combine) {
       Plan.Combination combination = combine.begin().get();
-      List<Supplier<Reading>> readings = combine.keys().stream().map(this::read).toList();
+      List<Supplier<Reading>> readings =
+          combine.keys().stream().map(key -> read(new AtomicStep.Read(indexOf(key)))).toList();
       return () -> {
         for (int i = 0; i < readings.size(); i++) {
           combination.take(i, readings.get(i).get());
@@ -55,8 +67,8 @@ public abstract class AtomicExecutor {
     return this::unsupported;
   }
 
-  private Supplier<Reading> read(Key key) {
-    Supplier<UpdateResult> result = addStep(new AtomicStep.Read(indexOf(key)));
+  private Supplier<Reading> read(AtomicStep.Read step) {
+    Supplier<UpdateResult> result = addStep(step);
     return () -> ((UpdateResult.Read) result.get()).reading();
   }
 
@@ -66,6 +78,9 @@ public abstract class AtomicExecutor {
     Arrays.setAll(indices, k -> indexOf(write.keys().get(k)));
     return addStep(new AtomicStep.Write(indices, write.update().inTransaction()));
   }
+
+  /** Returns where the instant of the steps is going to be, once they have been executed. */
+  protected abstract LongSupplier instant();
 
   /** The index of a key in the working set. */
   protected abstract int indexOf(Key key);

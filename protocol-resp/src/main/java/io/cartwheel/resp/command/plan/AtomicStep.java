@@ -2,10 +2,12 @@ package io.cartwheel.resp.command.plan;
 
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.Reading;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.command.update.CommandUpdate;
 import io.cartwheel.resp.command.update.ResultSizes;
 import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +27,15 @@ public sealed interface AtomicStep {
    * @param view if set, {@link #update} yields the command's reply in place of a long value, which
    *     the transaction would otherwise keep until its end
    */
-  record Read(int key, @Nullable Function<Reading, Reply> view) implements AtomicStep {
+  record Read(int key, boolean withValues, @Nullable Function<Reading, Reply> view)
+      implements AtomicStep {
     public Read(int key) {
-      this(key, null);
+      this(key, true, null);
+    }
+
+    /** Yields the key's versions, types and times. */
+    static Read ofMetadata(int key) {
+      return new Read(key, false, null);
     }
 
     @Override
@@ -46,6 +54,10 @@ public sealed interface AtomicStep {
         @Override
         public UpdateResult execute(WorkingSet keys) {
           Reading reading = keys.reading(0);
+          if (!withValues) {
+            List<Sibling> versions = reading.live().stream().map(Sibling::versionOnly).toList();
+            return new UpdateResult.Read(new Reading(reading.context(), versions));
+          }
           return view != null && reading.live().stream().anyMatch(ResultSizes::isLong)
               ? new UpdateResult.Done(view.apply(reading))
               : new UpdateResult.Read(reading);

@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,24 @@ public sealed interface Plan {
   @FunctionalInterface
   interface View {
     Reply of(Key key, Reading reading);
+  }
+
+  /** A view that does not look at the bytes of values. */
+  @FunctionalInterface
+  interface MetadataView extends View {}
+
+  /**
+   * Shows a key's times relative to the instant at which it was read.
+   *
+   * @param clock for a reading that has no instant
+   */
+  record TimedView(LongSupplier clock, BiFunction<Reading, Long, Reply> at)
+      implements MetadataView {
+    @Override
+    public Reply of(Key key, Reading reading) {
+      return at.apply(
+          reading, reading.instantMillis() != 0 ? reading.instantMillis() : clock.getAsLong());
+    }
   }
 
   /**
@@ -222,6 +242,14 @@ public sealed interface Plan {
      * @throws ReplyException if the command is refused after all
      */
     Reply get() throws ReplyException;
+  }
+
+  /** Shows the time: in a transaction its instant, and otherwise that of the clock. */
+  record TimedAnswer(LongSupplier clock, LongFunction<Reply> at) implements Answer {
+    @Override
+    public Reply get() {
+      return at.apply(clock.getAsLong());
+    }
   }
 
   /**

@@ -10,6 +10,7 @@ import io.cartwheel.resp.command.update.UpdateResult;
 import io.cartwheel.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Carries out the plan of one command that a script has called. */
@@ -26,6 +27,11 @@ final class ScriptExecutor extends AtomicExecutor {
 
   static Reply run(Plan plan, ScriptKeys data) {
     return new ScriptExecutor(data).add(plan).get();
+  }
+
+  @Override
+  protected LongSupplier instant() {
+    return data::nowMillis;
   }
 
   @Override

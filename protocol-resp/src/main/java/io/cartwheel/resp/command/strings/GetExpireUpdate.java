@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * GETEX with an option. Answers the value, and gives it an expiry.
  *
- * @param expiryMillis absolute, or {@link Sibling#NO_EXPIRY} to remove the expiry
+ * @param expiryMillis absolute, relative, or {@link Sibling#NO_EXPIRY} to remove the expiry
  */
 public record GetExpireUpdate(long expiryMillis) implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(4, GetExpireUpdate::read);

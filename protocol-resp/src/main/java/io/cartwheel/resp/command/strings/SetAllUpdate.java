@@ -21,7 +21,8 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpd
   public static final Opcode OPCODE = new Opcode(11, SetAllUpdate::read);
 
   /**
-   * @param expiryMillis absolute, or {@link io.cartwheel.cluster.version.Sibling#NO_EXPIRY}
+   * @param expiryMillis absolute, relative, or {@link
+   *     io.cartwheel.cluster.version.Sibling#NO_EXPIRY}
    */
   public record Item(byte[] value, long expiryMillis) {}
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * computed from the key's one value.
  *
  * @param flags a sum of the constants here
- * @param expiryMillis absolute, or {@link Sibling#NO_EXPIRY}; with {@link #KEEP_TTL} that of a key
- *     that does not exist yet
+ * @param expiryMillis absolute, relative, or {@link Sibling#NO_EXPIRY}; with {@link #KEEP_TTL} that
+ *     of a key that does not exist yet
  */
 public record SetUpdate(int flags, long expiryMillis, byte[] value) implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(1, SetUpdate::read);

@@ -1,5 +1,6 @@
 package io.cartwheel.resp.command.transaction;
 
+import io.cartwheel.cluster.format.DataFormat;
 import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,14 @@ public final class TransactionBuilder extends AtomicExecutor {
 
   /** Null unless one of the commands is a script. */
   private Plan.@Nullable ScriptRunner scriptRunner;
+
+  private boolean showsTime;
+
+  /** Null unless a step reports the instant. */
+  private @Nullable Supplier<UpdateResult> reportedInstant;
+
+  /** 0 until a reply needs it. */
+  private long instantMillis;
 
   private boolean mayWrite;
   private boolean wasTooLarge;
@@ -147,6 +157,9 @@ public final class TransactionBuilder extends AtomicExecutor {
       onCommitted.run();
       return;
     }
+    if (showsTime && DataFormat.UPDATE_TIMES.at(call.clusterVersion()) > 1) {
+      reportedInstant = addStep(new AtomicStep.Write(new int[1], new InstantQuery()));
+    }
     send(result -> onResult(result, onCommitted, onFailed));
   }
 
@@ -224,6 +237,20 @@ public final class TransactionBuilder extends AtomicExecutor {
               && failed.failure() instanceof Failure.TransactionTooLarge;
       onFailed.accept(result.reply());
     }
+  }
+
+  @Override
+  protected LongSupplier instant() {
+    showsTime = true;
+    return this::instantMillis;
+  }
+
+  private long instantMillis() {
+    if (instantMillis == 0) {
+      instantMillis =
+          reportedInstant == null ? call.nowMillis() : InstantQuery.millisOf(reportedInstant.get());
+    }
+    return instantMillis;
   }
 
   @Override

@@ -63,7 +63,11 @@ public final class TransactionCommands {
 
   public static List<Opcode> opcodes() {
     return List.of(
-        TransactionUpdate.OPCODE, WatchCondition.OPCODE, Comparison.OPCODE, VersionedQuery.OPCODE);
+        TransactionUpdate.OPCODE,
+        WatchCondition.OPCODE,
+        Comparison.OPCODE,
+        VersionedQuery.OPCODE,
+        InstantQuery.OPCODE);
   }
 
   private static CommandSpec.Builder transaction(String name, int arity, String since) {

@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.update;
 
+import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.HeldExpiry;
+import io.cartwheel.cluster.version.RelativeExpiry;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.resp.protocol.Reply;
 import io.cartwheel.resp.push.KeyEvent;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * else 0.
  *
  * @param flags a sum of the constants here
- * @param expiryMillis absolute; may be in the past, even before 1970
+ * @param expiryMillis absolute or relative; may be in the past, even before 1970
  */
 public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
   public static final Opcode OPCODE = new Opcode(9, ExpireUpdate::read);
@@ -29,6 +31,14 @@ public record ExpireUpdate(int flags, long expiryMillis) implements KeyUpdate {
 
   /** Only if it is earlier than before; no expiry is the latest. */
   public static final int IF_EARLIER = 8;
+
+  @Override
+  public UpdateResult execute(WorkingSet keys) {
+    long absolute = RelativeExpiry.resolve(expiryMillis, keys.nowMillis());
+    return absolute == expiryMillis
+        ? KeyUpdate.super.execute(keys)
+        : new ExpireUpdate(flags, absolute).execute(keys);
+  }
 
   @Override
   public Outcome decide(@Nullable Sibling current, long nowMillis) {

@@ -4,7 +4,8 @@
  * that concern keys of any type; those of strings are with the commands on strings.
  *
  * <p>A command is parsed where it arrives, and becomes an update only if every check of its syntax
- * has passed. Times in an update are absolute, so all replicas expire alike.
+ * has passed. A time to live stays a {@link io.cartwheel.cluster.version.RelativeExpiry} until the
+ * update is executed.
  *
  * <p>May import {@code protocol}, and the cluster's {@code request} and {@code version}. Start with
  * {@link io.cartwheel.resp.command.update.KeyUpdate} and {@link

@@ -3,6 +3,7 @@ package io.cartwheel.cluster.coordinate.transaction.execute;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param key that it could not lock, fetch or validate; null if the cause concerns no single key
  * @param suspect a coordinator that the next attempt should pass over
  * @param refusal what the members are told if there is no further attempt
+ * @param used the keys that a late attempt has read; else empty
  */
-record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, AttemptResult refusal) {
+record Abort(
+    Cause cause,
+    @Nullable Key key,
+    @Nullable NodeName suspect,
+    AttemptResult refusal,
+    List<Key> used) {
   enum Cause {
     /**
      * An older attempt wants one of its locks, or a member has rolled back: it runs again at once.
@@ -20,6 +27,8 @@ record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, Attempt
     RERUN,
     /** What it has read was overwritten: it runs again at once. */
     STALE,
+    /** See {@link AttemptClock}: it runs again at once, and first locks all that it has read. */
+    LATE,
     /** Its reads could not be validated: it runs again at once, and locks first. */
     UNCONFIRMED,
     /** A node has failed or refused: it runs again for a while. */
@@ -34,6 +43,14 @@ record Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, Attempt
     AWAITS_MEMORY,
     /** It would store a value, and disks are low on space. */
     NO_SPACE
+  }
+
+  Abort(Cause cause, @Nullable Key key, @Nullable NodeName suspect, AttemptResult refusal) {
+    this(cause, key, suspect, refusal, List.of());
+  }
+
+  static Abort late(List<Key> used) {
+    return new Abort(Cause.LATE, null, null, AttemptResult.NOT_SERVING, used);
   }
 
   static Abort of(Cause cause) {

@@ -58,6 +58,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   private long faultNanos;
   private final Set<Key> contended = new LinkedHashSet<>();
   private int optimisticAttempts;
+  private int lateAttempts;
 
   /**
    * @param faultNanos as the batch before it has ended, for which its members have waited
@@ -77,6 +78,8 @@ final class Batch extends Operation implements BatchAttempt.Listener {
   }
 
   private void attempt(ExecutorMemory.Account memory) {
+    // Lateness counts only while the keys that it has found are remembered.
+    lateAttempts = contended.isEmpty() ? 0 : lateAttempts;
     new BatchAttempt(
             executor,
             new BatchAttempt.Plan(
@@ -84,7 +87,8 @@ final class Batch extends Operation implements BatchAttempt.Listener {
                 age,
                 new TreeSet<>(suspects),
                 optimisticAttempts > 0,
-                contended),
+                contended,
+                lateAttempts),
             memory,
             this)
         .start();
@@ -125,6 +129,7 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       case TOO_LARGE -> split(new Failure.TransactionTooLarge(executor.memory().limitBytes()));
       case NO_SPACE -> split(new Failure.NoSpace(why.refusal().answered(), why.refusal().needed()));
       case STALE, UNCONFIRMED -> onNotValidated(why.key());
+      case LATE -> onLate(why.used());
       case RERUN, AWAITS_MEMORY -> {
         faultNanos = NO_FAULT;
         onConflict();
@@ -174,6 +179,14 @@ final class Batch extends Operation implements BatchAttempt.Listener {
       contended.add(stale);
       onConflict();
     }
+  }
+
+  private void onLate(List<Key> used) {
+    shard.metrics().transactions.staleReads.inc();
+    optimisticAttempts = 0;
+    lateAttempts++;
+    contended.clear();
+    contended.addAll(used);
   }
 
   private void onConflict() {

@@ -62,13 +62,15 @@ final class BatchAttempt implements Run.Host {
    * @param suspects coordinators that have failed earlier attempts
    * @param isOptimistic whether keys may be read before they are locked at a quorum
    * @param contended the keys that earlier attempts have read in vain
+   * @param lateAttempts how many of them were late, see {@link AttemptClock}
    */
   record Plan(
       List<Member<?>> members,
       long age,
       Set<NodeName> suspects,
       boolean isOptimistic,
-      Set<Key> contended) {}
+      Set<Key> contended,
+      int lateAttempts) {}
 
   BatchAttempt(
       ExecutorShard executor, Plan plan, ExecutorMemory.Account memory, Listener listener) {
@@ -90,7 +92,8 @@ final class BatchAttempt implements Run.Host {
                     peers.isEmpty() ? List.of(shard.self()) : peers));
     this.plan = plan;
     KeySources sources = new KeySources(executor, attempt, plan.isOptimistic, plan.suspects);
-    this.workspace = new Workspace(sources, memory);
+    this.workspace =
+        new Workspace(sources, memory, new AttemptClock(shard.hybrid(), plan.lateAttempts));
     this.loader = new WorkspaceLoader(new LockScope(sources, workspace, asked));
   }
 
@@ -155,7 +158,7 @@ final class BatchAttempt implements Run.Host {
     }
     if (why.cause() == Abort.Cause.TOO_LARGE && members.size() == 1 && !workspace.isValidated()) {
       // No error may rest on reads that were never valid together.
-      why = Abort.of(Abort.Cause.UNCONFIRMED);
+      why = workspace.time().isLate() ? workspace.lateness() : Abort.of(Abort.Cause.UNCONFIRMED);
     }
     unlock();
     close();

@@ -51,7 +51,6 @@ final class Run<R> implements TransactionRun<R> {
   private final Member<R> member;
   private final Host host;
   private final RequestId id;
-  private final long nowMillis;
   private final long changesBefore;
   private final AtomicBoolean isEnded = new AtomicBoolean();
   private long commands;
@@ -69,12 +68,12 @@ final class Run<R> implements TransactionRun<R> {
     this.member = member;
     this.host = host;
     this.id = member.id(executor.ids());
-    this.nowMillis = executor.shard().hybrid().expiry().nowMillis();
     this.changesBefore = workspace.changes();
   }
 
   /** On the attempt's loop. */
   void start() {
+    workspace.time().beginRun();
     guard(() -> member.request().body().accept(this));
   }
 
@@ -95,7 +94,7 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public long nowMillis() {
-    return nowMillis;
+    return workspace.time().fixInstant();
   }
 
   @Override
@@ -111,7 +110,7 @@ final class Run<R> implements TransactionRun<R> {
   private <T> @Nullable Result<T> execute(List<Key> keys, Update<T> update, boolean isOnLoop) {
     long limitBytes = executor.memory().limitBytes();
     long maxBytes = isOnLoop ? executor.shard().settings().writeLimitBytes() : limitBytes;
-    ExecutionContext context = workspace.newContext(keys, id, nowMillis, maxBytes);
+    ExecutionContext context = workspace.newContext(keys, id, maxBytes);
     context.numberCommand(commands);
     context.importAs(importMark);
     if (!isOnLoop) {

@@ -45,6 +45,7 @@ final class Workspace {
 
   private final KeySources sources;
   private final HybridClock clock;
+  private final AttemptClock time;
   private final int clusterVersion;
   private final LinkedSites sites;
   private final ExecutorMemory.Account memory;
@@ -63,15 +64,20 @@ final class Workspace {
   private long changes;
   private long work;
 
-  Workspace(KeySources sources, ExecutorMemory.Account memory) {
+  Workspace(KeySources sources, ExecutorMemory.Account memory, AttemptClock time) {
     RequestShard shard = sources.executor().shard();
     Ring ring = shard.ring();
     this.sources = sources;
     this.clock = shard.hybrid();
+    this.time = time;
     this.clusterVersion = ring.clusterVersion();
     this.sites = ring.sites();
     this.memory = memory;
     this.wantsEvents = shard.events().areWanted();
+  }
+
+  AttemptClock time() {
+    return time;
   }
 
   /** The first cause counts. */
@@ -137,6 +143,7 @@ final class Workspace {
       toLoad.add(key);
       return false;
     }
+    time.onLoaded(key);
     recount(key);
     return true;
   }
@@ -151,7 +158,22 @@ final class Workspace {
   }
 
   boolean isValidated() {
-    return toValidate.isEmpty();
+    return toValidate.isEmpty() && !time.isLate();
+  }
+
+  /**
+   * A late attempt is aborted only here, so that it has found all the keys that the next one needs.
+   */
+  void onValidated() {
+    time.onValidated();
+    if (time.isLate()) {
+      abort(lateness());
+    }
+  }
+
+  Abort lateness() {
+    return Abort.late(
+        keys.values().stream().filter(WorkspaceKey::isUsed).map(WorkspaceKey::key).toList());
   }
 
   List<WorkspaceKey> takeKeysToFetch() {
@@ -168,6 +190,7 @@ final class Workspace {
   boolean onGranted(WorkspaceKey key, TransactionMessages.Granted grant) {
     boolean isLoaded = key.load(grant, sources.snapshotOf(key));
     if (isLoaded) {
+      time.onLoaded(key);
       recount(key);
     }
     return isLoaded;
@@ -192,7 +215,7 @@ final class Workspace {
   }
 
   /** A context for one command, whose keys are loaded. */
-  ExecutionContext newContext(List<Key> of, RequestId request, long nowMillis, long maxBytes) {
+  ExecutionContext newContext(List<Key> of, RequestId request, long maxBytes) {
     WorkspaceKey first = Objects.requireNonNull(keys.get(of.get(0)));
     int place =
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
@@ -200,7 +223,7 @@ final class Workspace {
         new ExecutionContext.Coordinator(
             RemoteKey.DOTS, clock, place, maxBytes, clusterVersion, sites.ownNumber()),
         request,
-        nowMillis);
+        time.instantMillis());
   }
 
   /**
@@ -221,6 +244,7 @@ final class Workspace {
       drafts.forEach(draft -> made.add(draft.finish()));
       made.forEach(this::requireWritable);
       for (int k = 0; k < made.size(); k++) {
+        time.onExecuted(used.get(k), drafts.get(k));
         apply(used.get(k).copy(), made.get(k));
       }
       if (set.events() != null && !context.isAbandoned()) {
@@ -256,6 +280,7 @@ final class Workspace {
       }
       try {
         drafts.add(new Draft(locked.copy(), locked.replicas().keyspace(), context));
+        time.onRead(locked);
       } catch (CacheMiss one) {
         miss = one;
       }

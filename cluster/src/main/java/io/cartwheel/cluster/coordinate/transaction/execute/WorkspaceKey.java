@@ -49,6 +49,7 @@ final class WorkspaceKey {
   private @Nullable Dot unconfirmedDot;
   private boolean mayBeLocked;
   private boolean isUsed;
+  private long loadedMillis;
   private long headBytes;
   private long countedBytes;
 
@@ -154,6 +155,18 @@ final class WorkspaceKey {
 
   boolean isLoaded() {
     return original != null || copy != null;
+  }
+
+  void onLoadedAt(long nowMillis) {
+    loadedMillis = nowMillis;
+  }
+
+  long loadedMillis() {
+    return loadedMillis;
+  }
+
+  boolean isUsed() {
+    return isUsed;
   }
 
   /** The first dot of its writes, if that was chosen without a lock; else null. */

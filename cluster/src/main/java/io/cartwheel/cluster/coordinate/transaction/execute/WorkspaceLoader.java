@@ -127,6 +127,7 @@ final class WorkspaceLoader {
         return;
       }
     }
+    workspace.onValidated();
     then.run();
   }
 

@@ -52,6 +52,11 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   }
 
   @Override
+  protected boolean isReadOnly() {
+    return false;
+  }
+
+  @Override
   protected RequestId idOf(PendingWrite write) {
     return write.write().request();
   }

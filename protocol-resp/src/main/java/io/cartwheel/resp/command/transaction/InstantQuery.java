@@ -1,0 +1,31 @@
+package io.cartwheel.resp.command.transaction;
+
+import io.cartwheel.cluster.request.WorkingSet;
+import io.cartwheel.resp.command.update.CommandUpdate;
+import io.cartwheel.resp.command.update.Opcode;
+import io.cartwheel.resp.command.update.UpdateResult;
+import io.cartwheel.resp.protocol.Reply;
+
+/** The step that reports a transaction's instant, for the replies of TIME and TTL. */
+record InstantQuery() implements CommandUpdate {
+  static final Opcode OPCODE = new Opcode(151, in -> new InstantQuery());
+
+  static long millisOf(UpdateResult result) {
+    return ((Reply.Int) result.reply()).value();
+  }
+
+  @Override
+  public UpdateResult execute(WorkingSet keys) {
+    return new UpdateResult.Done(Reply.integer(keys.nowMillis()));
+  }
+
+  @Override
+  public Access access() {
+    return Access.QUERY;
+  }
+
+  @Override
+  public byte[] encode() {
+    return OPCODE.begin(0).finish();
+  }
+}
