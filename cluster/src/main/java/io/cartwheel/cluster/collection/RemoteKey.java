@@ -14,6 +14,7 @@ import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Lifetimes;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -371,6 +372,18 @@ public final class RemoteKey implements StoredKey {
   /** Whether a command has changed it. */
   public boolean isChanged() {
     return isChanged;
+  }
+
+  /** Takes the value that its head has omitted; returns false if the row does not have it. */
+  public boolean addValue(Row whole) {
+    if (!whole.sameDots(head()) || whole.sibling(0).form() != Sibling.Form.VALUE) {
+      return false;
+    }
+    sizeBytes += whole.sibling(0).contentBytes();
+    head =
+        new StoredRow(
+            new Row(head().context(), whole.siblings()).knowing(head().elements()), head.mint());
+    return true;
   }
 
   /** The key's own row. */

@@ -158,6 +158,7 @@ public sealed interface Message
   sealed interface TransactionRequest extends Request
       permits TransactionMessages.Lock,
           TransactionMessages.Open,
+          TransactionMessages.LockWithoutValue,
           TransactionMessages.Fetch,
           TransactionMessages.Apply {}
 

@@ -14,7 +14,8 @@ public final class ReadMessages {
   /**
    * Asks for an entry's row, without the values' bytes if {@code versionsOnly}.
    *
-   * @param ignoresLocks for repair, whose findings no client sees directly
+   * @param ignoresLocks for repair, whose findings no client sees directly, and for the lock's
+   *     holder
    */
   public record ReadRow(
       long id, int partition, long epoch, EntryId entry, boolean versionsOnly, boolean ignoresLocks)

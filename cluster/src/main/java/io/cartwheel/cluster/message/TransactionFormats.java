@@ -8,6 +8,7 @@ import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.message.TransactionMessages.Inquire;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.LockWithoutValue;
 import io.cartwheel.cluster.message.TransactionMessages.Slice;
 import io.cartwheel.cluster.message.TransactionMessages.StoreRecord;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
@@ -41,24 +42,16 @@ public final class TransactionFormats {
                   (out, m) -> out.writeLong(m.id()).writeBoolean(m.mayBypass()),
                   in -> new Message.Blocked(in.readLong(), in.readBoolean()))
               .since(Message.Blocked.SINCE),
+          new Format<>(141, Lock.class, TransactionFormats::lock, TransactionFormats::readLock),
           new Format<>(
-              141,
-              Lock.class,
-              (out, m) -> {
-                Fields.request(out, m);
-                writeAttempt(Fields.entry(out, m.key()), m.attempt())
-                    .writeVarint(m.copies())
-                    .writeBoolean(m.isForReplica());
-              },
-              in ->
-                  new Lock(
-                      in.readLong(),
-                      Fields.partition(in),
-                      in.readVarint(),
-                      Fields.key(in),
-                      readAttempt(in),
-                      in.readVarint(Integer.MAX_VALUE),
-                      in.readBoolean())),
+                  151,
+                  LockWithoutValue.class,
+                  (out, m) ->
+                      lock(out, m.lock())
+                          .writeBoolean(m.locksQuorum())
+                          .writeVarint(m.maxValueBytes()),
+                  in -> new LockWithoutValue(readLock(in), in.readBoolean(), count(in)))
+              .since(LockWithoutValue.SINCE),
           new Format<>(
                   47,
                   TransactionMessages.Open.class,
@@ -192,6 +185,24 @@ public final class TransactionFormats {
 
   static int count(ByteReader in) {
     return in.readVarint(Integer.MAX_VALUE);
+  }
+
+  private static ByteWriter lock(ByteWriter out, Lock m) {
+    Fields.request(out, m);
+    return writeAttempt(Fields.entry(out, m.key()), m.attempt())
+        .writeVarint(m.copies())
+        .writeBoolean(m.isForReplica());
+  }
+
+  private static Lock readLock(ByteReader in) {
+    return new Lock(
+        in.readLong(),
+        Fields.partition(in),
+        in.readVarint(),
+        Fields.key(in),
+        readAttempt(in),
+        count(in),
+        in.readBoolean());
   }
 
   private static void granted(ByteWriter out, Granted m) {

@@ -53,6 +53,36 @@ public final class TransactionMessages {
   }
 
   /**
+   * A {@link Lock} to a coordinator, or an {@link Open}, whose reply omits a long value. The
+   * executor reads the row if it needs that after all.
+   */
+  public record LockWithoutValue(Lock lock, boolean locksQuorum, int maxValueBytes)
+      implements TransactionRequest {
+    /** The first cluster version that has it. */
+    public static final int SINCE = 3;
+
+    @Override
+    public long id() {
+      return lock.id;
+    }
+
+    @Override
+    public int partition() {
+      return lock.partition;
+    }
+
+    @Override
+    public long epoch() {
+      return lock.epoch;
+    }
+
+    @Override
+    public long batchedBytes() {
+      return lock.batchedBytes() + Long.BYTES;
+    }
+  }
+
+  /**
    * The lock is set, and the coordinator keeps a snapshot of the key.
    *
    * @param dot the key's next; the attempt may use it and those that follow
@@ -61,6 +91,13 @@ public final class TransactionMessages {
    */
   public record Granted(long id, Row head, Dot dot, Frontier spent, byte[] index, Excerpt excerpt)
       implements TransactionReply {
+    /** As {@link Row#omittingValueOver}; only for a key without elements. */
+    public Granted omittingValueOver(long bytes) {
+      return head.sizeBytes() <= bytes
+          ? this
+          : new Granted(id, head.omittingValueOver(bytes), dot, spent, index, excerpt);
+    }
+
     @Override
     public long batchedBytes() {
       return HEADER_BYTES + head.sizeBytes() + index.length + excerpt.sizeBytes();

@@ -11,11 +11,12 @@ import java.util.function.Consumer;
  * @param w how many acknowledgements to wait for, 0 for the keyspaces' w
  * @param body called on an event loop, so it must not block. It is called again with a new run if a
  *     run is aborted, so it must have no effect but on the run. Runs never overlap
+ * @param values how the body uses those keys
  * @param permit which the caller holds when it submits the request
  * @param <R> the result
  */
 public record TransactionRequest<R>(
-    List<Key> keys, int w, Consumer<TransactionRun<R>> body, Permit permit) {
+    List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values, Permit permit) {
   /**
    * A scarce resource that the body needs, such as a thread. A transaction gives it back while it
    * waits for a blocked key, and may fail without it. Called on any thread.
@@ -40,6 +41,11 @@ public record TransactionRequest<R>(
   }
 
   public TransactionRequest(List<Key> keys, int w, Consumer<TransactionRun<R>> body) {
-    this(keys, w, body, Permit.NONE);
+    this(keys, w, body, ValueNeed.ALL);
+  }
+
+  public TransactionRequest(
+      List<Key> keys, int w, Consumer<TransactionRun<R>> body, ValueNeed values) {
+    this(keys, w, body, values, Permit.NONE);
   }
 }

@@ -32,6 +32,14 @@ public interface Update<R> {
     return false;
   }
 
+  /**
+   * Whether it reads or keeps the bytes of the strings and documents that it finds. If not, they
+   * may be {@linkplain Sibling.Form#OMITTED omitted}.
+   */
+  default boolean readsValues() {
+    return true;
+  }
+
   /** Whether it needs {@link WorkingSet#readUndeclared}, and so always runs as a transaction. */
   default boolean usesUndeclaredKeys() {
     return false;

@@ -322,6 +322,11 @@ public final class Row {
     return false;
   }
 
+  /** As {@link #versionsOnly} if the row has a single value, and that is longer than this. */
+  public Row omittingValueOver(long bytes) {
+    return count() == 1 && sibling(0).valueBytes() > bytes ? versionsOnly() : this;
+  }
+
   /** The same versions without their values, as {@link Sibling#versionOnly}. */
   public Row versionsOnly() {
     Sibling[] bare = new Sibling[count()];

@@ -101,6 +101,11 @@ record BatchUpdate(List<CommandUpdate> commands) implements CommandUpdate {
   }
 
   @Override
+  public boolean readsValues() {
+    return commands.stream().anyMatch(CommandUpdate::readsValues);
+  }
+
+  @Override
   public byte[] encode() {
     return OPCODE
         .begin(valueBytes() + Long.BYTES * commands.size())

@@ -66,6 +66,11 @@ public record RestoreUpdate(boolean replaces, long expiryMillis, byte[] payload,
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(17 + payload.length);
     return out.writeBoolean(replaces)

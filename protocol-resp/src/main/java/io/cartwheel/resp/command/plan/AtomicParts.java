@@ -25,7 +25,10 @@ record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpd
           part instanceof Plan.Write write
               ? new AtomicStep.Write(
                   write.keys().stream().mapToInt(indexOf).toArray(), write.update())
-              : new AtomicStep.Read(indexOf.applyAsInt(part.keys().get(0))));
+              : new AtomicStep.Read(
+                  indexOf.applyAsInt(part.keys().get(0)),
+                  !(((Plan.Read) part).view() instanceof Plan.MetadataView),
+                  null));
     }
     return new AtomicParts(List.copyOf(indices.keySet()), steps);
   }
@@ -51,6 +54,11 @@ record AtomicParts(List<Key> keys, List<AtomicStep> steps) implements CommandUpd
   @Override
   public boolean usesUndeclaredKeys() {
     return true;
+  }
+
+  @Override
+  public boolean readsValues() {
+    return steps.stream().anyMatch(step -> step.update().readsValues());
   }
 
   @Override

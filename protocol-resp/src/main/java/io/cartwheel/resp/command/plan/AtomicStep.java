@@ -69,6 +69,11 @@ public sealed interface AtomicStep {
         }
 
         @Override
+        public boolean readsValues() {
+          return withValues;
+        }
+
+        @Override
         public byte[] encode() {
           throw new IllegalStateException("a read travels as the index of its key");
         }

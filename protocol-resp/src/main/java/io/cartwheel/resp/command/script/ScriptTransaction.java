@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.Failures;
@@ -70,7 +71,7 @@ final class ScriptTransaction {
   void start(int w, Consumer<UpdateResult> done) {
     firstKeys = declaredKeys();
     TransactionRequest<UpdateResult> request =
-        new TransactionRequest<>(firstKeys, w, this::onRun, thread);
+        new TransactionRequest<>(firstKeys, w, this::onRun, ValueNeed.UNKNOWN, thread);
     Coordinator cluster = call.services().coordinator();
     thread.acquire(() -> cluster.transact(request, result -> onResult(result, done)));
   }

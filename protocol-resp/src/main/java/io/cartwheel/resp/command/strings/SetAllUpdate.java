@@ -62,6 +62,11 @@ public record SetAllUpdate(List<Item> items, boolean ifNone) implements ValueUpd
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(4 + 64 * items.size());
     out.writeInt(items.size());

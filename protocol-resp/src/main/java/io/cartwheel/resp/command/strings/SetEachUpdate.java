@@ -48,6 +48,11 @@ public record SetEachUpdate(List<SetUpdate> sets) implements ValueUpdate {
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out =
         OPCODE.begin(Integer.BYTES + SetUpdate.FIELDS_BYTES * sets.size() + valueBytes());

@@ -102,6 +102,11 @@ public record SetUpdate(int flags, long expiryMillis, byte[] value) implements K
   }
 
   @Override
+  public boolean readsValues() {
+    return has(GET);
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(Byte.BYTES + Long.BYTES + ByteWriter.sizeOfBytes(value.length));
     write(out);

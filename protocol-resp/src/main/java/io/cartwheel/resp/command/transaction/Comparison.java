@@ -71,6 +71,11 @@ record Comparison(Kind kind, byte[] value, VersionVector context) implements Com
   }
 
   @Override
+  public boolean readsValues() {
+    return kind == Kind.EQ;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(64 + value.length).writeByte(kind.code()).writeBytes(value);
     RowCodec.writeVector(out, context);

@@ -25,6 +25,11 @@ record InstantQuery() implements CommandUpdate {
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     return OPCODE.begin(0).finish();
   }

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.SingleStep;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.resp.command.Call;
 import io.cartwheel.resp.command.plan.AtomicExecutor;
@@ -202,7 +203,17 @@ public final class TransactionBuilder extends AtomicExecutor {
         };
     call.services()
         .coordinator()
-        .transact(new TransactionRequest<>(keys, quorum(), body), onLoop(done));
+        .transact(new TransactionRequest<>(keys, quorum(), body, valueNeed()), onLoop(done));
+  }
+
+  private ValueNeed valueNeed() {
+    int readers = 0;
+    for (AtomicStep step : steps) {
+      readers += step.update().readsValues() ? 1 : 0;
+    }
+    return readers == 0
+        ? ValueNeed.NONE
+        : readers == steps.size() ? ValueNeed.ALL : ValueNeed.UNKNOWN;
   }
 
   private static Plan.Write writeOf(AtomicStep step, List<Key> keys) {

@@ -70,6 +70,11 @@ public record TransactionUpdate(List<AtomicStep> steps, long maxBytes) implement
   }
 
   @Override
+  public boolean readsValues() {
+    return steps.stream().anyMatch(step -> step.update().readsValues());
+  }
+
+  @Override
   public byte[] encode() {
     return OPCODE
         .begin(64 + 64 * steps.size())

@@ -20,6 +20,11 @@ record WatchCondition(KeyVersion watched) implements CommandUpdate {
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     ByteWriter out = OPCODE.begin(64);
     RowCodec.writeVector(out, watched.context());

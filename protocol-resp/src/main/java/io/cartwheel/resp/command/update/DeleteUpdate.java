@@ -52,6 +52,11 @@ public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate 
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public byte[] encode() {
     if (past == null) {
       return OPCODE.begin(4).writeInt(-1).finish();

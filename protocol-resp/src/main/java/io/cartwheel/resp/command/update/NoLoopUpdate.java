@@ -36,6 +36,11 @@ public record NoLoopUpdate(CommandUpdate update, Tracker writer) implements Comm
   }
 
   @Override
+  public boolean readsValues() {
+    return update.readsValues();
+  }
+
+  @Override
   public byte[] encode() {
     return update.encode();
   }

@@ -21,10 +21,14 @@ public sealed interface UpdateResult {
     return holds ? new Done(Reply.OK) : new Unmet();
   }
 
-  /** Whether nothing was stored because it is too much for one step at a coordinator. */
+  /**
+   * Whether nothing was stored because it is too much for one step, which loads all its keys alike.
+   */
   default boolean needsTransaction() {
     return this instanceof NeedsTransaction
-        || (this instanceof Failed failed && failed.failure() instanceof Failure.TooLarge);
+        || (this instanceof Failed failed
+            && (failed.failure() instanceof Failure.TooLarge
+                || failed.failure() instanceof Failure.TransactionTooLarge));
   }
 
   /** The command is over. */

@@ -10,6 +10,7 @@ import io.cartwheel.cluster.message.Attempt;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.TransactionMessages.ForgetRecord;
 import io.cartwheel.cluster.request.Result;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Quorum;
@@ -100,7 +101,11 @@ final class BatchAttempt implements Run.Host {
   void start() {
     executor.active().put(attempt.id(), this::onWound);
     Set<Key> declared = new LinkedHashSet<>(plan.contended);
-    members.forEach(member -> declared.addAll(member.request().keys()));
+    workspace.declare(plan.contended, ValueNeed.UNKNOWN);
+    for (Member<?> member : members) {
+      declared.addAll(member.request().keys());
+      workspace.declare(member.request().keys(), member.request().values());
+    }
     loader.begin(
         declared,
         executor.contention().isAnyContended(declared, shard.time().machineNanos()),

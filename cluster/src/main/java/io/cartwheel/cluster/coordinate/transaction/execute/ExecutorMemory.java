@@ -21,6 +21,9 @@ public final class ExecutorMemory {
   /** An attempt is small up to the limit divided by this. */
   private static final int SMALL_SHARE = 8;
 
+  /** Values are loaded unasked up to the limit divided by this. */
+  private static final int SPECULATIVE_SHARE = 4;
+
   /** An attempt takes from the pool in steps of this size. */
   private static final int STEP_BYTES = 16 << 10;
 
@@ -84,6 +87,11 @@ public final class ExecutorMemory {
     /** Whether at most half of the limit is used. */
     boolean isAmple() {
       return usedBytes < limitBytes / 2;
+    }
+
+    /** How much may still be spent on values that no command has asked for. */
+    long speculativeBytes() {
+      return limitBytes / SPECULATIVE_SHARE - usedBytes;
     }
 
     /** Counts more bytes, or fewer; returns why the attempt cannot go on, or null. */

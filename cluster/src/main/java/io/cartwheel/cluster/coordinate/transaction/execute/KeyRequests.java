@@ -7,11 +7,13 @@ import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
 import io.cartwheel.cluster.message.Message;
+import io.cartwheel.cluster.message.ReadMessages;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Fetched;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.LockWithoutValue;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
@@ -50,7 +52,9 @@ final class KeyRequests {
 
   void start() {
     workspace.takeKeysToLoad().forEach(key -> waiting.add(new LockAsk(key)));
-    workspace.takeKeysToFetch().forEach(key -> waiting.add(new FetchAsk(key)));
+    workspace
+        .takeKeysToFetch()
+        .forEach(key -> waiting.add(key.lacksValue() ? new ValueAsk(key) : new FetchAsk(key)));
 
     advance();
   }
@@ -92,7 +96,7 @@ final class KeyRequests {
       return false;
     }
 
-    abstract void take(Message.TransactionReply reply);
+    abstract void take(Message.Reply reply);
 
     @Override
     protected Quorum quorum() {
@@ -114,12 +118,14 @@ final class KeyRequests {
 
     @Override
     protected boolean takeResult(NodeName from, Message.Reply reply) {
-      if (!(reply instanceof Message.TransactionReply answer) || !from.equals(target)) {
+      boolean isResult =
+          reply instanceof Message.TransactionReply || reply instanceof ReadMessages.RowRead;
+      if (!isResult || !from.equals(target)) {
         return false;
       }
       end();
       running.remove(this);
-      take(answer);
+      take(reply);
       advance();
       return true;
     }
@@ -233,6 +239,12 @@ final class KeyRequests {
     Message question(long id) {
       long epoch = route.owners().epoch();
       int copies = route.keyspace().n();
+      long maxValueBytes = workspace.maxValueBytes(entry);
+      if (maxValueBytes < Integer.MAX_VALUE
+          && shard.ring().clusterVersion() >= LockWithoutValue.SINCE) {
+        Lock lock = new Lock(id, route.partition(), epoch, key, scope.attempt(), copies, false);
+        return new LockWithoutValue(lock, locksQuorum(), (int) maxValueBytes);
+      }
       return locksQuorum()
           ? new Lock(id, route.partition(), epoch, key, scope.attempt(), copies, false)
           : new TransactionMessages.Open(
@@ -240,17 +252,18 @@ final class KeyRequests {
     }
 
     @Override
-    void take(Message.TransactionReply reply) {
+    void take(Message.Reply reply) {
       if (!workspace.onGranted(entry, (Granted) reply)) {
         workspace.abort(Abort.stale(key));
       }
     }
   }
 
-  private final class FetchAsk extends Ask {
-    private final WorkspaceKey locked;
+  /** A question to the node from which a key was loaded. */
+  private abstract class HolderAsk extends Ask {
+    final WorkspaceKey locked;
 
-    FetchAsk(WorkspaceKey locked) {
+    HolderAsk(WorkspaceKey locked) {
       super(locked.key());
       this.locked = locked;
     }
@@ -263,6 +276,30 @@ final class KeyRequests {
     @Override
     protected NodeName coordinatorAfter(@Nullable NodeName last) {
       return scope.sources().holderOf(locked);
+    }
+  }
+
+  private final class ValueAsk extends HolderAsk {
+    ValueAsk(WorkspaceKey locked) {
+      super(locked);
+    }
+
+    @Override
+    Message question(long id) {
+      shard.metrics().transactions.fetches.inc();
+      return new ReadMessages.ReadRow(
+          id, route.partition(), route.owners().epoch(), key, false, true);
+    }
+
+    @Override
+    void take(Message.Reply reply) {
+      workspace.onValueFetched(locked, ((ReadMessages.RowRead) reply).row());
+    }
+  }
+
+  private final class FetchAsk extends HolderAsk {
+    FetchAsk(WorkspaceKey locked) {
+      super(locked);
     }
 
     @Override
@@ -279,7 +316,7 @@ final class KeyRequests {
     }
 
     @Override
-    void take(Message.TransactionReply reply) {
+    void take(Message.Reply reply) {
       workspace.onFetched(locked, ((Fetched) reply).excerpt());
       if (locked.copy().missing() > 0) {
         waiting.addFirst(new FetchAsk(locked));

@@ -11,7 +11,9 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Owners;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.Dot;
+import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,13 +79,17 @@ record KeySources(
   }
 
   /** Loads the key if it can be read from this node's memory at once. */
-  boolean tryLoad(WorkspaceKey key) {
+  boolean tryLoad(WorkspaceKey key, long maxValueBytes) {
     Pack pack =
         key.source() == Source.OWN_REPLICA
             ? executor.replica().peek(key.replicas(), attempt)
             : null;
     if (pack == null) {
       return false;
+    }
+    if (pack.entries().isEmpty() && pack.head().row().sizeBytes() > maxValueBytes) {
+      Row head = pack.head().row().omittingValueOver(maxValueBytes);
+      pack = new Pack(new StoredRow(head, pack.head().mint()), List.of());
     }
     StoredRow.Mint next =
         executor.shard().dots().next(pack.head().mint(), pack.head().row().context());

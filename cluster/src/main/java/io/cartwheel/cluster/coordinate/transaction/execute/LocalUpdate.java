@@ -5,7 +5,7 @@ import io.cartwheel.cluster.request.WorkingSet;
 import java.util.function.Function;
 
 /** An update that only a transaction executes, and that therefore never travels. */
-record LocalUpdate<R>(Function<WorkingSet, R> command) implements Update<R> {
+record LocalUpdate<R>(Function<WorkingSet, R> command, boolean readsValues) implements Update<R> {
   @Override
   public R execute(WorkingSet keys) {
     return command.apply(keys);

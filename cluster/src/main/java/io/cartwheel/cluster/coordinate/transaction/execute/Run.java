@@ -10,6 +10,7 @@ import io.cartwheel.cluster.request.Failure;
 import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.version.RequestId;
 import io.cartwheel.cluster.version.Sibling;
@@ -44,7 +45,8 @@ final class Run<R> implements TransactionRun<R> {
           keys -> {
             keys.drafts().forEach(Draft::removeExpired);
             return true;
-          });
+          },
+          false);
 
   private final ExecutorShard executor;
   private final Workspace workspace;
@@ -101,7 +103,9 @@ final class Run<R> implements TransactionRun<R> {
   public <T> @Nullable Result<T> tryExecute(List<Key> keys, Update<T> update) {
     boolean isOnLoop = !needsWorker && loop().inLoop();
     Result<T> result = null;
-    if (!isAborted() && !(isOnLoop && workspace.isTurnOver()) && workspace.require(keys)) {
+    if (!isAborted()
+        && !(isOnLoop && workspace.isTurnOver())
+        && workspace.require(keys, ValueNeed.of(update))) {
       result = execute(keys, update, isOnLoop);
     }
     return isAborted() ? new Result<>(null, new Failure.Aborted()) : result;
@@ -157,7 +161,7 @@ final class Run<R> implements TransactionRun<R> {
 
   @Override
   public boolean expect(List<Key> keys) {
-    return !member.readsAhead() || workspace.require(keys);
+    return !member.readsAhead() || workspace.require(keys, ValueNeed.UNKNOWN);
   }
 
   @Override

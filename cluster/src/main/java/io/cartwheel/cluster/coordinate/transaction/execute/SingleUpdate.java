@@ -4,6 +4,7 @@ import io.cartwheel.cluster.request.Result;
 import io.cartwheel.cluster.request.TransactionRequest;
 import io.cartwheel.cluster.request.TransactionRun;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class SingleUpdate<R> {
 
   public void submit(BatchScheduler scheduler, int w, Consumer<Result<R>> done) {
     scheduler.submit(
-        new TransactionRequest<Result<R>>(keys, w, this::run),
+        new TransactionRequest<Result<R>>(keys, w, this::run, ValueNeed.of(update)),
         outcome ->
             done.accept(
                 outcome.failure() != null
@@ -42,7 +43,11 @@ public final class SingleUpdate<R> {
       update.onNamed(run.id());
     }
     Result<R> result =
-        run.tryExecute(keys, isQuery ? new LocalUpdate<>(this::query) : update.inTransaction());
+        run.tryExecute(
+            keys,
+            isQuery
+                ? new LocalUpdate<>(this::query, update.readsValues())
+                : update.inTransaction());
     if (result == null) {
       run.fetch(() -> run(run));
     } else if (result.failure() == null) {

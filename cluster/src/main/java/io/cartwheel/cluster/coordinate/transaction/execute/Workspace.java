@@ -9,12 +9,14 @@ import io.cartwheel.cluster.coordinate.operation.RequestShard;
 import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.request.RequestEvents;
 import io.cartwheel.cluster.request.Update;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.shard.Ring;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.RequestId;
+import io.cartwheel.cluster.version.Row;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -43,6 +45,9 @@ final class Workspace {
 
   private static final int EVENT_BYTES = 32;
 
+  /** Omitting so short a value would save little beside what its key takes. */
+  private static final int SHORT_VALUE_BYTES = 256;
+
   private final KeySources sources;
   private final HybridClock clock;
   private final AttemptClock time;
@@ -61,6 +66,7 @@ final class Workspace {
   /** The keys of the last command: its own in their order, then the undeclared ones. */
   private final List<WorkspaceKey> used = new ArrayList<>();
 
+  private int loadedKeys;
   private long changes;
   private long work;
 
@@ -123,14 +129,34 @@ final class Workspace {
     return entry;
   }
 
+  /** These keys are going to be loaded. */
+  void declare(Collection<Key> wanted, ValueNeed need) {
+    for (Key key : wanted) {
+      entryOf(key).addNeed(need);
+    }
+  }
+
+  /** The key is to be loaded without its value if that is longer. */
+  long maxValueBytes(WorkspaceKey key) {
+    return switch (key.need()) {
+      case NONE -> SHORT_VALUE_BYTES;
+      case UNKNOWN ->
+          Math.max(
+              SHORT_VALUE_BYTES, memory.speculativeBytes() / Math.max(1, keys.size() - loadedKeys));
+      case ALL -> Long.MAX_VALUE;
+    };
+  }
+
   /**
    * Loads those of the keys that this node has in memory, and notes the others; returns whether
    * there are none.
    */
-  boolean require(List<Key> wanted) {
+  boolean require(List<Key> wanted, ValueNeed need) {
     boolean areLoaded = true;
     for (int k = 0; k < wanted.size(); k++) {
-      areLoaded &= require(entryOf(wanted.get(k)));
+      WorkspaceKey key = entryOf(wanted.get(k));
+      key.addNeed(need);
+      areLoaded &= require(key);
     }
     return areLoaded;
   }
@@ -139,13 +165,18 @@ final class Workspace {
     if (key.isLoaded()) {
       return true;
     }
-    if (aborted() != null || toLoad.contains(key) || !sources.tryLoad(key)) {
+    if (aborted() != null || toLoad.contains(key) || !sources.tryLoad(key, maxValueBytes(key))) {
       toLoad.add(key);
       return false;
     }
+    onLoaded(key);
+    return true;
+  }
+
+  private void onLoaded(WorkspaceKey key) {
+    loadedKeys++;
     time.onLoaded(key);
     recount(key);
-    return true;
   }
 
   List<WorkspaceKey> takeKeysToLoad() {
@@ -188,10 +219,13 @@ final class Workspace {
 
   /** Returns false if the snapshot is known to be stale. */
   boolean onGranted(WorkspaceKey key, TransactionMessages.Granted grant) {
-    boolean isLoaded = key.load(grant, sources.snapshotOf(key));
+    // Before cluster version 3 every value comes along.
+    boolean mayOmit = grant.head().elements().isEmpty();
+    boolean isLoaded =
+        key.load(
+            mayOmit ? grant.omittingValueOver(maxValueBytes(key)) : grant, sources.snapshotOf(key));
     if (isLoaded) {
-      time.onLoaded(key);
-      recount(key);
+      onLoaded(key);
     }
     return isLoaded;
   }
@@ -203,6 +237,14 @@ final class Workspace {
   void onFetched(WorkspaceKey key, Excerpt excerpt) {
     key.copy().add(excerpt);
     recount(key);
+  }
+
+  void onValueFetched(WorkspaceKey key, Row whole) {
+    if (key.addValue(whole)) {
+      recount(key);
+    } else {
+      abort(Abort.stale(key.key()));
+    }
   }
 
   /** Whether it has kept its loop busy for long enough. */
@@ -233,11 +275,12 @@ final class Workspace {
    */
   <T> T execute(List<Key> of, Update<T> update, ExecutionContext context) {
     used.clear();
+    ValueNeed need = ValueNeed.of(update);
     try {
-      List<Draft> drafts = drafts(of, context);
+      List<Draft> drafts = drafts(of, need, context);
       WorkingSet set =
           WorkingSet.ofTransaction(
-              drafts, context.nowMillis(), wantsEvents, more -> drafts(more, context));
+              drafts, context.nowMillis(), wantsEvents, more -> drafts(more, need, context));
       set.addExpiryEvents();
       T result = update.execute(set);
       List<List<Draft.Made>> made = new ArrayList<>(drafts.size());
@@ -252,7 +295,10 @@ final class Workspace {
       }
       return result;
     } catch (CacheMiss miss) {
-      used.stream().distinct().filter(key -> key.copy().missing() > 0).forEach(toFetch::add);
+      used.stream()
+          .distinct()
+          .filter(key -> key.copy().missing() > 0 || (need == ValueNeed.ALL && key.lacksValue()))
+          .forEach(toFetch::add);
       throw miss;
     } finally {
       work += context.work() + (long) KEY_WORK * used.size();
@@ -266,8 +312,8 @@ final class Workspace {
   }
 
   /** Throws only after all have been tried, so that what they miss is fetched together. */
-  private List<Draft> drafts(List<Key> of, ExecutionContext context) {
-    if (!require(of)) {
+  private List<Draft> drafts(List<Key> of, ValueNeed need, ExecutionContext context) {
+    if (!require(of, need)) {
       throw new CacheMiss();
     }
     List<Draft> drafts = new ArrayList<>(of.size());
@@ -279,6 +325,9 @@ final class Workspace {
         toValidate.add(locked);
       }
       try {
+        if (need == ValueNeed.ALL && locked.lacksValue()) {
+          throw new CacheMiss();
+        }
         drafts.add(new Draft(locked.copy(), locked.replicas().keyspace(), context));
         time.onRead(locked);
       } catch (CacheMiss one) {

@@ -6,6 +6,7 @@ import io.cartwheel.cluster.collection.RemoteKey;
 import io.cartwheel.cluster.collection.SharedSnapshot;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.message.TransactionMessages.Granted;
+import io.cartwheel.cluster.request.ValueNeed;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.NodeName;
@@ -37,6 +38,7 @@ final class WorkspaceKey {
   private KeyReplicas replicas;
   private NodeName coordinator;
   private Source source;
+  private ValueNeed need = ValueNeed.NONE;
 
   // Once the key is loaded, at least one of these two is set.
   private @Nullable Supplier<RemoteKey> original;
@@ -87,6 +89,28 @@ final class WorkspaceKey {
   void reroute(KeyReplicas now, NodeName chosen) {
     replicas = now;
     coordinator = chosen;
+  }
+
+  void addNeed(ValueNeed more) {
+    need = need.and(more);
+  }
+
+  ValueNeed need() {
+    return need;
+  }
+
+  /**
+   * Whether its value was omitted when it was loaded, and has been neither fetched nor replaced.
+   */
+  boolean lacksValue() {
+    return !copy().head().isWhole();
+  }
+
+  /** As {@link RemoteKey#addValue}. */
+  boolean addValue(Row whole) {
+    boolean isAdded = copy().addValue(whole);
+    original = null;
+    return isAdded;
   }
 
   void onLockAsked() {

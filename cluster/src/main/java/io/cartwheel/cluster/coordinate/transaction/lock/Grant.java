@@ -45,6 +45,9 @@ final class Grant {
   /** The same without index and snapshot. */
   private static final int UNPINNED_BYTES = 320;
 
+  /** A first excerpt is longer only if it has long elements. */
+  private static final int SMALL_EXCERPT_BYTES = 32 << 10;
+
   private final RequestShard shard;
   private final Key key;
   private final LongConsumer onResized;
@@ -66,6 +69,7 @@ final class Grant {
   /** The key's {@link LocalElements.Held#arrivals} at the end of the read-check. */
   private long checkedArrivals;
 
+  private long maxValueBytes = Long.MAX_VALUE;
   private long snapshot;
 
   private boolean isClosed;
@@ -92,6 +96,11 @@ final class Grant {
       held.release();
       held = null;
     }
+  }
+
+  /** A longer value is neither sent nor kept. */
+  void omitValueOver(long bytes) {
+    maxValueBytes = bytes;
   }
 
   /** The executor asks for the lock, for the first time or again. */
@@ -182,6 +191,9 @@ final class Grant {
     Excerpt excerpt = Excerpt.EMPTY;
     if (!isShared) {
       excerpt = ExcerptReader.first(kept);
+      if (excerpt.sizeBytes() > Math.max(maxValueBytes, SMALL_EXCERPT_BYTES)) {
+        excerpt = new Excerpt(excerpt.pages(), List.of(), Excerpt.NO_RANGE);
+      }
     } else if (kept.index().live() > 0 && kept instanceof SharedSnapshot shared) {
       Objects.requireNonNull(shard.locks().get(key)).share(shared);
     }
@@ -196,8 +208,11 @@ final class Grant {
             pin().spent(),
             index.finish(),
             excerpt);
-    whole = kept.index().tree().size() == 0 ? reply : null;
-    onResized.accept(head.sizeBytes() + (whole == null ? PINNED_BYTES : UNPINNED_BYTES));
+    if (kept.index().tree().size() == 0) {
+      reply = reply.omittingValueOver(maxValueBytes);
+      whole = reply;
+    }
+    onResized.accept(reply.head().sizeBytes() + (whole == null ? PINNED_BYTES : UNPINNED_BYTES));
     return reply;
   }
 

@@ -17,6 +17,7 @@ import io.cartwheel.cluster.message.TransactionMessages;
 import io.cartwheel.cluster.message.TransactionMessages.Apply;
 import io.cartwheel.cluster.message.TransactionMessages.Fetch;
 import io.cartwheel.cluster.message.TransactionMessages.Lock;
+import io.cartwheel.cluster.message.TransactionMessages.LockWithoutValue;
 import io.cartwheel.cluster.message.TransactionMessages.Verdict;
 import io.cartwheel.cluster.message.TransactionMessages.Wound;
 import io.cartwheel.cluster.ring.Consistency;
@@ -71,7 +72,9 @@ public final class LockManager {
 
   public void onRequest(NodeName from, Message.TransactionRequest request) {
     if (request instanceof Lock asked) {
-      contend(new SingleRequest(from, asked, true));
+      contend(new SingleRequest(from, asked, true, Long.MAX_VALUE));
+    } else if (request instanceof LockWithoutValue asked) {
+      contend(new SingleRequest(from, asked.lock(), asked.locksQuorum(), asked.maxValueBytes()));
     } else if (request instanceof TransactionMessages.Open open) {
       Lock asked =
           new Lock(
@@ -82,7 +85,7 @@ public final class LockManager {
               open.attempt(),
               open.copies(),
               false);
-      contend(new SingleRequest(from, asked, false));
+      contend(new SingleRequest(from, asked, false, Long.MAX_VALUE));
     } else if (request instanceof Fetch asked) {
       Grant grant = holders.findGrant(asked.attemptId(), asked.partition(), asked.key());
       if (grant == null) {
@@ -249,10 +252,12 @@ public final class LockManager {
   /** A request with a message and a reply of its own. */
   private final class SingleRequest extends LockRequest {
     private final boolean locksQuorum;
+    private final long maxValueBytes;
 
-    SingleRequest(NodeName from, Lock asked, boolean locksQuorum) {
+    SingleRequest(NodeName from, Lock asked, boolean locksQuorum, long maxValueBytes) {
       super(shard, from, asked);
       this.locksQuorum = locksQuorum;
+      this.maxValueBytes = maxValueBytes;
     }
 
     @Override
@@ -269,6 +274,7 @@ public final class LockManager {
         return;
       }
       Grant grant = holders.grant(asked.attempt().id(), asked.partition(), asked.key());
+      grant.omitValueOver(maxValueBytes);
       if (locksQuorum) {
         grant.onLock(from, asked);
       } else {

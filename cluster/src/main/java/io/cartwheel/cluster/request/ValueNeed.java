@@ -1,0 +1,22 @@
+package io.cartwheel.cluster.request;
+
+/**
+ * Whether a transaction reads the bytes of strings and documents. Only its cost depends on this.
+ */
+public enum ValueNeed {
+  /** Long values stay at their replicas. */
+  NONE,
+  /** Values are loaded while memory is plentiful, and otherwise when a command reads them. */
+  UNKNOWN,
+  /** Values are loaded with their keys. */
+  ALL;
+
+  public static ValueNeed of(Update<?> update) {
+    return update.readsValues() ? ALL : NONE;
+  }
+
+  /** The greater of the two. */
+  public ValueNeed and(ValueNeed other) {
+    return compareTo(other) >= 0 ? this : other;
+  }
+}

@@ -1,0 +1,100 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Consistency;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands at the higher levels on keys whose values together exceed a transaction's memory. */
+class LargeValuesTest {
+  private static final int LIMIT_BYTES = 512 << 10;
+  private static final String VALUE = "v".repeat(LIMIT_BYTES / 8);
+
+  /** Transactional and linearizable, in many slots and in one. */
+  private static final List<String> PREFIXES = List.of("t", "l", "t{k}");
+
+  private Simulation simulation;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    simulation = Simulation.start(new Setup(1, 4, 1, Set.of(), true), directory);
+    for (SimulatedNode node : simulation.nodes) {
+      node.kill();
+      node.nodeLimits =
+          new NodeSettings.Limits(
+              1 << 20, 10, 100, 86_400_000, 5_000, 64 << 20, 16 << 20, 64 << 20, LIMIT_BYTES);
+      node.start();
+    }
+    simulation.awaitConvergence();
+    simulation.setLevel("t", Consistency.TRANSACTIONAL);
+    simulation.setLevel("l", Consistency.LINEARIZABLE);
+  }
+
+  @AfterEach
+  void stop() {
+    simulation.nodes.forEach(SimulatedNode::close);
+  }
+
+  @Test
+  void commandsThatNeedNoValues_neitherLoadNorSendThem() {
+    for (String prefix : PREFIXES) {
+      List<String> keys = fill(prefix);
+      assertTrue(
+          simulation
+              .query(List.of(new Call("MGET", keys).orError("ERR transaction exceeds")))
+              .isRefused());
+      assertCheap("12", "EXISTS", keys);
+      assertCheap("12", "DEL", keys);
+      assertCheap("0", "TOUCH", keys);
+      assertCheap(
+          "OK", "MSET", fill(prefix).stream().flatMap(key -> Stream.of(key, "short")).toList());
+    }
+  }
+
+  @Test
+  void transactionsAndScripts_fetchOnlyTheValuesThatTheyRead() {
+    String script =
+        "local v = redis.call('GET', ARGV[12]) return {v, redis.call('DEL', unpack(ARGV))}";
+    for (String prefix : PREFIXES) {
+      List<String> keys = fill(prefix);
+      List<Call> commands =
+          List.of(
+              new Call("TTL", keys.get(0)),
+              new Call("APPEND", keys.get(0), "w"),
+              new Call("DEL", keys.subList(1, 12)));
+      assertEquals(
+          List.of("-1", "" + (VALUE.length() + 1), "11"),
+          simulation.query(Call.transaction(commands)).texts());
+      assertEquals(List.of(VALUE + "w"), simulation.query("GET", keys.get(0)).texts());
+      assertEquals(
+          List.of(VALUE, "12"),
+          simulation.query("EVAL", script + " --" + prefix, 12, fill(prefix), keys).texts());
+      assertEquals(List.of(VALUE, "12"), simulation.query("EVAL", script, 0, fill(prefix)).texts());
+    }
+  }
+
+  private List<String> fill(String prefix) {
+    List<String> keys = IntStream.range(0, 12).mapToObj(i -> prefix + i).toList();
+    keys.forEach(key -> simulation.query("SET", key, VALUE));
+    return keys;
+  }
+
+  private void assertCheap(String reply, Object... words) {
+    double bytes =
+        simulation
+            .meter
+            .measure(() -> assertEquals(List.of(reply), simulation.query(words).texts()))
+            .get(CostMeter.Cost.BYTES);
+    assertTrue(bytes < VALUE.length(), words[0] + " sends " + bytes + " bytes");
+  }
+}
