@@ -67,11 +67,11 @@ class BlockedKeysTest extends LinearizableScenario {
     returnWithOldLock(a);
     assertEquals("OK", ask(b, "RING", "KEYSPACE", "SET", "default", "CONSISTENCY", "eventual"));
     simulation.time.advanceMillis(1_000);
-    Call push = begin(b, "RPUSH", key, "y");
+    Call read = begin(a, "LLEN", key);
     simulation.time.advanceMillis(1_000);
-    assertNull(push.reply);
+    assertNull(read.reply);
     simulation.nodes.forEach(SimulatedNode::start);
-    assertEquals("3", replyTo(push));
+    assertEquals("2", replyTo(read));
   }
 
   @Test

@@ -32,6 +32,17 @@ class LinearizableRulesTest extends LinearizableScenario {
   }
 
   @Test
+  void partition_leavesAKeyToTheSideWithTwoOwners() {
+    for (SimulatedNode other : List.of(c, executor, witness, otherWitness)) {
+      List.of(a, b).forEach(owner -> simulation.network.cut(owner.address, other.address));
+    }
+    simulation.time.advanceMillis(100);
+    assertEquals("2", ask(a, "RPUSH", key, "x"));
+    assertTrue(ask(c, "RPUSH", key, "y").startsWith("-NOQUORUM"));
+    assertTrue(ask(executor, "LLEN", key).startsWith("-NOQUORUM"));
+  }
+
+  @Test
   void lock_outlastsAPowerLoss() {
     commitWithoutReaching(a, b, c);
     kill(a);
