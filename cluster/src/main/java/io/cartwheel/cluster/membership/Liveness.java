@@ -23,12 +23,14 @@ public final class Liveness {
       Members members,
       Heartbeats heartbeats,
       Reachability reachability,
+      DeafPeers deafPeers,
       Views views,
       KeyspaceAgreement keyspaces) {}
 
   private final Members members;
   private final Heartbeats heartbeats;
   private final Reachability reachability;
+  private final DeafPeers deafPeers;
   private final Views views;
   private final KeyspaceAgreement keyspaces;
   private final ControlLinks links;
@@ -50,6 +52,7 @@ public final class Liveness {
     this.members = parts.members;
     this.heartbeats = parts.heartbeats;
     this.reachability = parts.reachability;
+    this.deafPeers = parts.deafPeers;
     this.views = parts.views;
     this.keyspaces = parts.keyspaces;
     this.links = links;
@@ -68,12 +71,14 @@ public final class Liveness {
       // Until it hears otherwise, the peer sends writes here, where they are held up.
       sendHeartbeats(new TreeSet<>(Set.of(peer)));
     }
+    deafPeers.onConnected(peer, clock.monotonicNanos());
     announce(reachability.onConnected(peer, clock.monotonicNanos()));
   }
 
   void onDisconnected(NodeName peer) {
     members.onGone(peer);
     heartbeats.clocks().onDisconnected(peer);
+    deafPeers.onDisconnected(peer);
     announce(reachability.onDisconnected(peer));
   }
 
@@ -86,21 +91,34 @@ public final class Liveness {
       // The peer holds writes up until it knows that it was heard.
       sendHeartbeats(new TreeSet<>(Set.of(from)));
     }
+    checkEcho(from, heartbeat.clock());
+  }
+
+  private void checkEcho(NodeName peer, Control.ClockReading reading) {
+    boolean wasDeaf = deafPeers.isDeaf(peer);
+    deafPeers.onHeartbeat(peer, reading, clock.monotonicNanos());
+    Long deafSince = deafPeers.deafSinceNanos(peer);
+    if (deafSince != null && !wasDeaf) {
+      reachability.onDeaf(peer, deafSince);
+    } else if (deafSince == null && wasDeaf) {
+      onHeard(peer);
+    }
   }
 
   void onTick(long now) {
+    deafPeers.onRound(now);
     heartbeats.clocks().onTick();
     reachability.health().onSample(clock.runnableThreadsPerCore());
     SortedSet<NodeName> connected = reachability.connected();
     sendHeartbeats(connected);
     for (NodeName peer : connected) {
       long silentNanos = links.opened().silentNanos(peer);
-      if (silentNanos != Long.MAX_VALUE) {
+      if (silentNanos != Long.MAX_VALUE && !deafPeers.isDeaf(peer)) {
         reachability.onSign(peer, now - silentNanos);
       }
     }
     announce(reachability.onTick(now));
-    for (NodeName peer : reachability.deaf(now)) {
+    for (NodeName peer : reachability.toReconnect(now)) {
       links.opened().disconnect(peer, "silent");
     }
   }
@@ -115,12 +133,26 @@ public final class Liveness {
 
   /** As {@link io.cartwheel.cluster.shard.Ring#silentNanos}; from any thread. */
   long silentNanos(NodeName peer) {
+    Long deafSince = deafPeers.deafSinceNanos(peer);
+    if (deafSince != null) {
+      return discount(clock.monotonicNanos() - deafSince);
+    }
     return links.isOpen() ? discount(links.opened().silentNanos(peer)) : Long.MAX_VALUE;
+  }
+
+  /** As {@link io.cartwheel.cluster.shard.Ring#isDeaf}; from any thread. */
+  boolean isDeaf(NodeName peer) {
+    return deafPeers.isDeaf(peer);
+  }
+
+  /** A peer has answered a request, so it hears this node; from any thread. */
+  public void onReply(NodeName peer) {
+    deafPeers.onReply(peer);
   }
 
   /** Something has arrived from a peer; from any thread. */
   public void onHeard(NodeName peer) {
-    if (!views.current().reachable().contains(peer)) {
+    if (!views.current().reachable().contains(peer) && !deafPeers.isDeaf(peer)) {
       heardAgain.add(peer);
       loop.execute(
           () -> {

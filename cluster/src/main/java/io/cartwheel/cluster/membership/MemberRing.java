@@ -89,6 +89,11 @@ public final class MemberRing implements Ring {
   }
 
   @Override
+  public boolean isDeaf(NodeName peer) {
+    return membership.liveness().isDeaf(peer);
+  }
+
+  @Override
   public long silentNanos(NodeName peer) {
     return membership.liveness().silentNanos(peer);
   }

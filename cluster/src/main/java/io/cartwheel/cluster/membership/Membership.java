@@ -122,10 +122,10 @@ public final class Membership {
             ? RestoreElection.seedsOf(self, settings.seeds(), persisted)
             : settings.seeds();
     this.bootstrap = new ClusterBootstrap(self, seeds, settings.partitions(), settings.keyspaces());
-    this.reachability =
-        new Reachability(
-            settings.heartbeatIntervalMillis() * 1_000_000L,
-            settings.heartbeatTimeoutMillis() * 1_000_000L);
+    long intervalNanos = settings.heartbeatIntervalMillis() * 1_000_000L;
+    long timeoutNanos = settings.heartbeatTimeoutMillis() * 1_000_000L;
+    this.reachability = new Reachability(intervalNanos, timeoutNanos);
+    DeafPeers deafPeers = new DeafPeers(intervalNanos, timeoutNanos);
     this.gossip =
         new RingGossip(
             self.name(),
@@ -168,7 +168,7 @@ public final class Membership {
     this.views = new Views(self.name(), bootstrap, reachability, clock, settings.keyspaces());
     this.liveness =
         new Liveness(
-            new Liveness.Parts(members, heartbeats, reachability, views, keyspaces),
+            new Liveness.Parts(members, heartbeats, reachability, deafPeers, views, keyspaces),
             links,
             loop,
             clock,

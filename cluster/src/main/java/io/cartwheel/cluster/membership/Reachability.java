@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 final class Reachability {
   /** After this many timeouts of silence, a connection that seems to be up is no longer trusted. */
-  private static final int DEAF_TIMEOUTS = 5;
+  private static final int RECONNECT_TIMEOUTS = 5;
 
   /**
    * A peer has come or gone.
@@ -103,6 +103,14 @@ final class Reachability {
     }
   }
 
+  /** The peer's signs of life since then do not count: see {@link DeafPeers}. */
+  void onDeaf(NodeName name, long sinceNanos) {
+    Peer peer = peers.get(name);
+    if (peer != null && peer.reachable) {
+      peer.heardNanos = Math.min(peer.heardNanos, sinceNanos);
+    }
+  }
+
   /** Called at every interval, after everything that has arrived was reported. */
   List<Change> onTick(long nowNanos) {
     boolean wasPaused = ticked && nowNanos - lastTickNanos > pauseNanos;
@@ -135,13 +143,13 @@ final class Reachability {
    * Connected peers that have been silent for so long that it is better to connect again: the other
    * end may be gone without a word.
    */
-  List<NodeName> deaf(long nowNanos) {
+  List<NodeName> toReconnect(long nowNanos) {
     List<NodeName> names = new ArrayList<>();
     peers.forEach(
         (name, peer) -> {
           if (peer.connected
               && !peer.reachable
-              && health.discount(nowNanos - peer.heardNanos) > DEAF_TIMEOUTS * timeoutNanos) {
+              && health.discount(nowNanos - peer.heardNanos) > RECONNECT_TIMEOUTS * timeoutNanos) {
             peer.heardNanos = nowNanos;
             names.add(name);
           }

@@ -42,6 +42,9 @@ final class PeerEvents implements Transport.Listener {
 
   @Override
   public void onMessage(int shard, NodeName from, Message message) {
+    if (hasReply(message)) {
+      membership.liveness().onReply(from);
+    }
     membership.liveness().onHeard(from);
     // The shard tells more quickly than the message, which would be asked for all that it is.
     if (shard == Share.CONTROL && message instanceof Control control) {
@@ -49,6 +52,17 @@ final class PeerEvents implements Transport.Listener {
     } else {
       shards.onMessage(shard, from, message);
     }
+  }
+
+  private static boolean hasReply(Message message) {
+    if (message instanceof Message.Batch batch) {
+      for (int i = 0; i < batch.messages().size(); i++) {
+        if (batch.messages().get(i) instanceof Message.Reply) {
+          return true;
+        }
+      }
+    }
+    return message instanceof Message.Reply;
   }
 
   @Override

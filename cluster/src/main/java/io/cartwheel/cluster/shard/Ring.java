@@ -78,11 +78,17 @@ public interface Ring {
   }
 
   /**
-   * For how long nothing has come from a peer, not even a heartbeat; {@link Long#MAX_VALUE} without
-   * a connection. It counts for less while this machine is short of processors.
+   * For how long nothing has come from a peer, not even a heartbeat, or it has been deaf; {@link
+   * Long#MAX_VALUE} without a connection. It counts for less while this machine is short of
+   * processors.
    */
   default long silentNanos(NodeName peer) {
     return Long.MAX_VALUE;
+  }
+
+  /** Whether a peer's heartbeats show that it receives nothing from this node. */
+  default boolean isDeaf(NodeName peer) {
+    return false;
   }
 
   /** Whether an unreachable peer has been heard from, and {@link #isReachable} is yet to say so. */

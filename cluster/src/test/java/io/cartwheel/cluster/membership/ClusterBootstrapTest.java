@@ -351,12 +351,12 @@ class ClusterBootstrapTest {
     assertEquals(List.of("b down"), a.events, "a short silence is none");
     time.advanceMillis(600);
     assertEquals(List.of("b down", "c down"), a.events);
-    assertEquals(List.of("a"), nodes.get(2).reachable(), "each judges for itself");
+    assertEquals(List.of(), nodes.get(2).reachable(), "a is heard, but could answer no request");
     network.heal();
     nodes.get(1).start();
     time.advanceMillis(500);
     assertEquals(List.of("b", "c"), a.reachable());
-    assertEquals(4, a.events.size(), a.events.toString());
+    assertEquals(List.of("b down", "c down", "b up", "c had us down", "c up"), a.events);
   }
 
   @Test

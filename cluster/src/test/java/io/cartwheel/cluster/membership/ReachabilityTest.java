@@ -64,10 +64,10 @@ class ReachabilityTest {
     reachability.onConnected(B, 0);
     for (long now = INTERVAL; now <= 5 * TIMEOUT; now += INTERVAL) {
       reachability.onTick(now);
-      assertEquals(List.of(), reachability.deaf(now));
+      assertEquals(List.of(), reachability.toReconnect(now));
     }
-    assertEquals(List.of(B), reachability.deaf(5 * TIMEOUT + INTERVAL));
-    assertEquals(List.of(), reachability.deaf(5 * TIMEOUT + 2 * INTERVAL));
+    assertEquals(List.of(B), reachability.toReconnect(5 * TIMEOUT + INTERVAL));
+    assertEquals(List.of(), reachability.toReconnect(5 * TIMEOUT + 2 * INTERVAL));
   }
 
   /** What happens to one peer in a random schedule. */

@@ -175,6 +175,9 @@ public final class LockManager {
     } else if (storage.isHandingOver(asked.partition())
         && !holders.holdsAny(attempt, asked.partition())) {
       refusal = AttemptResult.BUSY;
+    } else if (shard.ring().isDeaf(from)) {
+      // It would never learn of the lock, and nobody could ask it to give way.
+      refusal = AttemptResult.BUSY;
     } else if (shard.rows().isStalled()) {
       refusal = shard.engineRefusal();
     } else if (!asked.isForReplica()) {

@@ -1,0 +1,107 @@
+package io.cartwheel.resp.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.cluster.node.NodeSettings;
+import io.cartwheel.cluster.ring.Consistency;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that can send but not receive counts as failed as soon as a paused one. */
+@Tag("long")
+@Tag("simulation")
+class DeafNodeTest {
+  private static final int KEYS = 6;
+  private static final int HEARTBEAT_MILLIS = NodeSettings.Timeouts.DEFAULTS.heartbeatInterval();
+
+  /** The fault begins at so many points between two heartbeats. */
+  private static final int PHASES = 4;
+
+  /** The load goes on until both sides have found each other unreachable. */
+  private static final long LOAD_MILLIS = 2_000;
+
+  /** Clients pause at random, so two runs differ by up to this much. */
+  private static final long JITTER_MILLIS = 50;
+
+  @TempDir Path directory;
+
+  @Test
+  void linearizableKeys() throws IOException {
+    compare(Consistency.LINEARIZABLE);
+  }
+
+  @Test
+  void transactionalKeys() throws IOException {
+    compare(Consistency.TRANSACTIONAL);
+  }
+
+  @Test
+  void eventualKeys() throws IOException {
+    compare(Consistency.EVENTUAL);
+  }
+
+  private void compare(Consistency level) throws IOException {
+    long paused = 0;
+    long deaf = 0;
+    for (int phase = 0; phase < PHASES; phase++) {
+      paused = Math.max(paused, longestWaitMillis(level, phase, false));
+      deaf = Math.max(deaf, longestWaitMillis(level, phase, true));
+    }
+    String waits = level + ": longest wait " + deaf + " ms if deaf, " + paused + " ms if paused";
+    System.out.println(waits);
+    // Eventual writes leave a paused node early, but a deaf one looks like a slow link at first.
+    long limit =
+        level == Consistency.EVENTUAL
+            ? NodeSettings.Timeouts.DEFAULTS.heartbeatTimeout()
+            : paused + JITTER_MILLIS;
+    assertTrue(deaf <= limit, waits);
+  }
+
+  private long longestWaitMillis(Consistency level, int phase, boolean isDeaf) throws IOException {
+    Setup setup = new Setup(phase, 3, 1, Set.of(), true);
+    Path own = Files.createTempDirectory(directory, "run");
+    Simulation simulation =
+        level == Consistency.LINEARIZABLE
+            ? Simulation.startStrict(setup, own, false)
+            : Simulation.start(setup, own);
+    try {
+      if (level == Consistency.TRANSACTIONAL) {
+        simulation.setLevel("default", level);
+      }
+      simulation.time.advanceMillis(2_000 + phase * HEARTBEAT_MILLIS / PHASES);
+      List<SteadyClient> clients = new ArrayList<>();
+      for (SimulatedNode node : simulation.nodes) {
+        for (int key = 0; key < KEYS; key++) {
+          clients.add(new SteadyClient(simulation, node, 100, "SET", "k" + key, node));
+        }
+      }
+      simulation.time.advanceMillis(HEARTBEAT_MILLIS);
+      SimulatedNode victim = simulation.nodes.get(0);
+      Runnable repair = isDeaf ? deafen(simulation, victim) : victim.pause();
+      simulation.time.advanceMillis(LOAD_MILLIS);
+      clients.forEach(SteadyClient::stop);
+      clients.removeIf(client -> client.node == victim);
+      long longest =
+          clients.stream().mapToLong(SteadyClient::finishWithoutErrors).max().orElseThrow();
+      repair.run();
+      simulation.awaitConvergence();
+      return longest;
+    } finally {
+      simulation.nodes.forEach(SimulatedNode::close);
+    }
+  }
+
+  private static Runnable deafen(Simulation simulation, SimulatedNode victim) {
+    simulation.nodes.stream()
+        .filter(node -> node != victim)
+        .forEach(node -> simulation.network.mute(node.address, victim.address));
+    return simulation.network::heal;
+  }
+}
