@@ -70,6 +70,7 @@ class BlockedKeysTest extends LinearizableScenario {
     Call read = begin(a, "LLEN", key);
     simulation.time.advanceMillis(1_000);
     assertNull(read.reply);
+    assertEquals("1", promptly(b, "INCR", neighbour(0)));
     simulation.nodes.forEach(SimulatedNode::start);
     assertEquals("2", replyTo(read));
   }
