@@ -43,6 +43,7 @@ class InstantTest {
 
   private int delays;
   private boolean missesWrites;
+  private boolean delaysAllNodes;
 
   @BeforeEach
   void start(@TempDir Path directory) {
@@ -182,6 +183,13 @@ class InstantTest {
   void script_doesNotReviveAFieldThatItLocksLate() {
     assertNotRevived(
         "HSETEX l{k} PX 40 FIELDS 1 f v", "HGET l{k} f", "HGETEX l{k} PERSIST FIELDS 1 f");
+
+    // The same before the first owner can remove the field, which the script would notice as a
+    // write.
+    ask("HSETEX l{k} PX 40 FIELDS 1 f v");
+    delaysAllNodes = true;
+    String renewal = "now() return redis.call('HGETEX', 'l{k}', 'PERSIST', 'FIELDS', 1, 'f')";
+    assertEquals("", replyTo(begin(new Call("EVAL", NOW + renewal, 0))));
   }
 
   private void assertNotRevived(String write, String read, String renewal) {
@@ -257,7 +265,8 @@ class InstantTest {
         && FaultInjector.isOfStep(message, "Merge|MergeAll")) {
       return new VirtualNetwork.Passage(List.of(), false);
     }
-    boolean isDelayed = from.equals(slow.address) && FaultInjector.isOfStep(message, delayed);
+    boolean isDelayed =
+        (delaysAllNodes || from.equals(slow.address)) && FaultInjector.isOfStep(message, delayed);
     delays += isDelayed ? 1 : 0;
     return new VirtualNetwork.Passage(
         List.of(isDelayed ? DELAY_MILLIS * 1_000_000L : delayNanos), isDelayed);
