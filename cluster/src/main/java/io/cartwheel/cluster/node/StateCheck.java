@@ -11,9 +11,8 @@ import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.ring.Ownership;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.shard.Ring;
-import io.cartwheel.cluster.site.Site;
+import io.cartwheel.cluster.site.OwnSite;
 import io.cartwheel.cluster.site.SiteAdmin;
-import io.cartwheel.cluster.site.SiteView;
 import io.cartwheel.cluster.state.Condition;
 import io.cartwheel.cluster.state.NodeState;
 import java.util.List;
@@ -29,7 +28,7 @@ final class StateCheck implements NodeState {
 
   private final Ring ring;
   private final Membership membership;
-  private final SiteView siteView;
+  private final OwnSite site;
   private final LocalData data;
   private final DrainAdmin drain;
   private final @Nullable SiteAdmin sites;
@@ -45,7 +44,7 @@ final class StateCheck implements NodeState {
       MetricRegistry metrics) {
     this.ring = control.ring;
     this.membership = control.membership;
-    this.siteView = control.siteView;
+    this.site = new OwnSite(control.siteView);
     this.data = data;
     this.drain = drain;
     this.sites = services.sites == null ? null : services.sites.admin();
@@ -74,8 +73,9 @@ final class StateCheck implements NodeState {
       case FOUNDING -> founding();
       case NO_QUORUM -> withRefusals(missingQuorum(QuorumCheck::ofNode));
       case SITE_FILLING ->
-          when(siteView.isFilling(), "this site is being filled; see RING SITE STATUS");
-      case SITE_REMOVED -> when(isSiteRemoved(), "this site has been removed, and takes no writes");
+          when(site.awaitsData(), "this site is being filled; see RING SITE STATUS");
+      case SITE_REMOVED ->
+          when(site.isRemoved(), "this site has been removed, and takes no writes");
       case KEYS_WITHOUT_QUORUM ->
           has(Condition.NO_QUORUM) ? null : missingQuorum(QuorumCheck::ofLevels);
       case KEYS_BLOCKED ->
@@ -181,11 +181,6 @@ final class StateCheck implements NodeState {
   private @Nullable String differingSettings() {
     List<String> names = membership.memberSettings().differing();
     return when(!names.isEmpty(), "differs from another member in " + String.join(", ", names));
-  }
-
-  private boolean isSiteRemoved() {
-    Site.State own = sites == null ? null : sites.status().state();
-    return own != null && own.compareTo(Site.State.LEAVING) >= 0;
   }
 
   private @Nullable String laggingSite() {

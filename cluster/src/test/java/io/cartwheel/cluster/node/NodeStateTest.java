@@ -215,4 +215,20 @@ class NodeStateTest {
       await(east, 0);
     }
   }
+
+  @Test
+  void clusterThatHasYetToMeetItsSites_isIncomplete_untilItsJoinIsUndone() {
+    try (SimulatedSites sites = new SimulatedSites(directory, 1)) {
+      SimulatedCluster east = sites.add(1, 1);
+      SimulatedCluster west = sites.start(1, 1);
+      SimulatedSites.cut(east, west);
+      assertNull(sites.join(west));
+      await(west, 0, Condition.SITE_FILLING);
+
+      assertNull(
+          west.<String>call(
+              done -> SimulatedSites.admin(west).remove(west.siteName, false, done), "REMOVE"));
+      await(west, 0);
+    }
+  }
 }
