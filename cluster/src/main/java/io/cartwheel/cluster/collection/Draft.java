@@ -9,6 +9,7 @@ import io.cartwheel.cluster.version.Derivations;
 import io.cartwheel.cluster.version.Dot;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.RequestId;
@@ -16,7 +17,6 @@ import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.StringCounters;
-import io.cartwheel.cluster.version.VectorLimit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +42,6 @@ public final class Draft {
    */
   public static final int EXPIRED_SLICE = 256;
 
-  /** So many writers of elements are told apart; more while they are younger than a day. */
-  private static final int ACTORS = 10;
-
-  private static final long YOUNG_MILLIS = 86_400_000;
-
   /** A row that a draft has made. */
   public record Made(EntryId id, StoredRow before, StoredRow after) {}
 
@@ -56,6 +51,7 @@ public final class Draft {
   private final StoredRow before;
   private final ElementContext known;
   private final Reading original;
+  private final KeyWriter writer;
   private final Edits edits;
 
   /** What the key shows while it has no elements. */
@@ -83,7 +79,6 @@ public final class Draft {
   private boolean keepsImportMark;
   private boolean isHeadChanged;
   private boolean setsDeadline;
-  private @Nullable Stamp stamp;
 
   public Draft(StoredKey stored, Keyspace keyspace, ExecutionContext execution) {
     this.stored = stored;
@@ -96,12 +91,13 @@ public final class Draft {
     }
     this.before = found;
     this.known = found.row().elements().join(index.context());
+    this.writer = new KeyWriter(stored, found, known, execution);
     // An element can arrive before its head, and then the other heads are not emptied.
     Row heads =
         found.row().count() > 1 ? found.row().knowing(known).withoutEmptiedHeads() : found.row();
     Row row = Deadlines.imposedOn(heads, execution.nowMillis());
     execution.onRead(0, row.sizeBytes());
-    this.edits = new Edits(stored, execution, this::stamp);
+    this.edits = new Edits(stored, execution, writer::stamp);
     this.original = shown(row);
     this.strings = original.live();
     for (int i = 0; i < row.count(); i++) {
@@ -174,12 +170,12 @@ public final class Draft {
    * that it has written before.
    */
   public Dot dot() {
-    return stamp().dot();
+    return writer.stamp().dot();
   }
 
   /** The same with the right to continue its actor. */
   public StoredRow.Mint mint() {
-    return stamp().mint();
+    return writer.stamp().mint();
   }
 
   /** How many elements had expired, and have been removed here. */
@@ -221,7 +217,7 @@ public final class Draft {
 
   /** What {@link #elements} would be if there were none; only to be read. */
   public Elements noElements(ElementKind kind) {
-    Edits none = new Edits(stored, execution, this::stamp);
+    Edits none = new Edits(stored, execution, writer::stamp);
     none.clear();
     return new Elements(none, kind);
   }
@@ -244,28 +240,67 @@ public final class Draft {
     isHeadChanged = true;
   }
 
-  /** Deletes all that is known of the key, of whatever type; O(1). */
+  /** Deletes all that is here of the key, of whatever type; see {@link ObservedRemoval}. */
   public void delete() {
     isOverwritten = true;
     isReplaced = true;
+    if (hasExpired()) {
+      deleted = CollectionMetadata.writtenUnder(before.row());
+    }
     edits.clear();
     strings = List.of();
     head = null;
     expiredMillis = 0;
   }
 
+  /** For a delete that finds the key missing; see {@link HiddenValues#needTombstone}. */
+  public void deleteHidden() {
+    if (!isOverwritten
+        && HiddenValues.needTombstone(
+            before.row(), execution.coordinator().isLinked(), execution.nowMillis())) {
+      delete();
+    }
+  }
+
+  /** Deletes some elements of a key that is too large for {@link #delete}; false if it is not. */
+  public boolean deletePart() {
+    ObservedRemoval removal = removal();
+    if (removal.needsNoTombstones() || removal.seen().live() == 0) {
+      return false;
+    }
+    // Each rise of the floor has the whole index sifted, so only the first part raises it.
+    deleted = isWrittenBy(execution.request()) ? Frontier.EMPTY : removal.floor();
+    removal.removeSlice(edits);
+    return true;
+  }
+
+  /**
+   * @throws StepTooLarge if {@link #deleteAsOf} a snapshot taken now would not fit into a step
+   */
+  public void requireDeletable() {
+    removal().aboveFloor(execution, execution.maxChanged() / 2);
+  }
+
+  private ObservedRemoval removal() {
+    return new ObservedRemoval(
+        stored.index(), known.floor().join(deleted).join(writer.completeWrites(keyspace)));
+  }
+
   /**
    * Deletes what a snapshot of this key knew, as a delete would that is concurrent with all writes
-   * since; O(1). The draft may show it still: this is the last thing to do with it.
+   * since. The draft may show it still: this is the last thing to do with it.
    */
   public void deleteAsOf(Draft snapshot) {
     if (edits.type() == NONE) {
       return;
     }
-    if (snapshot.known.covers(known)) {
+    if (snapshot.known.covers(known)
+        && snapshot.stored.index().digest() == stored.index().digest()) {
       delete();
     } else {
-      deleted = snapshot.known.written();
+      ObservedRemoval removal = snapshot.removal();
+      removal.removeUnchanged(edits);
+      deleted = removal.floor();
       isHeadChanged = true;
     }
   }
@@ -281,7 +316,7 @@ public final class Draft {
     // Only the last one is stored: a script may set many bits of a long bitmap.
     execution.onChanged(Math.max(0, value.length - longestValueBytes));
     longestValueBytes = Math.max(longestValueBytes, value.length);
-    Sibling sibling = stamp().head(type, value, execution.storedExpiry(valueExpiryMillis));
+    Sibling sibling = writer.stamp().head(type, value, execution.storedExpiry(valueExpiryMillis));
     strings = sibling.isLive(execution.nowMillis()) ? List.of(sibling) : List.of();
   }
 
@@ -292,11 +327,12 @@ public final class Draft {
     set(sum, shown == null ? Sibling.STRING : shown.type(), sumExpiryMillis);
     isReplaced = wasReplaced;
     if (!strings.isEmpty()) {
-      Sibling fresh = strings.get(0);
-      if (execution.coordinator().isLinked()) {
-        fresh = fresh.derived(Derivations.of(fresh, shown, original.context()));
+      Sibling fresh = StringCounters.counted(strings.get(0), shown, original.context());
+      ExecutionContext.Coordinator at = execution.coordinator();
+      if (at.isLinked()) {
+        fresh = fresh.derived(Derivations.of(fresh, shown, original.context(), at.sharedVersion()));
       }
-      strings = List.of(StringCounters.counted(fresh, shown, original.context()));
+      strings = List.of(fresh);
     }
   }
 
@@ -317,6 +353,11 @@ public final class Draft {
     return expiredElements() == 0
         && !isOverdue()
         && CollectionMetadata.agrees(before.row(), stored.index(), execution.nowMillis());
+  }
+
+  /** As {@link Row#hasSparedElements}. */
+  public boolean hasSparedElements() {
+    return before.row().hasSparedElements();
   }
 
   /** Whether the collection that was there has expired. */
@@ -354,7 +395,7 @@ public final class Draft {
       edits.requireOrders(ElementKind.FIELD);
     }
     edits.requireValues();
-    return stored.snapshot(before);
+    return stored.snapshot(before, writer.completeWrites(keyspace));
   }
 
   /** A draft of a snapshot, to be read as at the time when it was taken; null if it is gone. */
@@ -382,6 +423,11 @@ public final class Draft {
     if (edits.changed().isEmpty() && (isInVain || (!isOverwritten && !isHeadChanged))) {
       return List.of();
     }
+    if (isOverwritten && !known.isEmpty()) {
+      ObservedRemoval removal = removal();
+      removal.completeClearing(edits);
+      deleted = removal.floor();
+    }
     edits.requirePages();
     Row row = before.row();
     Row beside =
@@ -393,7 +439,8 @@ public final class Draft {
         new Made(
             key(),
             before,
-            new StoredRow(beside.with(nextSibling()).knowing(nextContext()), stamp().mint())));
+            new StoredRow(
+                beside.with(nextSibling()).knowing(nextContext()), writer.stamp().mint())));
     for (Edits.Known one : edits.changed()) {
       made.add(new Made(one.id(), one.stored(), new StoredRow(one.row(), null)));
     }
@@ -409,8 +456,8 @@ public final class Draft {
     }
     // What has expired is reaped sooner than a tombstone.
     return expiredMillis == 0
-        ? stamp().tombstone(isOverwritten ? Sibling.STRING : Sibling.EMPTIED)
-        : stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
+        ? writer.stamp().tombstone(isOverwritten ? Sibling.STRING : Sibling.EMPTIED)
+        : writer.stamp().head(Sibling.EMPTIED, Element.NO_VALUE, expiredMillis).stripped();
   }
 
   /** A key is marked as imported only while it holds nothing that a client has written. */
@@ -427,30 +474,21 @@ public final class Draft {
 
   /** The last remove does not raise the floor: there may be elements that have not come here. */
   private ElementContext nextContext() {
-    ElementContext next =
-        isOverwritten
-            ? known.cleared()
-            : known
-                .without(
-                    edits.isCleared()
-                        ? CollectionMetadata.writtenUnder(before.row())
-                        : stored.spent())
-                .without(deleted);
+    ElementContext next = known.without(deleted);
+    if (!isOverwritten) {
+      next =
+          next.without(
+              edits.isCleared() ? CollectionMetadata.writtenUnder(before.row()) : writer.spent());
+    }
     if (edits.changed().isEmpty()) {
       return next;
     }
-    long time = stamp().time();
-    Frontier written =
-        next.written()
-            .join(Frontier.of(stamp().mint().actor(), time))
-            .shortened(ACTORS, time - HybridClock.ofMillis(YOUNG_MILLIS))
-            .shortened(ACTORS * VectorLimit.HARD_FACTOR, time);
-    return new ElementContext(written, next.floor());
+    return writer.withOwnWrite(next);
   }
 
   private Sibling nextHead() {
     byte[] value = born().encode(before.row(), setsDeadline);
-    return stamp().head(edits.type(), value, expiryMillis);
+    return writer.stamp().head(edits.type(), value, expiryMillis);
   }
 
   private CollectionMetadata born() {
@@ -465,22 +503,5 @@ public final class Draft {
               : execution.storedExpiry(execution.nowMillis() + ttlMillis);
     }
     return head;
-  }
-
-  private Stamp stamp() {
-    if (stamp == null) {
-      StoredRow.Mint held = before.mint();
-      long lastTime = held == null ? 0 : known.written().timeOf(held.actor());
-      boolean goesOn = lastTime == 0 || stored.hasKeptSince(lastTime);
-      long latestTime =
-          Math.max(before.row().latestTime(), known.written().latestBeyond(Frontier.EMPTY));
-      ExecutionContext.Coordinator at = execution.coordinator();
-      stamp =
-          new Stamp(
-              at.dots().next(goesOn ? held : null, before.row().context()),
-              at.clock().tickAfter(latestTime),
-              execution.request());
-    }
-    return stamp;
   }
 }

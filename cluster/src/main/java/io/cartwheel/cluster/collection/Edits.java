@@ -7,7 +7,9 @@ import io.cartwheel.cluster.collection.tree.Item;
 import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.ring.ElementId;
 import io.cartwheel.cluster.version.Count;
+import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
@@ -59,6 +61,10 @@ final class Edits {
 
     Row row() {
       return row;
+    }
+
+    boolean isChanged() {
+      return isChanged;
     }
 
     /** What its row shows; null for nothing. */
@@ -176,7 +182,7 @@ final class Edits {
       overdue--;
       expired++;
       counts[ElementKind.FIELD.code()]++;
-      put(known, null);
+      write(known, null, null, null);
     }
     read.put(id, known);
     return known;
@@ -227,7 +233,39 @@ final class Edits {
     // That holds also if this step has deleted the key, as the STORE commands do.
     Row last = isCleared && !known.isChanged ? known.stored.row().siftedBy(context) : known.row;
     Count seen = element != null && last.hasTally() ? Element.countOf(known.kind(), last) : null;
-    write(known, element, seen == null ? null : seen.overwritten(writerOf(known.row)));
+    write(
+        known,
+        element,
+        seen == null ? null : seen.overwritten(writerOf(known.row)),
+        element == null && recordsSource(known)
+            ? FieldRenewals.ofRemoval(known.row, stamp.get().time())
+            : null);
+  }
+
+  /** Removes an element that is not shown, if another site may have renewed it. */
+  void removeHidden(Known known) {
+    if (recordsSource(known) && FieldRenewals.mayHaveExpired(known.row)) {
+      put(known, null);
+    }
+  }
+
+  /** As {@link #increment}, for the same value with another expiry. */
+  void renew(Known known, Element renewed) {
+    if (!recordsSource(known)) {
+      increment(known, renewed);
+      return;
+    }
+    Count before = Objects.requireNonNull(Element.countOf(known.kind(), known.row));
+    // Any value gets a tally, which keeps the time at which it was set.
+    write(
+        known,
+        renewed,
+        before.kept(writerOf(known.row)),
+        FieldRenewals.ofRenewal(known.row, stamp.get().time()));
+  }
+
+  private boolean recordsSource(Known known) {
+    return known.kind() == ElementKind.FIELD && execution.coordinator().recordsSources();
   }
 
   /** As {@link #put}, for what was there plus some amount. */
@@ -239,7 +277,7 @@ final class Edits {
     if (tally == null) {
       put(known, sum);
     } else {
-      write(known, sum, tally);
+      write(known, sum, tally, null);
     }
   }
 
@@ -252,15 +290,15 @@ final class Edits {
 
   // Identity is meant: each change makes another row.
   @SuppressWarnings("ReferenceEquality")
-  private void write(Known known, @Nullable Element element, @Nullable Tally tally) {
+  private void write(
+      Known known,
+      @Nullable Element element,
+      @Nullable Tally tally,
+      @Nullable Derivation derivation) {
     Row before = known.row;
-    Row after =
-        before
-            .discard(before.context())
-            .with(
-                element == null
-                    ? stamp.get().tombstone()
-                    : element.toSibling(stamp.get()).with(tally));
+    Sibling fresh =
+        element == null ? stamp.get().tombstone() : element.toSibling(stamp.get()).with(tally);
+    Row after = before.discard(before.context()).with(fresh.derived(derivation));
     execution.onChanged(known.id.element().length + after.sizeBytes());
     counts[known.kind().code()] += (element == null ? 0 : 1) - (Element.isIn(before) ? 1 : 0);
     known.row = after;

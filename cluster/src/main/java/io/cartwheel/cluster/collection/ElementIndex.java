@@ -7,6 +7,7 @@ import io.cartwheel.cluster.collection.tree.Pages;
 import io.cartwheel.cluster.version.ByteReader;
 import io.cartwheel.cluster.version.ByteWriter;
 import io.cartwheel.cluster.version.ElementContext;
+import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.Row;
@@ -41,7 +42,7 @@ public final class ElementIndex {
   private long[] counts = new long[ElementKind.ALL.size()];
   private Frontier floor = Frontier.EMPTY;
 
-  /** Has all siblings of the rows in the tree. */
+  /** Has all siblings of the rows in the tree, and the writes that these renew. */
   private Frontier indexed = Frontier.EMPTY;
 
   /** How many rows are stored, dead ones too. */
@@ -309,6 +310,7 @@ public final class ElementIndex {
       if (!indexed.covers(write)) {
         indexed = indexed.join(Frontier.of(write.actor(), write.time()));
       }
+      indexed = indexed.join(FieldRenewals.repeatedBy(write));
     }
   }
 

@@ -110,7 +110,8 @@ public final class Elements {
 
   /** Gives another expiry, or {@link Sibling#NO_EXPIRY}, to an element that is there. */
   public void expireAt(Element element, long millis) {
-    increment(new Element(element.name(), element.value(), millis));
+    edits.renew(
+        known(element.name()), asStored(new Element(element.name(), element.value(), millis)));
   }
 
   /** The names of the first {@code most} fields whose expiry is {@link HeldExpiry held}. */
@@ -124,6 +125,8 @@ public final class Elements {
     Element element = known.element();
     if (element != null) {
       edits.put(known, null);
+    } else {
+      edits.removeHidden(known);
     }
     return element;
   }

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.collection;
 
+import io.cartwheel.cluster.version.Derivation;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.HeldExpiry;
 import io.cartwheel.cluster.version.HybridClock;
@@ -36,6 +37,8 @@ public final class ExecutionContext {
    * @param maxBytes that a step may read, and write
    * @param clusterVersion the active one, whose formats are to be written
    * @param site the number of its site, or {@link #NO_SITE}
+   * @param sharedVersion the cluster version that is active at all sites
+   * @param completeness as it was before the keys were read
    */
   public record Coordinator(
       DotAllocator dots,
@@ -43,18 +46,25 @@ public final class ExecutionContext {
       int place,
       long maxBytes,
       int clusterVersion,
-      int site) {
+      int site,
+      int sharedVersion,
+      Completeness completeness) {
     public static final int NO_SITE = -1;
     private static final int PLACES_PER_SITE = 100;
 
     /** In a cluster that is linked to no other. */
     public Coordinator(
         DotAllocator dots, HybridClock clock, int place, long maxBytes, int clusterVersion) {
-      this(dots, clock, place, maxBytes, clusterVersion, NO_SITE);
+      this(
+          dots, clock, place, maxBytes, clusterVersion, NO_SITE, clusterVersion, Completeness.FULL);
     }
 
     boolean isLinked() {
       return site != NO_SITE;
+    }
+
+    boolean recordsSources() {
+      return isLinked() && Derivation.hasSourceAt(sharedVersion);
     }
 
     /** Tells it from the key's other coordinators, at all sites. */

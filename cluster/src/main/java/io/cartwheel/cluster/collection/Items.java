@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.Sibling;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import java.util.Objects;
  * How an element's row appears in the index. The first byte of a key tells the order.
  *
  * <pre>
- * by name    as it is stored                      time: of its oldest sibling; tag: dots and size
+ * by name    as it is stored                      time: of its oldest value; tag: dots and size
  * by value   0x40 + kind, value, name             tag: the length of the value
  * by expiry  0x80, milliseconds, as it is stored  tag: the same
  * </pre>
@@ -99,7 +100,7 @@ public final class Items {
   private static long oldestTimeOf(Row row) {
     long oldest = Long.MAX_VALUE;
     for (int i = 0; i < row.count(); i++) {
-      oldest = Math.min(oldest, row.sibling(i).time());
+      oldest = Math.min(oldest, FieldRenewals.oldestTimeOf(row.sibling(i)));
     }
     return oldest;
   }
@@ -113,11 +114,22 @@ public final class Items {
     for (int i = 0; i < row.count(); i++) {
       Sibling sibling = row.sibling(i);
       dots =
-          Long.rotateLeft((dots ^ sibling.actor()) * ODD, Integer.SIZE)
-              + (row.count() == 1 ? 0 : sibling.counter());
+          mix(dots, sibling.actor())
+              + (row.count() == 1 && sibling.derivation() == null ? 0 : sibling.counter());
       bytes += sibling.contentBytes();
     }
     return dots << SIZE_BITS | (Long.SIZE - Long.numberOfLeadingZeros(bytes));
+  }
+
+  private static long mix(long dots, long actor) {
+    return Long.rotateLeft((dots ^ actor) * ODD, Integer.SIZE);
+  }
+
+  /**
+   * Whether the row of an item by name has one sibling, which this actor wrote at the item's time.
+   */
+  static boolean isWrittenBy(Item item, long actor) {
+    return (item.tag() ^ (mix(0, actor) << SIZE_BITS)) >>> SIZE_BITS == 0;
   }
 
   /** About how many bytes the element of an item has; at most twice too many. */

@@ -29,7 +29,8 @@ public record Pack(StoredRow head, List<Entry> entries) {
   public record Entry(byte[] name, StoredRow row) {
     /** Whether nothing of the row lies below the floor. */
     public boolean isSiftedBy(ElementContext context) {
-      return context.floor().isEmpty() || row.row().siftedBy(context).equals(row.row());
+      return (context.floor().isEmpty() && row.row().count() < 2)
+          || row.row().siftedBy(context).equals(row.row());
     }
 
     /** Whether it is in the index. */

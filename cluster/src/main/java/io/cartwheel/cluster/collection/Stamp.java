@@ -26,6 +26,7 @@ record Stamp(StoredRow.Mint mint, long time, RequestId request) {
         && sibling.isOf(NO_REQUEST)
         && sibling.readModifyWrite()
         && sibling.tally() == null
+        && sibling.derivation() == null
         && sibling.importMark() == Sibling.NOT_IMPORTED;
   }
 

@@ -75,6 +75,16 @@ public interface StoredKey {
    */
   long snapshot(StoredRow head);
 
+  /** The same for a snapshot that remembers its {@link #completeWrites}. */
+  default long snapshot(StoredRow head, Frontier complete) {
+    return snapshot(head);
+  }
+
+  /** Of a snapshot: the writes that had arrived in full when it was taken. Else null. */
+  default @Nullable Frontier completeWrites() {
+    return null;
+  }
+
   /** What was kept under a name; null if it is gone, or another node's. */
   @Nullable StoredKey snapshot(long name);
 

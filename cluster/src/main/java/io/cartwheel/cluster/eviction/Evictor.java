@@ -166,6 +166,10 @@ public final class Evictor implements ShardService, CacheTraffic {
       victims.onEvict(from, asked);
     } else if (message instanceof KeysRead told) {
       told.positions().forEach(caches.references()::set);
+      if (from.equals(home.self()) && home.ring().table() != null) {
+        // The site port has passed on the report of another site.
+        reports.tellOwners(told.positions());
+      }
     } else if (message instanceof Overfull told) {
       throttle.onOverfull(told);
     }

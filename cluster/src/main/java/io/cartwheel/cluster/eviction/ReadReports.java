@@ -6,22 +6,33 @@ import io.cartwheel.cluster.ring.Position;
 import io.cartwheel.cluster.shard.Shard;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * Tells all owners which keys this node's clients have read. A read reaches only R of them, and the
- * others would take the key for unused.
+ * others would take the key for unused. So would other sites, whose evictions reach this one: one
+ * node of each is told, and tells the owners there.
  */
 final class ReadReports {
   /** Per tick. Further reads are not reported; a hot key will be read again. */
   private static final int MAX_POSITIONS = 16_384;
 
+  /** Other sites hear of a hot key once in so many ticks. */
+  private static final int TICKS_PER_SITE_REPORT = 5;
+
+  /** The shared cluster version from which sites take each other's reports. */
+  private static final int SITES_SINCE = 3;
+
   private final Shard home;
   private final int partitions;
   private long[] positions = {};
   private int count;
+  private final Set<Long> forSites = new LinkedHashSet<>();
+  private long ticks;
 
   ReadReports(Shard home, int partitions) {
     this.home = home;
@@ -30,7 +41,7 @@ final class ReadReports {
 
   /** From any thread. */
   void onRead(long position) {
-    if (!home.ring().reachable().isEmpty()) {
+    if (!home.ring().reachable().isEmpty() || home.ring().sites().isLinked()) {
       add(position);
     }
   }
@@ -50,8 +61,27 @@ final class ReadReports {
 
   /** On the home shard's loop. Leaves out the keys that have been written since. */
   void send(ReferenceBits references) {
+    List<Long> read =
+        Arrays.stream(takeAll()).filter(references::isSet).distinct().boxed().toList();
+    tellOwners(read);
+    if (home.ring().sites().isLinked() && home.ring().sharedVersion() >= SITES_SINCE) {
+      tellSites(read);
+    }
+  }
+
+  private void tellSites(List<Long> read) {
+    read.stream().limit(MAX_POSITIONS - forSites.size()).forEach(forSites::add);
+    if (++ticks % TICKS_PER_SITE_REPORT == 0 && !forSites.isEmpty()) {
+      KeysRead report = new KeysRead(List.copyOf(forSites));
+      forSites.clear();
+      home.ring().sites().gateways().forEach(gateway -> home.send(gateway, report));
+    }
+  }
+
+  /** Tells the other owners at this site. */
+  void tellOwners(List<Long> all) {
     Map<NodeName, List<Long>> byOwner = new TreeMap<>();
-    for (long position : Arrays.stream(takeAll()).filter(references::isSet).distinct().toArray()) {
+    for (long position : all) {
       for (NodeName owner :
           home.ring().owners(Position.partition(position, partitions)).keepers()) {
         byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(position);

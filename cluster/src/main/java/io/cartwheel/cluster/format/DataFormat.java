@@ -18,6 +18,8 @@ public enum DataFormat {
   /** A stored row, and a row inside a message or a commit record. */
   ROW(1),
   PACKED_COLLECTION(2),
+  /** What linked sites record of a write's past; 2 adds its source. By the shared version. */
+  DERIVATION(1, 1, 2),
   /** The types that a key can have; 2 adds JSON documents, with their operation and events. */
   KEY_TYPES(1, 2),
   HINT(1),

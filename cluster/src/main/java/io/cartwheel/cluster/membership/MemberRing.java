@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.ring.KeyspaceChange;
 import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Member;
@@ -116,6 +117,11 @@ public final class MemberRing implements Ring {
   @Override
   public boolean isConverged() {
     return membership.isConverged();
+  }
+
+  @Override
+  public Completeness completeness() {
+    return membership.completeness().receivedUpTo(sites().receivedTime());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.membership;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.environment.Clock;
 import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.environment.Memory;
@@ -63,6 +64,7 @@ public final class Membership {
   private final MemberClocks clocks;
   private final Heartbeats heartbeats;
   private final Convergence convergence;
+  private final SyncHorizon horizon;
   private final Members members;
   private final Restore restore;
   private final PeerGate gate;
@@ -116,6 +118,7 @@ public final class Membership {
             settings.heartbeatTimeoutMillis());
     this.heartbeats = new Heartbeats(self.name(), machine.diskLow, clocks);
     this.convergence = new Convergence(self.name(), heartbeats);
+    this.horizon = new SyncHorizon(self.name(), heartbeats);
     PersistedRingState persisted = RingNotes.read(memory);
     List<String> seeds =
         persisted != null && restore.isCopy()
@@ -256,6 +259,10 @@ public final class Membership {
 
   boolean isConverged() {
     return convergence.hasLasted();
+  }
+
+  Completeness completeness() {
+    return horizon.in(view());
   }
 
   /** A peer tells or asks something. */
@@ -423,6 +430,7 @@ public final class Membership {
     gossip.change(() -> bootstrap.leaveIfEmpty(held.isAllHandedOn()));
     gossip.onTick();
     convergence.onTick(views.current(), held, now);
+    horizon.onTick(views.current(), now, clock.wallMillis());
     keyspaces.onTick();
     proposals.onTick();
     versions.onTick();

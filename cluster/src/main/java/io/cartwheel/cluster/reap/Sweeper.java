@@ -273,7 +273,7 @@ final class Sweeper implements RowStore.Listener {
       case KEEP -> {}
       case STRIP -> removeValues(found.id(), nowMillis);
       case DROP -> {
-        if (place >= 0 || deadRows.hasBytesToStrip(row, nowMillis)) {
+        if (remover.mayDrop(found.id(), row) || deadRows.hasBytesToStrip(row, nowMillis)) {
           removeValues(found.id(), nowMillis);
         }
       }

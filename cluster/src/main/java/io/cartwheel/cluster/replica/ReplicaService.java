@@ -123,7 +123,8 @@ public final class ReplicaService {
       ShortRows shortRows = new ShortRows(settings.partitions());
       rows.listen(shortRows);
       rows.readManyAtOnce(shortRows::isShort);
-      LiveCounts counts = new LiveCounts(shard.share(), settings.partitions(), loop);
+      LiveCounts counts =
+          new LiveCounts(shard.share(), settings.partitions(), loop, shard.ring().keyspaces());
       rows.listen(counts);
       Hints hints = new Hints(shard, settings.partitions(), rows, disk, budget);
       rows.listen(hints);
@@ -257,6 +258,7 @@ public final class ReplicaService {
     parts.trees.onKeyspaces(after);
     if (before.anyKey(after, (old, next) -> old.conflicts() != next.conflicts())) {
       parts.conflicts.surveyAgain();
+      parts.counts.onConflictsChanged(after, parts.survey);
     }
   }
 

@@ -161,6 +161,8 @@ public interface Coordinator {
    * @param partitions to search; others are skipped
    * @param types of the keys that are wanted, as their siblings have them
    * @param filter accepts the keys that are wanted, by their versions; strings' values are left out
+   * @param includesHidden whether keys whose values have all lost to concurrent writes are wanted
+   *     too
    */
   record ScanRequest(
       int database,
@@ -171,7 +173,8 @@ public interface Coordinator {
       boolean misses,
       PartitionSet partitions,
       IntPredicate types,
-      Predicate<Reading> filter) {
+      Predicate<Reading> filter,
+      boolean includesHidden) {
     /** For keys of all types. */
     public ScanRequest(
         int database,
@@ -190,7 +193,8 @@ public interface Coordinator {
           misses,
           partitions,
           type -> true,
-          key -> true);
+          key -> true,
+          false);
     }
 
     /** A page of all partitions that asks as many owners as a read does. */
@@ -201,7 +205,22 @@ public interface Coordinator {
     /** The same request from another position on. */
     public ScanRequest startingAt(long position) {
       return new ScanRequest(
-          database, position, to, limit, granularityBits, misses, partitions, types, filter);
+          database,
+          position,
+          to,
+          limit,
+          granularityBits,
+          misses,
+          partitions,
+          types,
+          filter,
+          includesHidden);
+    }
+
+    /** The same request with {@link #includesHidden}. */
+    public ScanRequest withHidden() {
+      return new ScanRequest(
+          database, from, to, limit, granularityBits, misses, partitions, types, filter, true);
     }
   }
 

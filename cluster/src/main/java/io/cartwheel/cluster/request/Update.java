@@ -50,6 +50,11 @@ public interface Update<R> {
     return false;
   }
 
+  /** Whether its deletes may also take elements that have not reached the coordinator. */
+  default boolean deletesUnseen() {
+    return false;
+  }
+
   /** The same update for a transaction, where it must do all its work in one step. */
   default Update<R> inTransaction() {
     return this;

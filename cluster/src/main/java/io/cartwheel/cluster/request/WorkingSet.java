@@ -31,6 +31,7 @@ public final class WorkingSet {
   private static final class Value {
     private final Reading original;
     private Change change = Change.NONE;
+    private boolean deletesHidden;
 
     Value(Reading original) {
       this.original = original;
@@ -177,6 +178,29 @@ public final class WorkingSet {
     } else if (change instanceof Change.Delete) {
       drafts().get(key).delete();
     }
+  }
+
+  /** For a delete that has found the key missing: its row may still need a tombstone. */
+  public void deleteHidden(int key) {
+    if (values != null) {
+      values[key].deletesHidden = true;
+    } else {
+      drafts().get(key).deleteHidden();
+    }
+  }
+
+  /** Whether {@link #deleteHidden} is all that has happened to a key of a set {@link #ofValues}. */
+  public boolean deletesHidden(int key) {
+    Value value = Objects.requireNonNull(values)[key];
+    return value.deletesHidden && value.change instanceof Change.None;
+  }
+
+  /** Whether the change of such a key would end a collection. */
+  public boolean overwrites(int key) {
+    Change change = Objects.requireNonNull(values)[key].change;
+    return change instanceof Change.Put put
+        ? !Sibling.isCollection(put.type())
+        : !(change instanceof Change.None);
   }
 
   private static void put(Draft key, Change.Put put) {

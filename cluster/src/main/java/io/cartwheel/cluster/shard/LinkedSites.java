@@ -33,6 +33,11 @@ public interface LinkedSites {
     return Long.MAX_VALUE;
   }
 
+  /** The hybrid time up to which this site has the writes of every other. It survives a cut. */
+  default long receivedTime() {
+    return Long.MAX_VALUE;
+  }
+
   /** Whether this site settles the key's head. If two did, each would unsettle it for the other. */
   default boolean settles(EntryId key) {
     return true;

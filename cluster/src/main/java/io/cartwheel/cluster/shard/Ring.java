@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.shard;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.KeyspaceChange;
@@ -250,5 +251,10 @@ public interface Ring {
   /** Whether all members have been in sync for a while, and none holds rows for another. */
   default boolean isConverged() {
     return isWhole();
+  }
+
+  /** Which writes a read that begins now is sure to find. */
+  default Completeness completeness() {
+    return Completeness.FULL;
   }
 }

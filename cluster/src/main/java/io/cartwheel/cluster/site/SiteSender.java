@@ -8,6 +8,7 @@ import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.NodeName;
 import io.cartwheel.cluster.shard.Shard;
 import io.cartwheel.cluster.shard.ShardService;
+import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.BitSet;
@@ -120,7 +121,9 @@ final class SiteSender implements RowStore.Listener, ShardService {
    * True also if the second row has only expired or been purged, which each site sees to itself.
    */
   private static boolean knowsAllOf(Row first, Row second) {
-    return first.context().covers(second.context()) && first.elements().covers(second.elements());
+    return first.context().covers(second.context())
+        && first.elements().covers(second.elements())
+        && !FieldRenewals.isDropped(first, second);
   }
 
   private void queue(PartitionFeed feed, KeyedRow row) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class SiteView implements LinkedSites {
   private final CacheAgreement caches;
   private volatile @Nullable Parsed parsed;
   private volatile long stableTime;
+  private final AtomicLong receivedTime = new AtomicLong();
 
   public SiteView(
       Supplier<SystemDatabase.Contents> contents,
@@ -96,6 +98,10 @@ public final class SiteView implements LinkedSites {
       }
     }
     stableTime = least;
+    directory.others().stream()
+        .mapToLong(from -> reports.watermark(from.id(), directory.ownId()))
+        .min()
+        .ifPresent(time -> receivedTime.accumulateAndGet(time, Math::max));
   }
 
   @Override
@@ -117,6 +123,11 @@ public final class SiteView implements LinkedSites {
   @Override
   public long stableTime() {
     return isLinked() ? stableTime : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long receivedTime() {
+    return isLinked() ? receivedTime.get() : Long.MAX_VALUE;
   }
 
   @Override

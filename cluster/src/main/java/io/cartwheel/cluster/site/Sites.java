@@ -1,6 +1,7 @@
 package io.cartwheel.cluster.site;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cartwheel.cluster.message.CacheMessage;
 import io.cartwheel.cluster.message.Message;
 import io.cartwheel.cluster.message.SiteMessages;
 import io.cartwheel.cluster.message.SiteMessages.Done;
@@ -213,8 +214,9 @@ public final class Sites implements ShardService {
         } else {
           receivers.get(shard).refuse(from, request);
         }
-      } else if (message instanceof SiteMessages.Publish) {
-        // The bus takes it from here.
+      } else if (message instanceof SiteMessages.Publish
+          || message instanceof CacheMessage.KeysRead) {
+        // The bus or the evictor takes it from here.
         first.send(first.self(), message);
       } else if (shard == 0) {
         system.onMessage(from, message);

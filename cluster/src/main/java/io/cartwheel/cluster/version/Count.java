@@ -43,6 +43,11 @@ public record Count(byte[] value, Tally tally) {
         : (before == null ? Tally.NOTHING : before.tally).plus(to.subtract(from), writer);
   }
 
+  /** The tally of a write that repeats this value. */
+  public Tally kept(Tally.Writer writer) {
+    return tally.plus(BigDecimal.ZERO, writer);
+  }
+
   /** The tally of a write that sets another value in place of this one. */
   public Tally overwritten(Tally.Writer writer) {
     return tally.setAt(writer.time(), writer.actor()).plus(BigDecimal.ZERO, writer);

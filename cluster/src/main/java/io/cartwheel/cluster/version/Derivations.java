@@ -9,10 +9,20 @@ public final class Derivations {
   private Derivations() {}
 
   /**
+   * @param fresh with its tally, if it is a counter
    * @param shown the value from which the fresh one was computed, or null
    * @param seen the context that it overwrites
    */
-  public static Derivation of(Sibling fresh, @Nullable Sibling shown, VersionVector seen) {
+  public static Derivation of(
+      Sibling fresh, @Nullable Sibling shown, VersionVector seen, int sharedVersion) {
+    Derivation times = timesOf(fresh, shown, seen);
+    Tally tally = fresh.tally();
+    return tally != null && Derivation.hasSourceAt(sharedVersion)
+        ? CounterResets.withSource(times, tally)
+        : times;
+  }
+
+  private static Derivation timesOf(Sibling fresh, @Nullable Sibling shown, VersionVector seen) {
     long now = fresh.time();
     if (shown == null) {
       return new Derivation(

@@ -71,9 +71,11 @@ public final class DotAllocator {
   }
 
   /** Records the {@link Derivation} of such a write. */
-  public static StoredRow derived(StoredRow stamped, Reading read) {
+  public static StoredRow derived(StoredRow stamped, Reading read, int sharedVersion) {
     Sibling fresh = stamped.row().sibling(0);
-    return withOnly(stamped, fresh.derived(Derivations.of(fresh, read.single(), read.context())));
+    return withOnly(
+        stamped,
+        fresh.derived(Derivations.of(fresh, read.single(), read.context(), sharedVersion)));
   }
 
   private static StoredRow withOnly(StoredRow stamped, Sibling sibling) {
@@ -103,12 +105,15 @@ public final class DotAllocator {
    * @param held null to begin a fresh actor
    */
   public StoredRow.Mint next(StoredRow.@Nullable Mint held, VersionVector context) {
-    if (held != null
-        && held.process() == process
-        && context.counterOf(held.actor()) <= held.counter()) {
+    if (held != null && continues(held, context)) {
       return new StoredRow.Mint(held.actor(), held.counter() + 1, process);
     }
     return new StoredRow.Mint(freshActor(), 1, process);
+  }
+
+  /** Whether the row's next write goes on with this actor. */
+  public boolean continues(StoredRow.Mint held, VersionVector context) {
+    return held.process() == process && context.counterOf(held.actor()) <= held.counter();
   }
 
   /** The right of this process to continue an actor after this dot. */

@@ -35,9 +35,9 @@ public record ElementContext(Frontier written, Frontier floor) {
     return floor.covers(deleted) ? this : new ElementContext(written, floor.join(deleted));
   }
 
-  /** With all known elements deleted. */
-  public ElementContext cleared() {
-    return without(written);
+  /** Whether elements of a write after this time may live. */
+  public boolean hasWritesAfter(long time) {
+    return written.latestBeyond(floor) > time;
   }
 
   int sizeBytes() {

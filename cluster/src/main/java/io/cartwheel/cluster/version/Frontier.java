@@ -28,6 +28,15 @@ public final class Frontier {
     return time <= 0 ? EMPTY : new Frontier(0, new long[] {actor, time});
   }
 
+  /** The writes that a context knows of. */
+  public static Frontier of(VersionVector context) {
+    Frontier known = EMPTY;
+    for (int i = 0; i < context.size(); i++) {
+      known = known.join(of(context.actorAt(i), context.timeAt(i)));
+    }
+    return known;
+  }
+
   public boolean isEmpty() {
     return horizon == 0 && entries.length == 0;
   }
@@ -95,6 +104,9 @@ public final class Frontier {
 
   /** Those of its writes that are not later than this. */
   public Frontier upTo(long time) {
+    if (time == Long.MAX_VALUE) {
+      return this;
+    }
     return build(Math.min(horizon, time), actors(), actor -> Math.min(timeOf(actor), time));
   }
 
@@ -134,7 +146,8 @@ public final class Frontier {
     return entries.length / STRIDE;
   }
 
-  private long[] actors() {
+  /** Those that have entries of their own. */
+  public long[] actors() {
     long[] actors = new long[entries.length / STRIDE];
     Arrays.setAll(actors, i -> entries[i * STRIDE]);
     return actors;

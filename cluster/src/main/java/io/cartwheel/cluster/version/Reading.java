@@ -77,8 +77,9 @@ public record Reading(
    *     is dead
    */
   public static Reading of(Row merged, boolean newest, long nowMillis) {
-    Reading reading =
-        ofResolved(Derivations.resolved(merged.withoutEmptiedHeads()), newest, nowMillis);
+    Row row = merged.withoutEmptiedHeads();
+    Row standing = newest ? CounterResets.resolved(row) : row;
+    Reading reading = ofResolved(Derivations.resolved(standing), newest, nowMillis);
     return newest && merged.count() > 1 && reading.exists()
         ? new Reading(
             reading.context, List.of(HyperLogLogs.united(reading.live.get(0), merged, nowMillis)))

@@ -267,15 +267,30 @@ public final class Row {
   }
 
   /**
-   * What is left of an element's row above a floor; this very object if that is all. A row without
-   * siblings stays while it hides a write that the floor does not.
+   * Whether a delete or a string has replaced a collection, of which elements may have survived.
+   */
+  public boolean hasSparedElements() {
+    return first != null
+        && more.length == 0
+        && !first.isCollection()
+        && first.type() != Sibling.EMPTIED
+        && elements.hasWritesAfter(0);
+  }
+
+  /**
+   * What is left of an element's row above a floor, without {@linkplain FieldRenewals void
+   * renewals}; this very object if that is all. A row without siblings stays while it hides a write
+   * that the floor does not.
    */
   public Row siftedBy(ElementContext head) {
     Frontier floor = head.floor();
+    Row standing = FieldRenewals.withoutVoid(this, floor);
     if (floor.isEmpty() || isEmpty()) {
-      return this;
+      return standing;
     }
-    return floor.covers(context) ? EMPTY : without(floor::covers);
+    return floor.covers(context)
+        ? EMPTY
+        : standing.without(one -> floor.covers(one) && !FieldRenewals.voidsMoreThan(one, floor));
   }
 
   /** The row with one more sibling, whose dot nobody has seen. */

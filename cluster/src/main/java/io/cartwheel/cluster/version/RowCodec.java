@@ -14,7 +14,7 @@ import java.util.List;
  *           index of its actor in the vector (varint), flags (1 byte), type (1 byte),
  *           [LAST unset: counter (varint), time (8 bytes)] [EXPIRES: ms (8 bytes)],
  *           request (8 bytes, varint), [form VALUE: length (varint), bytes],
- *           [IMPORTED: mark (4 bytes)], [DERIVED: three times (24 bytes)],
+ *           [IMPORTED: mark (4 bytes)], [DERIVED: see {@link Derivation}],
  *           [COUNTED: tally, see {@link TallyCodec}]
  * head    = 0, 1 (no row begins so), element context, row: in place of a row that has one
  * stored  = format (1 byte), local flags (1 byte),
@@ -244,9 +244,7 @@ public final class RowCodec {
       out.writeInt(sibling.importMark());
     }
     if (derivation != null) {
-      out.writeLong(derivation.bornTime())
-          .writeLong(derivation.valueTime())
-          .writeLong(derivation.expiryTime());
+      derivation.write(out);
     }
     if (tally != null) {
       TallyCodec.write(out, tally);
@@ -305,7 +303,7 @@ public final class RowCodec {
       }
     }
     if ((flags & DERIVED) != 0) {
-      sibling = sibling.derived(new Derivation(time(in), time(in), time(in)));
+      sibling = sibling.derived(Derivation.read(in));
     }
     if (isCounted && form == Sibling.Form.OMITTED) {
       TallyCodec.skip(in);

@@ -238,7 +238,7 @@ public final class Sibling {
     return mark == importMark ? this : new Sibling(this, form(), tally(), mark);
   }
 
-  /** Null unless a linked site has computed it from the string before. */
+  /** Null unless a linked site has computed it from the value before. */
   public @Nullable Derivation derivation() {
     return history instanceof Derived derived ? derived.derivation : null;
   }
@@ -344,7 +344,8 @@ public final class Sibling {
             requestProcess,
             requestSequence,
             readModifyWrite)
-        .marked(importMark);
+        .marked(importMark)
+        .derived(derivation());
   }
 
   /** The length of the value that is here, 0 if there is none. */
@@ -357,7 +358,7 @@ public final class Sibling {
     Tally tally = tally();
     return valueBytes()
         + (tally == null ? 0 : TallyCodec.sizeBytes(tally))
-        + (derivation() == null ? 0 : Derivation.BYTES);
+        + (history instanceof Derived derived ? derived.derivation.sizeBytes() : 0);
   }
 
   /** Compares contents, including the value's bytes. */

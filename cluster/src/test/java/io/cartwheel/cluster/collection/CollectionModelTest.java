@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -73,6 +74,22 @@ class CollectionModelTest {
   }
 
   @Test
+  void deletesDuringCatchUp_inEveryOrder_takeExactlyWhatTheySaw() {
+    explore(
+        List.of(
+            new Step("catch-up", ModelWorld::beginCatchUp),
+            run(1, Command.PUT, 0),
+            run(1, Command.PUT, 1)),
+        steps(2, 2, Command.DEL),
+        Tier.size(3, 4, 5));
+  }
+
+  @Test
+  void walks_duringCatchUp_keepAllPromises() {
+    walk(Conflicts.NEWEST, ModelWorld::beginCatchUp, Command.DEL, Command.SET, Command.SETTLE);
+  }
+
+  @Test
   void expiries_inEveryOrder_takeOnlyWhatWasWrittenBeforeThem() {
     explore(
         List.of(run(0, Command.PUT, 1), run(0, Command.EXPIRE, 0), copyAll(0, 1)),
@@ -109,6 +126,10 @@ class CollectionModelTest {
   }
 
   private static void walk(Conflicts conflicts, Command... ofKeys) {
+    walk(conflicts, world -> {}, ofKeys);
+  }
+
+  private static void walk(Conflicts conflicts, Consumer<ModelWorld> setUp, Command... ofKeys) {
     List<Step> steps = steps(3, 3, ofKeys);
     for (int node : new int[] {0, 1, 2}) {
       steps.add(new Step("tick", ModelWorld::tick));
@@ -126,6 +147,7 @@ class CollectionModelTest {
     for (int seed : IntStream.range(0, WALKS).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       ModelWorld world = new ModelWorld(3, 3, conflicts);
+      setUp.accept(world);
       List<Step> path = new ArrayList<>();
       Supplier<String> told = () -> "seed " + seed + ": " + path;
       for (int left = random.nextInt(LONGEST_WALK); left >= 0; left--) {

@@ -73,6 +73,11 @@ final class ModelWorld implements Clock {
   private final SplittableRandom random = new SplittableRandom(1);
   private long nowMillis = 1_000;
   private boolean hasLostWrites;
+  private Completeness completeness = Completeness.FULL;
+
+  /** The puts that a DEL or a SET has seen. */
+  private long allDeleted;
+
   private final HybridClock clock = new HybridClock(this);
 
   ModelWorld(int nodes, int fields, Keyspace.Conflicts conflicts) {
@@ -93,6 +98,16 @@ final class ModelWorld implements Clock {
     return nowMillis * 1_000_000;
   }
 
+  /** From now on replicas know that rows may be in transit, and delete only what they hold. */
+  boolean beginCatchUp() {
+    completeness = Completeness.upTo(0);
+    return true;
+  }
+
+  private boolean isCatchingUp() {
+    return !completeness.equals(Completeness.FULL);
+  }
+
   private static byte[] name(int field) {
     return new byte[] {(byte) field};
   }
@@ -104,7 +119,14 @@ final class ModelWorld implements Clock {
   private Draft draft(int node) {
     ExecutionContext.Coordinator at =
         new ExecutionContext.Coordinator(
-            minters[node], clock, node, Integer.MAX_VALUE, DataFormat.SUPPORTED.newest());
+            minters[node],
+            clock,
+            node,
+            Integer.MAX_VALUE,
+            DataFormat.SUPPORTED.newest(),
+            ExecutionContext.Coordinator.NO_SITE,
+            DataFormat.SUPPORTED.newest(),
+            completeness);
     return new Draft(
         replicas[node],
         keyspace,
@@ -136,6 +158,13 @@ final class ModelWorld implements Clock {
     }
     long saw = isOfField ? replicas[node].standing(id(argument)).written() : 0;
     long deleted = command == Command.DEL || command == Command.SET ? shown(draft) : 0;
+    allDeleted |= deleted;
+    if (isCatchingUp() && (command == Command.DEL || command == Command.SET)) {
+      saw =
+          IntStream.range(0, fields)
+              .mapToLong(field -> replicas[node].standing(id(field)).written())
+              .reduce(0, (a, b) -> a | b);
+    }
     byte[] value = {(byte) writes.size()};
     boolean hadHead = draft.original().live().stream().anyMatch(Sibling::isCollection);
     switch (command) {
@@ -160,7 +189,11 @@ final class ModelWorld implements Clock {
     }
     List<Tagged> rows = new ArrayList<>();
     for (Draft.Made made : draft.finish()) {
-      long ended = made.id() instanceof Key ? deleted : saw;
+      // While catching up, the rows of a delete take effect one by one.
+      long ended =
+          made.id() instanceof Key
+              ? (isCatchingUp() ? 0 : deleted)
+              : saw & replica.row(made.id()).written();
       replica.store(
           made.after(),
           new Tagged(
@@ -173,6 +206,7 @@ final class ModelWorld implements Clock {
       rows.add(replica.row(made.id()));
     }
 
+    assertEquals(0, shown(draft(node)) & deleted, "a delete has left what it saw");
     return !rows.isEmpty()
         && writes.add(
             new Write(
@@ -321,7 +355,7 @@ final class ModelWorld implements Clock {
   }
 
   private boolean isAccountedFor(int put, long shown) {
-    if (writes.get(put).command == Command.REMOVE || has(shown, put)) {
+    if (writes.get(put).command != Command.PUT || has(shown, put)) {
       return true;
     }
     // It is also under the deadlines that it has not heard of, unless it came after them.
@@ -337,7 +371,8 @@ final class ModelWorld implements Clock {
       // A deadline that was set or kept after the put deletes it, once somebody writes after that
       // time.
       boolean deletes =
-          has(write.heard, put) && (write.overwrites() || dueMillis <= write.atMillis);
+          has(write.heard, put)
+              && ((write.overwrites() && !isCatchingUp()) || dueMillis <= write.atMillis);
       if (deletes || (has(write.saw, put) && isAccountedFor(number, shown))) {
         return true;
       }
@@ -367,6 +402,7 @@ final class ModelWorld implements Clock {
     for (int node = 0; node < replicas.length; node++) {
       assertTrue(draft(node).isSettled(), "head and elements are at odds");
       assertEquals(shown(draft(0)), shown(draft(node)));
+      assertTrue(hasLostWrites || (shown(draft(node)) & allDeleted) == 0, "a delete is undone");
       assertEquals(replicas[0].index().tree().digest(), replicas[node].index().tree().digest());
     }
   }

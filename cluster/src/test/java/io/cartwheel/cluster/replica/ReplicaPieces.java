@@ -31,7 +31,8 @@ public final class ReplicaPieces {
       OneShard on, Shard shard, InSyncState inSync, long oldestMergeMillis) {
     Hints hints = hints(on, shard, new HintBudget(1 << 20, on.time, on.metrics));
     LiveCounts unsurveyed =
-        new LiveCounts(shard.share(), shard.ring().table().partitions(), on.loop);
+        new LiveCounts(
+            shard.share(), shard.ring().table().partitions(), on.loop, shard.ring().keyspaces());
     return new ReplicaShard(shard, on.disk, on.rows, hints, unsurveyed, inSync, oldestMergeMillis);
   }
 

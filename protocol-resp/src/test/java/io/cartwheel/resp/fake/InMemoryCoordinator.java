@@ -259,7 +259,11 @@ public final class InMemoryCoordinator implements Coordinator {
           keys.get(i),
           isOver
               ? new StoredRow(
-                  stamped.row().knowing(stamped.row().elements().cleared()), stamped.mint())
+                  stamped
+                      .row()
+                      .knowing(
+                          stamped.row().elements().without(stamped.row().elements().written())),
+                  stamped.mint())
               : stamped);
     }
     after.values().removeIf(StoredRow::isAbsent);

@@ -113,7 +113,8 @@ public final class PartlyFailing implements Coordinator {
             request.misses(),
             request.partitions(),
             request.types(),
-            request.filter()),
+            request.filter(),
+            request.includesHidden()),
         done);
   }
 

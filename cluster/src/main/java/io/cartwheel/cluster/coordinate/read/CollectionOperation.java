@@ -74,7 +74,9 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
             place,
             maxBytes,
             shard.ring().clusterVersion(),
-            shard.ring().sites().ownNumber());
+            shard.ring().sites().ownNumber(),
+            shard.ring().sharedVersion(),
+            shard.ring().completeness());
   }
 
   /**
@@ -130,6 +132,11 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
 
   /** These requests have run in this step and were not refused; they are to be answered. */
   protected abstract void onStep(List<T> executed);
+
+  /** A request was refused in a step, which has ended. */
+  protected void onRefused(T request, AttemptResult why) {
+    request.end(why);
+  }
 
   /** All requests have run or been refused: the next group of the keys may begin. */
   protected abstract void onFinished();
@@ -197,7 +204,7 @@ public abstract class CollectionOperation<T extends PendingRequest> extends Oper
         if (refusal == null) {
           executed.add(request);
         } else {
-          refusals.add(() -> request.end(refusal));
+          refusals.add(() -> onRefused(request, refusal));
         }
       } catch (CacheMiss miss) {
         later.add(request);

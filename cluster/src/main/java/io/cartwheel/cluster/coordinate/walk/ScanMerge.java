@@ -30,6 +30,7 @@ final class ScanMerge {
   /**
    * @param to where the range ends
    * @param newest whether a key's keyspace shows only its latest sibling
+   * @param wanted is also asked about keys whose values are all hidden
    */
   static Page merge(
       List<Scanned> pages,
@@ -53,7 +54,7 @@ final class ScanMerge {
     rows.forEach(
         (key, row) -> {
           Reading shown = Reading.of(row, newest.test(key), nowMillis);
-          if (shown.exists() && wanted.test(shown)) {
+          if ((shown.exists() || row.liveCount(nowMillis) > 0) && wanted.test(shown)) {
             live.add(key);
           }
         });

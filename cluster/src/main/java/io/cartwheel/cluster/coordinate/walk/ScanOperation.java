@@ -188,7 +188,10 @@ public final class ScanOperation {
             scan.pages(),
             range.to(),
             key -> shard.ring().keyspaces().of(key).conflicts() == Keyspace.Conflicts.NEWEST,
-            key -> request.types().test(key.live().get(0).type()) && request.filter().test(key),
+            key ->
+                key.exists()
+                    ? request.types().test(key.live().get(0).type()) && request.filter().test(key)
+                    : request.includesHidden(),
             shard.hybrid().expiry().nowMillis());
     passedRows += page.rows();
     keys.addAll(page.live());

@@ -21,6 +21,7 @@ public final class PendingWrite extends PendingRequest {
   /** Whether it turned out to change nothing after too few replicas had been asked. */
   private boolean onlyReads;
 
+  private boolean removesElements;
   private boolean isExecuted;
   private boolean hasRows;
   private @Nullable Runnable publishEvents;
@@ -74,12 +75,17 @@ public final class PendingWrite extends PendingRequest {
   }
 
   public boolean usesElements() {
-    return requester().update().usesElements();
+    return removesElements || requester().update().usesElements();
+  }
+
+  /** It overwrites a collection that may have arrived in part, and must start again on drafts. */
+  public void onRemovesElements() {
+    removesElements = true;
   }
 
   /** Whether its result tells what is stored, so that it must hear from a read quorum. */
   public boolean needsRead() {
-    return onlyReads || write.kind().reads();
+    return onlyReads || removesElements || write.kind().reads();
   }
 
   /** It has nothing to overwrite, and must start again to confirm that with a read quorum. */

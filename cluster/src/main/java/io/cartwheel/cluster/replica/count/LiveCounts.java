@@ -7,6 +7,7 @@ import io.cartwheel.cluster.ring.Database;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
 import io.cartwheel.cluster.ring.KeyCount;
+import io.cartwheel.cluster.ring.Keyspaces;
 import io.cartwheel.cluster.ring.Share;
 import io.cartwheel.cluster.version.Row;
 import io.cartwheel.cluster.version.StoredRow;
@@ -20,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * and updated with every staged change from then on.
  *
  * <p>A key counts as live while its own entry has a sibling with a value that has not expired,
- * however its keyspace reads it; the entries of its elements do not count. On the shard's loop
- * only.
+ * however its keyspace reads it; the entries of its elements do not count. The sums leave out
+ * {@linkplain HiddenCounts hidden keys}. On the shard's loop only.
  */
 public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   private final Share share;
   private final int partitions;
   private final EventLoop loop;
+  private final HiddenCounts hidden;
 
   /** By place in the share; null until the partition's snapshot has been taken. */
   private final @Nullable PartitionCounts[] counts;
@@ -34,7 +36,8 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
   /** Partitions of this shard below this index have been counted to the end. */
   private int counted;
 
-  public LiveCounts(Share share, int partitions, EventLoop loop) {
+  public LiveCounts(Share share, int partitions, EventLoop loop, Keyspaces keyspaces) {
+    this.hidden = new HiddenCounts(share, partitions, keyspaces);
     this.share = share;
     this.partitions = partitions;
     this.loop = loop;
@@ -46,6 +49,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     if (!(id instanceof Key)) {
       return;
     }
+    hidden.onStaged(id, before, after);
     PartitionCounts count = counts[share.placeOf(id.partition(partitions))];
     long wasUntil = LiveCount.liveUntil(before.row());
     long isUntil = LiveCount.liveUntil(after.row());
@@ -67,7 +71,7 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
         if (count == null) {
           return Optional.empty();
         }
-        all.addAll(count.live(nowMillis));
+        all.addAll(hidden.subtractFrom(count.live(nowMillis), share.placeOf(partition), nowMillis));
       }
     }
     return Optional.of(KeyCount.byDatabase(all));
@@ -81,7 +85,10 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
       if (count == null) {
         return -1;
       }
-      sum += count.live(nowMillis).stream().mapToLong(KeyCount::live).sum();
+      sum +=
+          hidden.subtractFrom(count.live(nowMillis), place, nowMillis).stream()
+              .mapToLong(KeyCount::live)
+              .sum();
     }
     return sum;
   }
@@ -114,6 +121,11 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     return count != null && count.hasNoLiveKeys(database, millis);
   }
 
+  /** The setting {@code conflicts} has changed for some keys. */
+  public void onConflictsChanged(Keyspaces now, RowSurvey survey) {
+    hidden.surveyAgain(now, survey);
+  }
+
   private boolean isOwn(int partition) {
     return partition >= 0 && partition < partitions && share.has(partition);
   }
@@ -131,17 +143,20 @@ public final class LiveCounts implements RowStore.Listener, RowSurvey.Surveyor {
     PartitionCounts count = new PartitionCounts();
     counts[share.placeOf(partition)] = count;
     PartitionCounts sum = new PartitionCounts();
+    RowSurvey.Summary ofHidden = hidden.begin(partition);
     return new RowSurvey.Summary() {
       @Override
       public void add(EntryId id, Row row) {
         if (id instanceof Key) {
           sum.change(id.database(), LiveCount.DEAD, LiveCount.liveUntil(row), 1);
+          ofHidden.add(id, row);
         }
       }
 
       @Override
       public void complete() {
         count.add(sum);
+        ofHidden.complete();
         counted++;
       }
     };

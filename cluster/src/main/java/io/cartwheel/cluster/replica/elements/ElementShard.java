@@ -280,7 +280,9 @@ public final class ElementShard implements LocalElements, RowStore.ElementIndexe
     boolean isString =
         id instanceof Key && before.row().elements().isEmpty() && after.row().elements().isEmpty();
     Key key = Key.of(id);
-    if (!isString && id instanceof Key && after.row().count() > 1) {
+    if (!isString
+        && id instanceof Key
+        && (after.row().count() > 1 || after.row().hasSparedElements())) {
       onDue.accept(key, 0);
     }
 

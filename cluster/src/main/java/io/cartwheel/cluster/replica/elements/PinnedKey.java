@@ -178,8 +178,13 @@ final class PinnedKey implements LocalElements.Held {
 
   @Override
   public long snapshot(StoredRow head) {
+    return snapshot(head, Frontier.EMPTY);
+  }
+
+  @Override
+  public long snapshot(StoredRow head, Frontier complete) {
     long name = common.nextName();
-    snapshots.take(name, head, index());
+    snapshots.take(name, head, index(), complete);
     return name;
   }
 

@@ -47,9 +47,9 @@ final class Snapshots {
     return all.values().stream().anyMatch(kept -> !kept.index.context().floor().covers(floor));
   }
 
-  void take(long name, StoredRow head, ElementIndex index) {
+  void take(long name, StoredRow head, ElementIndex index, Frontier complete) {
     open.use();
-    Snapshot taken = new Snapshot(name, head, index);
+    Snapshot taken = new Snapshot(name, head, index, complete);
     all.put(name, taken);
     taken.awaitIdle();
   }
@@ -101,6 +101,7 @@ final class Snapshots {
   private final class Snapshot implements StoredKey, SharedSnapshot {
     private final long name;
     private final ElementIndex index;
+    private final Frontier complete;
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
     private final Reservation reservation = new Reservation(open.ports.budget());
@@ -111,7 +112,8 @@ final class Snapshots {
     /** Null unless the key was packed. */
     private final @Nullable Pack pack = open.layout.mayStayPacked() ? open.layout.current() : null;
 
-    Snapshot(long name, StoredRow head, ElementIndex now) {
+    Snapshot(long name, StoredRow head, ElementIndex now, Frontier complete) {
+      this.complete = complete;
       this.name = name;
       this.index = now.in(Pages.over(this::page));
       // Who overwrites a head may never have read its value.
@@ -187,6 +189,11 @@ final class Snapshots {
     @Override
     public ElementIndex index() {
       return index;
+    }
+
+    @Override
+    public Frontier completeWrites() {
+      return complete;
     }
 
     @Override

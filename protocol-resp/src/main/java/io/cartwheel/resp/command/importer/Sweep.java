@@ -72,7 +72,8 @@ record Sweep(
             false,
             PartitionSet.ALL,
             type -> true,
-            filter);
+            filter,
+            false);
     call.scan(
         request,
         page -> {

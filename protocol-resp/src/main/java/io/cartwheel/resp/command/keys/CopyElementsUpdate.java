@@ -147,6 +147,9 @@ record CopyElementsUpdate(
     }
     List<Key> written = renames ? List.of(source.key(), target.key()) : List.of(target.key());
     if (!isOnlyStep && !fitsOneStep(source, written)) {
+      if (renames) {
+        source.requireDeletable();
+      }
       return new Cursor(Snapshot.take(List.of(source)), 0, 0).toResult();
     }
     if (sizeOf(source) > source.execution().maxChanged()) {
@@ -165,8 +168,8 @@ record CopyElementsUpdate(
   }
 
   /**
-   * Elements go one by one: a delete would also take those that have not reached this replica. A
-   * large key is deleted nevertheless, as after several steps, which halves the rows to be written.
+   * Elements go one by one. A large key is deleted instead, as after several steps, which halves
+   * the rows to be written.
    */
   private static void remove(Draft key) {
     if (sizeOf(key) > ExecutionContext.MAX_CHANGED) {

@@ -117,7 +117,8 @@ final class WalkCommands {
             true,
             call.services().scope(),
             types,
-            key -> true);
+            key -> true,
+            false);
     return new Plan.Task(
         done ->
             scanOnce(

@@ -17,6 +17,11 @@ public record GetDeleteUpdate() implements KeyUpdate {
   }
 
   @Override
+  public boolean deletesHidden() {
+    return true;
+  }
+
+  @Override
   public Outcome decide(@Nullable Sibling current, long nowMillis) {
     if (current == null) {
       return Outcome.reply(Reply.NULL);

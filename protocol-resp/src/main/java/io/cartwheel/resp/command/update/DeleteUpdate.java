@@ -36,6 +36,11 @@ public record DeleteUpdate(@Nullable VersionVector past) implements ValueUpdate 
   }
 
   @Override
+  public boolean deletesHidden() {
+    return past == null;
+  }
+
+  @Override
   public Decision decide(List<Reading> current, long nowMillis) {
     List<Sibling> live = current.get(0).live();
     if (past == null) {

@@ -33,12 +33,23 @@ public interface ValueUpdate extends CommandUpdate {
     Decision decision = decide(current, keys.expiredUpToMillis());
     for (int k = 0; k < current.size(); k++) {
       keys.apply(k, decision.changes.get(k));
+      if (deletesHidden() && !current.get(k).exists()) {
+        keys.deleteHidden(k);
+      }
     }
     List<Event> events = keys.events();
     if (events != null) {
       events.addAll(events(current, decision, keys.nowMillis()));
     }
     return new UpdateResult.Done(decision.reply);
+  }
+
+  /**
+   * Whether it deletes unconditionally, and so also {@linkplain WorkingSet#deleteHidden what is
+   * hidden}.
+   */
+  default boolean deletesHidden() {
+    return false;
   }
 
   /** What Redis calls it when this command stores a value; nothing if it never does. */

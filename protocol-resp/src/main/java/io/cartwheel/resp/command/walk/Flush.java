@@ -142,13 +142,14 @@ public final class Flush {
         again ->
             coordinator.scan(
                 new ScanRequest(
-                    database,
-                    from[0],
-                    to,
-                    PAGE_KEYS,
-                    KeyspaceScan.CURSOR_BITS,
-                    false,
-                    PartitionSet.ALL),
+                        database,
+                        from[0],
+                        to,
+                        PAGE_KEYS,
+                        KeyspaceScan.CURSOR_BITS,
+                        false,
+                        PartitionSet.ALL)
+                    .withHidden(),
                 page -> {
                   if (page.failure() != null) {
                     retries.after(page.failure(), again, () -> onFailed(end));

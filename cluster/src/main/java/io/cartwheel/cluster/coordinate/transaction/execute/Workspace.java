@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.transaction.execute;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.collection.Draft;
 import io.cartwheel.cluster.collection.Excerpt;
 import io.cartwheel.cluster.collection.ExecutionContext;
@@ -52,6 +53,8 @@ final class Workspace {
   private final HybridClock clock;
   private final AttemptClock time;
   private final int clusterVersion;
+  private final int sharedVersion;
+  private final Completeness completeness;
   private final LinkedSites sites;
   private final ExecutorMemory.Account memory;
   private final boolean wantsEvents;
@@ -77,6 +80,8 @@ final class Workspace {
     this.clock = shard.hybrid();
     this.time = time;
     this.clusterVersion = ring.clusterVersion();
+    this.sharedVersion = ring.sharedVersion();
+    this.completeness = ring.completeness();
     this.sites = ring.sites();
     this.memory = memory;
     this.wantsEvents = shard.events().areWanted();
@@ -263,7 +268,14 @@ final class Workspace {
         Math.max(0, first.replicas().owners().preferenceList().indexOf(first.coordinator()));
     return new ExecutionContext(
         new ExecutionContext.Coordinator(
-            RemoteKey.DOTS, clock, place, maxBytes, clusterVersion, sites.ownNumber()),
+            RemoteKey.DOTS,
+            clock,
+            place,
+            maxBytes,
+            clusterVersion,
+            sites.ownNumber(),
+            sharedVersion,
+            completeness),
         request,
         time.instantMillis());
   }

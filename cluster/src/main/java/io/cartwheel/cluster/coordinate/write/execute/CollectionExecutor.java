@@ -9,6 +9,7 @@ import io.cartwheel.cluster.coordinate.read.CollectionOperation;
 import io.cartwheel.cluster.coordinate.write.PendingWrite;
 import io.cartwheel.cluster.coordinate.write.replicate.Mutation;
 import io.cartwheel.cluster.message.ForwardMessages.Forwarded.Outcome;
+import io.cartwheel.cluster.message.ForwardMessages.Write;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.request.WorkingSet;
 import io.cartwheel.cluster.ring.EntryId;
@@ -29,15 +30,18 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
   private record Changed(int key, Row before, Row after) {}
 
   private final WriteOperation operation;
+  private final PartialDelete.OwnWrites ownWrites;
   private final Map<EntryId, Changed> changed = new LinkedHashMap<>();
   private long stepBytes;
 
   /** Hybrid time before this step's first write was stamped; 0 between steps. */
   private long readTime;
 
-  CollectionExecutor(RequestShard shard, WriteOperation operation) {
+  CollectionExecutor(
+      RequestShard shard, WriteOperation operation, PartialDelete.OwnWrites ownWrites) {
     super(shard, operation.keys(), operation.group().requests());
     this.operation = operation;
+    this.ownWrites = ownWrites;
   }
 
   @Override
@@ -167,6 +171,17 @@ final class CollectionExecutor extends CollectionOperation<PendingWrite> {
     keys.get(0)
         .whenStored(
             ids, KeyReplicas.durability(operation.keys()), operation.replicate(executed, mutation));
+  }
+
+  @Override
+  protected void onRefused(PendingWrite write, AttemptResult why) {
+    if (why.equals(AttemptResult.TOO_LARGE)
+        && write.write().kind() == Write.Kind.PLAIN
+        && write.entries().size() == 1) {
+      PartialDelete.runBefore(write, ownWrites, () -> operation.startAgainLater(write));
+    } else {
+      write.end(why);
+    }
   }
 
   @Override

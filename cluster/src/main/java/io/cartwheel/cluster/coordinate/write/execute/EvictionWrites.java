@@ -98,6 +98,12 @@ public final class EvictionWrites {
       return EVICTED;
     }
 
+    /** A cache may lose a whole key, but should not be left with a part of it. */
+    @Override
+    public boolean deletesUnseen() {
+      return true;
+    }
+
     @Override
     public Codec<byte[]> results() {
       return Codec.BYTES;

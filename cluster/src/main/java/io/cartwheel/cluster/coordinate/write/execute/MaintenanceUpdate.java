@@ -49,7 +49,8 @@ record MaintenanceUpdate(Scope scope, long stableMillis) implements Update<byte[
       key.settle();
     }
 
-    return new byte[isEarly && scope != Scope.FOREIGN_HEAD && !key.isSettled() ? 1 : 0];
+    boolean mayHaveWork = !key.isSettled() || key.hasSparedElements();
+    return new byte[isEarly && scope != Scope.FOREIGN_HEAD && mayHaveWork ? 1 : 0];
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cartwheel.cluster.coordinate.write.execute;
 
+import io.cartwheel.cluster.collection.Completeness;
 import io.cartwheel.cluster.coordinate.operation.AttemptResult;
 import io.cartwheel.cluster.coordinate.operation.KeyReplicas;
 import io.cartwheel.cluster.coordinate.operation.PendingRequest;
@@ -39,6 +40,8 @@ final class RowExecutor {
   /** Hybrid time before anything was read. */
   private final long readTime;
 
+  private final Completeness completeness;
+
   /** Null if it has been skipped. */
   private @Nullable RowReadCheck readCheck;
 
@@ -60,6 +63,7 @@ final class RowExecutor {
     this.writes = operation.group().requests();
     this.executed = writes;
     this.readTime = shard.hybrid().now();
+    this.completeness = shard.ring().completeness();
     this.mutation = new Mutation(shard.ring(), readTime);
   }
 
@@ -211,17 +215,25 @@ final class RowExecutor {
               own.get(k),
               isFresh ? learned.row() : Row.EMPTY,
               isFresh && learned.isRead(),
-              keys.get(k).showsNewest());
+              keys.get(k).showsNewest(),
+              completeness.timeIn(keys.get(k).keyspace()));
     }
     WriteVersioner.Ports ports =
         new WriteVersioner.Ports(
-            shard.dots(), shard.hybrid(), shard.events(), shard.settings(), shard.ring().sites());
+            shard.dots(),
+            shard.hybrid(),
+            shard.events(),
+            shard.settings(),
+            shard.ring().sites(),
+            shard.ring().sharedVersion());
     return new WriteVersioner(ports, Arrays.asList(known));
   }
 
   private void onRefused(PendingWrite write, AttemptResult why) {
 
-    if (why.outcome() == Outcome.UNREAD
+    if (write.usesElements()) {
+      defer(() -> operation.startAgain(write));
+    } else if (why.outcome() == Outcome.UNREAD
         && !write.needsRead()
         && (readCheck == null || !readCheck.hasAsked())) {
       write.onOnlyReads();

@@ -97,6 +97,12 @@ final class WriteOperation {
     pipeline.enqueue(write);
   }
 
+  /** The same after this operation has finished. */
+  void startAgainLater(PendingWrite write) {
+    startAgain(write);
+    pipeline.queues.beginReady();
+  }
+
   /**
    * As {@link PipelineState#reserveRewrite}, until this operation ends; only the first call counts.
    */

@@ -151,7 +151,7 @@ public final class WritePipeline {
       new MergeExecutor(shard, operation, remote).start();
     } else if (group.requests().get(0).usesElements()
         || (group.keys().size() > 1 && group.requests().size() > 1)) {
-      new CollectionExecutor(shard, operation).start(operation.purpose());
+      new CollectionExecutor(shard, operation, this::submitOwn).start(operation.purpose());
     } else {
       new RowExecutor(shard, operation).start(operation.purpose());
     }

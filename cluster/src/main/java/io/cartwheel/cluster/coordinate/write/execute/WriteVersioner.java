@@ -16,6 +16,7 @@ import io.cartwheel.cluster.shard.LinkedSites;
 import io.cartwheel.cluster.version.DotAllocator;
 import io.cartwheel.cluster.version.ElementContext;
 import io.cartwheel.cluster.version.Frontier;
+import io.cartwheel.cluster.version.HiddenValues;
 import io.cartwheel.cluster.version.HybridClock;
 import io.cartwheel.cluster.version.Reading;
 import io.cartwheel.cluster.version.Row;
@@ -44,7 +45,8 @@ final class WriteVersioner {
       HybridClock clock,
       RequestEvents events,
       CoordinatorSettings settings,
-      LinkedSites sites) {}
+      LinkedSites sites,
+      int sharedVersion) {}
 
   /**
    * What is known of one key.
@@ -53,8 +55,9 @@ final class WriteVersioner {
    * @param learned what others have said about it
    * @param isRead whether as many replicas have answered as a read needs
    * @param newest whether its keyspace shows only the latest sibling
+   * @param completeTime elements of later writes may still be in transit
    */
-  record Known(StoredRow own, Row learned, boolean isRead, boolean newest) {}
+  record Known(StoredRow own, Row learned, boolean isRead, boolean newest, long completeTime) {}
 
   /** Live and dead siblings together may number this many times the limit for live ones. */
   private static final int DEAD_FACTOR = 2;
@@ -64,6 +67,7 @@ final class WriteVersioner {
   private final RequestEvents events;
   private final CoordinatorSettings settings;
   private final LinkedSites sites;
+  private final int sharedVersion;
   private final List<Known> keys;
   private final StoredRow[] stored;
   private final Row[] known;
@@ -74,6 +78,9 @@ final class WriteVersioner {
 
   private long copiedBytes;
 
+  /** As {@link Update#deletesUnseen}, of the write that is being executed. */
+  private boolean deletesUnseen;
+
   private record Edits(Update.Change.Edit all, Write last, long nowMillis) {}
 
   WriteVersioner(Ports ports, List<Known> keys) {
@@ -82,6 +89,7 @@ final class WriteVersioner {
     this.events = ports.events;
     this.settings = ports.settings;
     this.sites = ports.sites;
+    this.sharedVersion = ports.sharedVersion;
     this.keys = keys;
     this.stored = new StoredRow[keys.size()];
     this.known = new Row[stored.length];
@@ -153,6 +161,12 @@ final class WriteVersioner {
     if (noSpace != null && !found && storesValue(changes)) {
       return noSpace;
     }
+    deleteHidden(changes);
+    deletesUnseen = pending.requester().update().deletesUnseen();
+    if (!found && needsElements(write, changes)) {
+      pending.onRemovesElements();
+      return AttemptResult.BUSY;
+    }
     if (found && !pending.requester().recallEarlierResult()) {
       return onResultLost(write);
     }
@@ -168,6 +182,40 @@ final class WriteVersioner {
     }
     stampEdits();
     return stored.length == 1 ? stampAll(pending, changes) : stampAllOrNone(pending, changes);
+  }
+
+  private void deleteHidden(WorkingSet changes) {
+    for (int k = 0; k < stored.length; k++) {
+      if (changes.deletesHidden(k)
+          && HiddenValues.needTombstone(known[k], sites.isLinked(), changes.nowMillis())) {
+        changes.apply(k, Update.Change.DELETE);
+      }
+    }
+  }
+
+  /** Whether it deletes elements of which the head alone cannot tell that they have been seen. */
+  private boolean needsElements(Write write, WorkingSet changes) {
+    for (int k = 0; k < stored.length; k++) {
+      if ((changes.deletesHidden(k) && known[k].hasSparedElements())
+          || (known[k].elements().hasWritesAfter(completeTime(k))
+              && changes.overwrites(k)
+              && !sparesStrings(write, k))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A token or a retry can leave a string beside the new value, which a draft would overwrite. */
+  private boolean sparesStrings(Write write, int k) {
+    VersionVector past = pastOf(write, k);
+    return write.kind() == Kind.CONTEXT
+        || known[k].siblings().stream()
+            .anyMatch(one -> one.hasValue() && !one.isCollection() && !past.covers(one.dot()));
+  }
+
+  private long completeTime(int k) {
+    return deletesUnseen ? Long.MAX_VALUE : keys.get(k).completeTime;
   }
 
   /** A read-modify-write overwrites all that is known, so no sibling can be in its way. */
@@ -290,7 +338,8 @@ final class WriteVersioner {
     if (value.readModifyWrite() && change instanceof Update.Change.Put put && put.isIncrement()) {
       Reading read = Reading.of(known[k], keys.get(k).newest, nowMillis);
       stored[k] = DotAllocator.counted(stored[k], read);
-      stored[k] = sites.isLinked() ? DotAllocator.derived(stored[k], read) : stored[k];
+      stored[k] =
+          sites.isLinked() ? DotAllocator.derived(stored[k], read, sharedVersion) : stored[k];
     }
     known[k] = knowsOnlyOwn ? stored[k].row() : known[k].merge(stored[k].row());
     return 0;
@@ -331,7 +380,7 @@ final class WriteVersioner {
     if (elements.isEmpty()) {
       return stamped;
     }
-    Frontier seen = elements.written();
+    Frontier seen = elements.written().upTo(completeTime(k));
     if (!past.covers(known[k].context())) {
       seen = write.kind() == Kind.CONTEXT ? seen.within(past) : seen.upTo(write.firstSent());
     }

@@ -58,10 +58,12 @@ class WriteVersionerTest {
 
   private WriteVersioner stamping(DotAllocator by, Row learned, StoredRow... own) {
     List<WriteVersioner.Known> keys =
-        Arrays.stream(own).map(row -> new WriteVersioner.Known(row, learned, true, false)).toList();
+        Arrays.stream(own)
+            .map(row -> new WriteVersioner.Known(row, learned, true, false, Long.MAX_VALUE))
+            .toList();
     return new WriteVersioner(
         new WriteVersioner.Ports(
-            by, clock, new CoordinatorNode.NoEvents(), SETTINGS, LinkedSites.NONE),
+            by, clock, new CoordinatorNode.NoEvents(), SETTINGS, LinkedSites.NONE, 1),
         keys);
   }
 

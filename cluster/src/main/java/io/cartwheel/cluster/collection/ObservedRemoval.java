@@ -1,0 +1,101 @@
+package io.cartwheel.cluster.collection;
+
+import io.cartwheel.cluster.collection.StoredKey.Use;
+import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.version.Frontier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Deletes the elements that a replica holds, and no others. A floor deletes all elements of the
+ * writes below it, so it may pass only writes that have arrived in full. Any other element gets a
+ * tombstone of its own. Methods may throw as those of a {@link Draft} do.
+ *
+ * @param seen the index of the elements that are to go
+ * @param floor the highest that is safe
+ */
+record ObservedRemoval(ElementIndex seen, Frontier floor) {
+  private static final int SLICE_ITEMS = 8_192;
+
+  /** Whether the floor alone deletes them all. */
+  boolean needsNoTombstones() {
+    return floor.covers(seen.context().written());
+  }
+
+  /**
+   * The items that the floor may leave alive.
+   *
+   * @throws StepTooLarge if they are more than {@code most}
+   */
+  List<Item> aboveFloor(ExecutionContext execution, long most) {
+    if (needsNoTombstones()) {
+      return List.of();
+    }
+    execution.onRead(seen.live(), 0);
+    long[] actors = floor.actors();
+    List<Item> above = new ArrayList<>();
+    for (long from = 0; from < seen.live(); from += SLICE_ITEMS) {
+      for (Item item : slice(from)) {
+        if (!isBelowFloor(item, actors)) {
+          above.add(item);
+        }
+      }
+      if (above.size() > most) {
+        throw new StepTooLarge();
+      }
+    }
+    return above;
+  }
+
+  private List<Item> slice(long from) {
+    return seen.tree().items(from, Math.min(seen.live(), from + SLICE_ITEMS));
+  }
+
+  private boolean isBelowFloor(Item item, long[] actors) {
+    return Arrays.stream(actors)
+        .anyMatch(actor -> Items.isWrittenBy(item, actor) && item.time() <= floor.timeOf(actor));
+  }
+
+  /** Writes the tombstones for a draft that was cleared, except where it has written since. */
+  void completeClearing(Edits edits) {
+    List<Item> items = aboveFloor(edits.execution(), edits.execution().maxChanged());
+    for (Edits.Known known : edits.getAll(namesOf(items), Use.OVERWRITE)) {
+      if (!known.isChanged()) {
+        edits.put(known, null);
+      }
+    }
+  }
+
+  /** Writes the tombstones for a later state of the key, except where an element has changed. */
+  void removeUnchanged(Edits edits) {
+    List<Item> items = aboveFloor(edits.execution(), edits.execution().maxChanged());
+    List<Edits.Known> rows = edits.getAll(namesOf(items), Use.READ);
+    for (int i = 0; i < items.size(); i++) {
+      Item then = items.get(i);
+      if (Items.byName(then.key(), rows.get(i).row()).hash() == then.hash()) {
+        edits.put(rows.get(i), null);
+      }
+    }
+  }
+
+  /** Writes tombstones for the first elements, as many as are sure to fit a step. */
+  void removeSlice(Edits edits) {
+    long bytesLeft = edits.execution().coordinator().maxBytes() / 4;
+    List<Item> items = new ArrayList<>();
+    for (Item item : slice(0)) {
+      if (bytesLeft > 0) {
+        items.add(item);
+        bytesLeft -=
+            RemoteKey.ROW_OVERHEAD_BYTES
+                + edits.stored().key().bytes().length
+                + Items.sizeBytes(item);
+      }
+    }
+    edits.getAll(namesOf(items), Use.READ).forEach(known -> edits.put(known, null));
+  }
+
+  private static List<byte[]> namesOf(List<Item> items) {
+    return items.stream().map(Item::key).toList();
+  }
+}
