@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +109,7 @@ class SiteDeletesTest extends TwoSites {
     assertLeft(FIELDS - seen);
   }
 
+  @Tag("long")
   @Test
   void deleteOfMoreThanAStepCanChange_goesInParts() {
     long seen = catchUpInPart(1, 50 * FIELDS, 66);
