@@ -23,6 +23,7 @@ final class PipelineState {
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long rewriteBytes;
   private @Nullable ReplicationRound round;
+  private WriteVersioner.@Nullable Ports versionerPorts;
 
   PipelineState(RequestShard shard, KeyQueues<PendingWrite> queues) {
     this.shard = shard;
@@ -34,6 +35,20 @@ final class PipelineState {
     if (!queues.offer(write.entries(), write)) {
       write.refuse(shard, AttemptResult.BUSY);
     }
+  }
+
+  WriteVersioner.Ports versionerPorts() {
+    if (versionerPorts == null) {
+      versionerPorts =
+          new WriteVersioner.Ports(
+              shard.dots(),
+              shard.hybrid(),
+              shard.events(),
+              shard.settings(),
+              shard.ring().sites(),
+              shard.ring()::sharedVersion);
+    }
+    return versionerPorts;
   }
 
   ReplicationRound round() {

@@ -218,15 +218,8 @@ final class RowExecutor {
               keys.get(k).showsNewest(),
               completeness.timeIn(keys.get(k).keyspace()));
     }
-    WriteVersioner.Ports ports =
-        new WriteVersioner.Ports(
-            shard.dots(),
-            shard.hybrid(),
-            shard.events(),
-            shard.settings(),
-            shard.ring().sites(),
-            shard.ring().sharedVersion());
-    return new WriteVersioner(ports, Arrays.asList(known));
+
+    return new WriteVersioner(operation.versionerPorts(), Arrays.asList(known));
   }
 
   private void onRefused(PendingWrite write, AttemptResult why) {

@@ -48,6 +48,10 @@ final class WriteOperation {
     return ReadCheck.Purpose.BLIND_WRITE;
   }
 
+  WriteVersioner.Ports versionerPorts() {
+    return pipeline.versionerPorts();
+  }
+
   List<KeyReplicas> keys() {
     return keys;
   }

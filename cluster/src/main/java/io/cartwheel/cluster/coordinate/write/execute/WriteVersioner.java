@@ -25,6 +25,7 @@ import io.cartwheel.cluster.version.StoredRow;
 import io.cartwheel.cluster.version.VersionVector;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ final class WriteVersioner {
       RequestEvents events,
       CoordinatorSettings settings,
       LinkedSites sites,
-      int sharedVersion) {}
+      IntSupplier sharedVersion) {}
 
   /**
    * What is known of one key.
@@ -64,10 +65,7 @@ final class WriteVersioner {
 
   private final DotAllocator dots;
   private final HybridClock clock;
-  private final RequestEvents events;
-  private final CoordinatorSettings settings;
-  private final LinkedSites sites;
-  private final int sharedVersion;
+  private final Ports ports;
   private final List<Known> keys;
   private final StoredRow[] stored;
   private final Row[] known;
@@ -86,10 +84,7 @@ final class WriteVersioner {
   WriteVersioner(Ports ports, List<Known> keys) {
     this.dots = ports.dots;
     this.clock = ports.clock;
-    this.events = ports.events;
-    this.settings = ports.settings;
-    this.sites = ports.sites;
-    this.sharedVersion = ports.sharedVersion;
+    this.ports = ports;
     this.keys = keys;
     this.stored = new StoredRow[keys.size()];
     this.known = new Row[stored.length];
@@ -146,7 +141,7 @@ final class WriteVersioner {
       return onResultLost(write);
     }
     WorkingSet changes =
-        WorkingSet.ofValues(Arrays.asList(readings), nowMillis, events.areWanted());
+        WorkingSet.ofValues(Arrays.asList(readings), nowMillis, ports.events.areWanted());
     if (edits != null) {
       changes.apply(0, edits.all);
     }
@@ -177,7 +172,7 @@ final class WriteVersioner {
     if (edit != null) {
       edits = edits != null && edit == edits.all ? edits : new Edits(edit, write, nowMillis);
       pending.onExecuted(true);
-      pending.publishAtEnd(events, changes.events());
+      pending.publishAtEnd(ports.events, changes.events());
       return null;
     }
     stampEdits();
@@ -187,7 +182,7 @@ final class WriteVersioner {
   private void deleteHidden(WorkingSet changes) {
     for (int k = 0; k < stored.length; k++) {
       if (changes.deletesHidden(k)
-          && HiddenValues.needTombstone(known[k], sites.isLinked(), changes.nowMillis())) {
+          && HiddenValues.needTombstone(known[k], ports.sites.isLinked(), changes.nowMillis())) {
         changes.apply(k, Update.Change.DELETE);
       }
     }
@@ -300,7 +295,7 @@ final class WriteVersioner {
         touched[k] = true;
       }
     }
-    if (stored.length > 1 && touchedBytes(pending) > settings.writeLimitBytes()) {
+    if (stored.length > 1 && touchedBytes(pending) > ports.settings.writeLimitBytes()) {
       return AttemptResult.TOO_LARGE;
     }
     if (!stampedAny && !foundAny && write.retry() && hasLater(write.firstSent())) {
@@ -308,7 +303,7 @@ final class WriteVersioner {
       return AttemptResult.UNKNOWN;
     }
     pending.onExecuted(stampedAny || foundAny);
-    pending.publishAtEnd(events, stampedAny ? changes.events() : null);
+    pending.publishAtEnd(ports.events, stampedAny ? changes.events() : null);
     return null;
   }
 
@@ -339,7 +334,9 @@ final class WriteVersioner {
       Reading read = Reading.of(known[k], keys.get(k).newest, nowMillis);
       stored[k] = DotAllocator.counted(stored[k], read);
       stored[k] =
-          sites.isLinked() ? DotAllocator.derived(stored[k], read, sharedVersion) : stored[k];
+          ports.sites.isLinked()
+              ? DotAllocator.derived(stored[k], read, ports.sharedVersion.getAsInt())
+              : stored[k];
     }
     known[k] = knowsOnlyOwn ? stored[k].row() : known[k].merge(stored[k].row());
     return 0;
@@ -353,14 +350,15 @@ final class WriteVersioner {
    */
   private int siblingsInTheWay(Row beside, DotAllocator.NewValue value, int k, long nowMillis) {
     int siblings = beside.count();
-    if (value.value() != null && beside.liveCount(nowMillis) + 1 > settings.siblingLimit()) {
+    if (value.value() != null && beside.liveCount(nowMillis) + 1 > ports.settings.siblingLimit()) {
       return known[k].liveCount(nowMillis);
     }
-    if (siblings + 1 > settings.siblingLimit() * DEAD_FACTOR && siblings + 1 > known[k].count()) {
+    if (siblings + 1 > ports.settings.siblingLimit() * DEAD_FACTOR
+        && siblings + 1 > known[k].count()) {
       return known[k].count();
     }
     int bytes = value.value() == null ? 0 : value.value().length;
-    return siblings > 0 && bytes > 0 && beside.sizeBytes() + bytes > settings.rowLimitBytes()
+    return siblings > 0 && bytes > 0 && beside.sizeBytes() + bytes > ports.settings.rowLimitBytes()
         ? known[k].count()
         : 0;
   }
