@@ -33,6 +33,11 @@ final class SiteClients {
   private final List<String> jobs = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final Set<String> loggedOut = new TreeSet<>();
+  private final List<Integer> begunItems = new ArrayList<>();
+  private final Set<Integer> acknowledgedItems = new TreeSet<>();
+
+  /** "A removal deletes only what it has seen." */
+  private final Set<Integer> itemsSeenByRemovals = new TreeSet<>();
 
   SiteClients(SimulatedSites sites, SplittableRandom random, CarelessOperator operator) {
     this.sites = sites;
@@ -70,8 +75,11 @@ final class SiteClients {
       case 1, 2 -> enqueue(site, at, "queue:" + step);
       case 3 -> write(at, "note:" + step, set("1"), () -> notes.add("note:" + step));
       case 4 -> checkWait(site, at);
-      case 5, 6, 7 -> write(at, cartOf(step), SimulatedSites.put(step), () -> {});
-      case 8 -> write(at, cartOf(step), Draft::delete, () -> {});
+      case 5, 6, 7 -> {
+        begunItems.add(step);
+        write(at, cartOf(step), SimulatedSites.put(step), () -> acknowledgedItems.add(step));
+      }
+      case 8 -> write(at, cartOf(step), this::emptyCart, () -> {});
       case 9 -> {
         if (random.nextInt(3) == 0) {
           write(at, session, Draft::delete, () -> loggedOut.add(session));
@@ -87,6 +95,15 @@ final class SiteClients {
 
   private static String cartOf(int item) {
     return CARTS.get(item % CARTS.size());
+  }
+
+  private static boolean has(Draft cart, int item) {
+    return OneCollection.fields(cart).get(OneCollection.name(item)) != null;
+  }
+
+  private void emptyCart(Draft cart) {
+    begunItems.stream().filter(item -> has(cart, item)).forEach(itemsSeenByRemovals::add);
+    cart.delete();
   }
 
   private static Consumer<Draft> set(String value) {
@@ -158,11 +175,15 @@ final class SiteClients {
     if (staying.contains(sites.all.get(0))) {
       kept.addAll(orders);
     }
-
+    acknowledgedItems.removeAll(itemsSeenByRemovals);
     for (SimulatedCluster site : staying) {
       kept.forEach(key -> assertEquals(List.of("1"), site.values(0, key), key + " is lost"));
       loggedOut.forEach(key -> assertEquals(List.of(), site.values(0, key), key + " has returned"));
-
+      for (int item : acknowledgedItems) {
+        assertTrue(
+            sites.<Boolean>show(site, cartOf(item), cart -> has(cart, item)),
+            "unseen item " + item + " is lost");
+      }
       assertEquals(staying.get(0).values(0, "hits"), site.values(0, "hits"), "the counter differs");
     }
   }
