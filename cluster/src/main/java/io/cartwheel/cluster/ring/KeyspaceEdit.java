@@ -23,8 +23,6 @@ public final class KeyspaceEdit {
   private static final long DAY_MILLIS = 86_400_000;
   private static final long MAX_TTL_MILLIS = 100 * 365 * DAY_MILLIS;
   private static final Pattern DURATION = Pattern.compile("(\\d{1,13})(ms|s|m|h|d)");
-  private static final Map<String, Long> UNIT_MILLIS =
-      Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", DAY_MILLIS);
 
   private final String prefix;
   private final Map<String, String> options = new TreeMap<>();
@@ -94,7 +92,14 @@ public final class KeyspaceEdit {
     Matcher parts = DURATION.matcher(value.equals("0") ? "0s" : value);
     if (parts.matches()) {
       long count = Long.parseLong(parts.group(1));
-      long unit = UNIT_MILLIS.getOrDefault(parts.group(2), 1L);
+      long unit =
+          switch (parts.group(2)) {
+            case "d" -> DAY_MILLIS;
+            case "h" -> 3_600_000;
+            case "m" -> 60_000;
+            case "s" -> 1_000;
+            default -> 1;
+          };
       if (count <= MAX_TTL_MILLIS / unit) {
         return count * unit;
       }
