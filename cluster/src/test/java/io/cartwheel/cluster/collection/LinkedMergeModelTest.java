@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three linked sites write one counter or one field, and merge any earlier states of each other.
  */
+@Tag("simulation")
 class LinkedMergeModelTest {
   private static final Keyspace NEWEST =
       new Keyspace("", 1, 1, 1, Keyspace.Conflicts.NEWEST, 0, Keyspace.Fsync.NO);

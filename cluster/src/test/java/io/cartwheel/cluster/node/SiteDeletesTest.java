@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes at a site that has a collection's head, but only some of its elements. */
+@Tag("simulation")
 class SiteDeletesTest extends TwoSites {
   private static final int FIELDS = 700;
 
