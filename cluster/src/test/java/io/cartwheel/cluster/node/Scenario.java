@@ -42,6 +42,9 @@ import java.util.stream.Collectors;
 final class Scenario implements AutoCloseable {
   private static final long SEED = 1;
 
+  /** With random delays, any new message would decide the races of all scenarios anew. */
+  private static final long DELAY_NANOS = 200_000;
+
   /** After an answer what it did not wait for comes to its end, too. */
   private static final long TRAILING_MILLIS = 20;
 
@@ -108,7 +111,7 @@ final class Scenario implements AutoCloseable {
             new VirtualNetwork.Passage(
                 lost.contains(message.getClass().getSimpleName() + " " + to)
                     ? List.of()
-                    : List.of(fairDelayNanos),
+                    : List.of(DELAY_NANOS),
                 false));
     cluster.startAll();
     cluster.await(this::areAllCurrent, "current replicas");
