@@ -56,6 +56,7 @@ public final class RingCommands {
                             "Shows where a key lives and how it is kept.",
                             local(RingCommands::where)),
                     ring("policy", 3)
+                        .acl("keyspace")
                         .arguments("key")
                         .build(
                             "Shows a key's effective settings, its keyspace and its home.",
