@@ -307,7 +307,7 @@ public final class ElementIndex {
   private void addWrites(Row row) {
     for (int i = 0; i < row.count(); i++) {
       Sibling write = row.sibling(i);
-      if (!indexed.covers(write)) {
+      if (!write.isCoveredBy(indexed)) {
         indexed = indexed.join(Frontier.of(write.actor(), write.time()));
       }
       indexed = indexed.join(FieldRenewals.repeatedBy(write));

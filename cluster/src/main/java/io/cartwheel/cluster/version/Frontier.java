@@ -28,15 +28,6 @@ public final class Frontier {
     return time <= 0 ? EMPTY : new Frontier(0, new long[] {actor, time});
   }
 
-  /** The writes that a context knows of. */
-  public static Frontier of(VersionVector context) {
-    Frontier known = EMPTY;
-    for (int i = 0; i < context.size(); i++) {
-      known = known.join(of(context.actorAt(i), context.timeAt(i)));
-    }
-    return known;
-  }
-
   public boolean isEmpty() {
     return horizon == 0 && entries.length == 0;
   }
@@ -51,21 +42,8 @@ public final class Frontier {
     return horizon;
   }
 
-  public boolean covers(Sibling write) {
-    return write.time() <= timeOf(write.actor());
-  }
-
   public boolean covers(Frontier other) {
     return other.latestBeyond(this) == 0;
-  }
-
-  public boolean covers(VersionVector context) {
-    for (int i = 0; i < context.size(); i++) {
-      if (context.timeAt(i) > timeOf(context.actorAt(i))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** The time of the latest write that it has and the other lacks; 0 if there is none. */
@@ -108,16 +86,6 @@ public final class Frontier {
       return this;
     }
     return build(Math.min(horizon, time), actors(), actor -> Math.min(timeOf(actor), time));
-  }
-
-  /** Those of its writes that a context knows of. */
-  public Frontier within(VersionVector context) {
-    Frontier known = EMPTY;
-    for (int i = 0; i < context.size(); i++) {
-      long actor = context.actorAt(i);
-      known = known.join(of(actor, Math.min(timeOf(actor), context.timeAt(i))));
-    }
-    return known;
   }
 
   /**

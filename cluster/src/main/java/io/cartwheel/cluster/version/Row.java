@@ -284,13 +284,29 @@ public final class Row {
    */
   public Row siftedBy(ElementContext head) {
     Frontier floor = head.floor();
-    Row standing = FieldRenewals.withoutVoid(this, floor);
+    Row standing = withoutVoid(floor);
     if (floor.isEmpty() || isEmpty()) {
       return standing;
     }
-    return floor.covers(context)
+    return context.isCoveredBy(floor)
         ? EMPTY
-        : standing.without(one -> floor.covers(one) && !FieldRenewals.voidsMoreThan(one, floor));
+        : standing.without(one -> one.isCoveredBy(floor) && !one.voidsMoreThan(floor));
+  }
+
+  /** This very object if no renewal is void. */
+  private Row withoutVoid(Frontier floor) {
+    Frontier removed = floor;
+    boolean hasRenewal = false;
+    for (int i = 0; i < count(); i++) {
+      Frontier source = sibling(i).source();
+      if (source != null && sibling(i).hasValue()) {
+        hasRenewal = true;
+      } else if (source != null) {
+        removed = removed.join(source);
+      }
+    }
+    Frontier all = removed;
+    return hasRenewal ? without(one -> one.isVoidedBy(all)) : this;
   }
 
   /** The row with one more sibling, whose dot nobody has seen. */

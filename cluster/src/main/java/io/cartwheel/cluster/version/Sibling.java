@@ -361,6 +361,28 @@ public final class Sibling {
         + (history instanceof Derived derived ? derived.derivation.sizeBytes() : 0);
   }
 
+  public boolean isCoveredBy(Frontier writes) {
+    return time() <= writes.timeOf(actor());
+  }
+
+  /** As {@link Derivation#source}. */
+  @Nullable Frontier source() {
+    Derivation derived = derivation();
+    return derived == null ? null : derived.source();
+  }
+
+  /** Whether it renews a field whose value is among the removed writes. */
+  boolean isVoidedBy(Frontier removed) {
+    Frontier source = source();
+    return source != null && hasValue() && removed.covers(source);
+  }
+
+  /** Whether it is a removal that voids renewals which the floor does not. */
+  boolean voidsMoreThan(Frontier floor) {
+    Frontier source = source();
+    return source != null && !hasValue() && !floor.covers(source);
+  }
+
   /** Compares contents, including the value's bytes. */
   @Override
   public boolean equals(Object other) {

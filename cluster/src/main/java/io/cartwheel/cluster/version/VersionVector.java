@@ -260,6 +260,34 @@ public final class VersionVector {
     }
   }
 
+  /** The writes that it knows of. */
+  public Frontier toFrontier() {
+    Frontier known = Frontier.EMPTY;
+    for (int i = 0; i < size(); i++) {
+      known = known.join(Frontier.of(actorAt(i), timeAt(i)));
+    }
+    return known;
+  }
+
+  /** Those of the writes that it knows of. */
+  public Frontier knownOf(Frontier writes) {
+    Frontier known = Frontier.EMPTY;
+    for (int i = 0; i < size(); i++) {
+      long actor = actorAt(i);
+      known = known.join(Frontier.of(actor, Math.min(writes.timeOf(actor), timeAt(i))));
+    }
+    return known;
+  }
+
+  public boolean isCoveredBy(Frontier writes) {
+    for (int i = 0; i < size(); i++) {
+      if (timeAt(i) > writes.timeOf(actorAt(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof VersionVector that

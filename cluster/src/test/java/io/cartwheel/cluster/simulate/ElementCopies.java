@@ -155,7 +155,7 @@ final class ElementCopies {
     if (id instanceof ElementId || !floor.equals(row.elements().floor())) {
       for (ElementValue value : stored.getOrDefault(id, List.of())) {
         touched.add(value);
-        if (!floor.covers(value.stored) && row.elements().floor().covers(value.stored)) {
+        if (!value.stored.isCoveredBy(floor) && value.stored.isCoveredBy(row.elements().floor())) {
           checkFloorMayPass(node, value);
         }
       }
@@ -359,7 +359,7 @@ final class ElementCopies {
 
   private static boolean knows(ElementValue value, Fact fact, Function<EntryId, Row> disk) {
     Row row = disk.apply(value.id);
-    return disk.apply(Key.of(value.id)).elements().floor().covers(value.stored)
+    return value.stored.isCoveredBy(disk.apply(Key.of(value.id)).elements().floor())
         || (row.context().covers(value.stored)
             && (fact == Fact.WRITTEN || !row.siblings().contains(value.stored)));
   }

@@ -380,7 +380,7 @@ final class WriteVersioner {
     }
     Frontier seen = elements.written().upTo(completeTime(k));
     if (!past.covers(known[k].context())) {
-      seen = write.kind() == Kind.CONTEXT ? seen.within(past) : seen.upTo(write.firstSent());
+      seen = write.kind() == Kind.CONTEXT ? past.knownOf(seen) : seen.upTo(write.firstSent());
     }
     return new StoredRow(stamped.row().knowing(elements.without(seen)), stamped.mint());
   }
