@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** For each rule of linearizable keys, the faults that make it necessary. */
 @Tag("long")
 @Tag("simulation")
+@Tag("safety")
 class LinearizableRulesTest extends LinearizableScenario {
   @Test
   void fallbacks_answerNoRead() {
