@@ -1,7 +1,9 @@
 package io.cartwheel.resp.command.ring;
 
+import io.cartwheel.cluster.request.Coordinator;
 import io.cartwheel.cluster.ring.ClusterIdentity;
 import io.cartwheel.cluster.ring.Database;
+import io.cartwheel.cluster.ring.PartitionSet;
 import io.cartwheel.cluster.site.Site;
 import io.cartwheel.cluster.site.SiteAdmin;
 import io.cartwheel.resp.command.Args;
@@ -106,7 +108,31 @@ final class SiteCommand {
           Reply.err(
               "a cluster with functions cannot join, because it gets those of the other sites; send FUNCTION FLUSH first"));
     }
-    return new Plan.Task(done -> admin.join(seeds, allowsSiblings, answer(done, Reply.OK)));
+    Coordinator coordinator = call.services().coordinator();
+    return new Plan.Task(
+        done ->
+            admin.join(
+                seeds,
+                allowsSiblings,
+                refusal -> {
+                  if (refusal == null) {
+                    done.accept(Reply.OK);
+                  } else {
+                    refuseJoin(coordinator, refusal, done);
+                  }
+                }));
+  }
+
+  /** A cluster with live keys may be in production, so it is not advised to wipe or unlink. */
+  private static void refuseJoin(Coordinator coordinator, String refusal, Consumer<Reply> done) {
+    coordinator.countKeys(
+        PartitionSet.ALL,
+        counted -> {
+          boolean hasKeys =
+              counted.failure() == null
+                  && counted.value().stream().anyMatch(count -> count.live() > 0);
+          done.accept(Reply.err(hasKeys ? "only a cluster without keys can join" : refusal));
+        });
   }
 
   private static Plan home(Call call, SiteAdmin admin) throws ReplyException {
