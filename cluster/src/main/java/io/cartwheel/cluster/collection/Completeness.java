@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.ring.Consistency;
 import io.cartwheel.cluster.ring.Keyspace;
+import io.cartwheel.cluster.version.HybridClock;
 
 /**
  * Up to when a coordinator has the elements of the writes that its heads tell of. Hints and repair
@@ -17,6 +18,9 @@ public record Completeness(int members, int absent, long syncedTime, long receiv
 
   /** Nothing is in transit. */
   public static final Completeness FULL = upTo(Long.MAX_VALUE);
+
+  /** Several times the lag of a working link. */
+  private static final long CURRENT_MILLIS = 2_000;
 
   /** The same time for all keyspaces. */
   public static Completeness upTo(long time) {
@@ -36,5 +40,10 @@ public record Completeness(int members, int absent, long syncedTime, long receiv
             || (hasNoFallbacks && keyspace.r() + keyspace.w() > members)
             || keyspace.consistency() == Consistency.LINEARIZABLE;
     return findsAll ? receivedTime : Math.min(syncedTime, receivedTime);
+  }
+
+  /** Whether nothing but the writes of the last moments can be in transit. */
+  public boolean isCurrentIn(Keyspace keyspace, long nowMillis) {
+    return HybridClock.millisOf(timeIn(keyspace)) >= nowMillis - CURRENT_MILLIS;
   }
 }

@@ -152,6 +152,10 @@ public final class Draft {
     return new Draft(stored, keyspace, execution);
   }
 
+  long elementsRead() {
+    return edits.elementsRead();
+  }
+
   /** As {@link StoredKey#missing}. */
   public int missing() {
     return stored.missing();
@@ -278,7 +282,10 @@ public final class Draft {
    * @throws StepTooLarge if {@link #deleteAsOf} a snapshot taken now would not fit into a step
    */
   public void requireDeletable() {
-    removal().aboveFloor(execution, execution.maxChanged() / 2);
+    // Otherwise the writes in transit arrive while the key is being copied.
+    if (!execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis())) {
+      removal().aboveFloor(execution, execution.maxChanged() / 2);
+    }
   }
 
   private ObservedRemoval removal() {
@@ -296,6 +303,7 @@ public final class Draft {
     }
     if (snapshot.known.covers(known)
         && snapshot.stored.index().digest() == stored.index().digest()) {
+      edits.onReadInFull();
       delete();
     } else {
       ObservedRemoval removal = snapshot.removal();
@@ -423,7 +431,9 @@ public final class Draft {
     if (edits.changed().isEmpty() && (isInVain || (!isOverwritten && !isHeadChanged))) {
       return List.of();
     }
-    if (isOverwritten && !known.isEmpty()) {
+    if (isOverwritten && ObservedRemoval.canPassWritesInTransit(edits, keyspace)) {
+      deleted = deleted.join(known.written());
+    } else if (isOverwritten && !known.isEmpty()) {
       ObservedRemoval removal = removal();
       removal.completeClearing(edits);
       deleted = removal.floor();

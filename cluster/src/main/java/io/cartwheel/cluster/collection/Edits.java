@@ -102,6 +102,7 @@ final class Edits {
   private long overdue;
 
   private int expired;
+  private long elementsRead;
 
   Edits(StoredKey stored, ExecutionContext execution, Supplier<Stamp> stamp) {
     this.stored = stored;
@@ -149,6 +150,21 @@ final class Edits {
     return execution;
   }
 
+  void onRead(long elements, long bytes) {
+    elementsRead += elements;
+    execution.onRead(elements, bytes);
+  }
+
+  /** The request has read all elements in earlier steps. */
+  void onReadInFull() {
+    elementsRead += stored.index().live();
+  }
+
+  /** By the whole request so far; an element can count more than once. */
+  long elementsRead() {
+    return stored.elementsRead() + elementsRead;
+  }
+
   StoredKey stored() {
     return stored;
   }
@@ -173,7 +189,7 @@ final class Edits {
     if (found == null) {
       return null;
     }
-    execution.onRead(1, found.row().sizeBytes());
+    onRead(1, found.row().sizeBytes());
     known = new Known(id, found, restOf(found.row()));
     if (overdue > 0 && hasExpired(known)) {
       if (expired == ExecutionContext.MAX_EXPIRED) {

@@ -34,7 +34,6 @@ final class KeyWriter {
 
   Stamp stamp() {
     if (stamp == null) {
-
       long latestTime =
           Math.max(before.row().latestTime(), known.written().latestBeyond(Frontier.EMPTY));
       ExecutionContext.Coordinator at = execution.coordinator();
@@ -60,12 +59,13 @@ final class KeyWriter {
 
   /** The writes whose elements have all arrived here, unless they were overwritten. */
   Frontier completeWrites(Keyspace keyspace) {
+    long time = execution.coordinator().completeness().timeIn(keyspace);
     Frontier ofSnapshot = stored.completeWrites();
     if (ofSnapshot != null) {
-      return ofSnapshot;
+      // A write that is complete by now, and has brought nothing since, was complete then.
+      return ofSnapshot.join(known.written().upTo(Math.min(time, stored.oldestLateArrival() - 1)));
     }
-    Frontier complete =
-        known.written().upTo(execution.coordinator().completeness().timeIn(keyspace));
+    Frontier complete = known.written().upTo(time);
     StoredRow.Mint own = ownMint();
     return own == null
         ? complete

@@ -2,6 +2,7 @@ package io.cartwheel.cluster.collection;
 
 import io.cartwheel.cluster.collection.StoredKey.Use;
 import io.cartwheel.cluster.collection.tree.Item;
+import io.cartwheel.cluster.ring.Keyspace;
 import io.cartwheel.cluster.version.Frontier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +19,23 @@ import java.util.List;
 record ObservedRemoval(ElementIndex seen, Frontier floor) {
   private static final int SLICE_ITEMS = 8_192;
 
+  /** A delete examines up to so many elements even if it could do without. */
+  private static final int ALWAYS_EXAMINED = 16_384;
+
+  /**
+   * Whether a delete may let its floor pass all writes that it knows of. While no site or replica
+   * is behind, what these lack arrives within moments, so the result is that of a slightly later
+   * delete. Only a request that has read the whole key could tell the difference.
+   */
+  static boolean canPassWritesInTransit(Edits edits, Keyspace keyspace) {
+    long live = edits.stored().index().live();
+    ExecutionContext execution = edits.execution();
+    // The entries of a stream can be the smaller part of its elements, beside its pending lists.
+    return live > ALWAYS_EXAMINED
+        && edits.elementsRead() < live / 4
+        && execution.coordinator().completeness().isCurrentIn(keyspace, execution.nowMillis());
+  }
+
   /** Whether the floor alone deletes them all. */
   boolean needsNoTombstones() {
     return floor.covers(seen.context().written());
@@ -32,7 +50,10 @@ record ObservedRemoval(ElementIndex seen, Frontier floor) {
     if (needsNoTombstones()) {
       return List.of();
     }
-    execution.onRead(seen.live(), 0);
+    // Not added to the request's reads: a drain has just read the same elements.
+    if (seen.live() > execution.maxRead()) {
+      throw new StepTooLarge();
+    }
     long[] actors = floor.actors();
     List<Item> above = new ArrayList<>();
     for (long from = 0; from < seen.live(); from += SLICE_ITEMS) {

@@ -134,7 +134,7 @@ public final class Ranking {
     for (long rank = Math.max(0, from); rank < Math.min(size(), to); rank++) {
       Pack.Entry entry = packedAt(rank);
       Row row = entry.row().row();
-      edits.execution().onRead(1, entry.name().length + row.sizeBytes());
+      edits.onRead(1, entry.name().length + row.sizeBytes());
       elements.add(Objects.requireNonNull(Element.of(kind, kind.nameIn(entry.name()), row)));
     }
     return elements;
@@ -166,7 +166,7 @@ public final class Ranking {
         offered[i] = element.value();
       }
     }
-    edits.execution().onRead(0, keptBytes);
+    edits.onRead(0, keptBytes);
     if (offered != null) {
       edits.stored().keep(run, offered);
     }
@@ -236,7 +236,7 @@ public final class Ranking {
     List<Item> items = new ArrayList<>(countOf(from, to));
     for (long rank = Math.max(0, from); rank < Math.min(size(), to); rank++) {
       Pack.Entry entry = packedAt(rank);
-      edits.execution().onRead(1, entry.name().length);
+      edits.onRead(1, entry.name().length);
       items.add(Items.byName(entry.name(), entry.row().row()));
     }
     return items;
@@ -253,11 +253,11 @@ public final class Ranking {
       return List.of();
     }
     // Before their pages are fetched: names may be as long as values.
-    edits.execution().onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
+    edits.onRead(end - begin, end - begin == 1 ? 0 : keyBytes(begin, end));
     ElementIndex index = edits.index(kind);
     long base = index.rankOf(first);
     List<LeafRun> runs = index.tree().runs(base + begin, base + end);
-    edits.execution().onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
+    edits.onRead(0, end - begin == 1 ? runs.get(0).keyBytes(0) : 0);
     return runs;
   }
 

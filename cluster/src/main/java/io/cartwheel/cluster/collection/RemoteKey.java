@@ -89,6 +89,7 @@ public final class RemoteKey implements StoredKey {
   private int fetches;
   private int nextRank;
   private long sizeBytes;
+  private long elementsRead;
 
   /**
    * @param dot the first that the transaction may use; those that follow are its own too
@@ -246,6 +247,16 @@ public final class RemoteKey implements StoredKey {
   @Override
   public Frontier spent() {
     return spent;
+  }
+
+  @Override
+  public long elementsRead() {
+    return elementsRead;
+  }
+
+  /** A command has ended on this draft of the key. */
+  public void onExecuted(Draft draft) {
+    elementsRead = draft.elementsRead();
   }
 
   @Override

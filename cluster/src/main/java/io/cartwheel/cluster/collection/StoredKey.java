@@ -85,6 +85,19 @@ public interface StoredKey {
     return null;
   }
 
+  /**
+   * Of a snapshot: the oldest write that it knew of, and of which an element has arrived only since
+   * it was taken. {@link Long#MAX_VALUE} if there is none.
+   */
+  default long oldestLateArrival() {
+    return Long.MAX_VALUE;
+  }
+
+  /** How many elements the earlier commands of a transaction have read. */
+  default long elementsRead() {
+    return 0;
+  }
+
   /** What was kept under a name; null if it is gone, or another node's. */
   @Nullable StoredKey snapshot(long name);
 

@@ -19,6 +19,7 @@ import io.cartwheel.cluster.version.VersionVector;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 class SiteDeletesTest extends TwoSites {
   private static final int FIELDS = 700;
+  private static final int LARGE = 24 * FIELDS;
 
   private void fill(int count) {
     for (int from = 0; from < count; from += FIELDS) {
@@ -118,6 +120,77 @@ class SiteDeletesTest extends TwoSites {
     plain(TestUpdates.delete());
     assertEquals(0, size(west));
     assertLeft(50 * FIELDS - seen);
+  }
+
+  /** A large key of the east, whose latest write the west has, but cannot yet know to be whole. */
+  private void fillAndKeepWriting() {
+    link(1);
+    fill(LARGE);
+    sites.sync();
+    sites.write(east, "k", put(LARGE));
+    while (size(west) <= LARGE) {
+      pass(1);
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void largeKeyOnACurrentLink_isDeletedByItsFloorAlone() {
+    fillAndKeepWriting();
+    sites.write(west, "k", Draft::delete);
+    assertFalse(west.machine(0).row("k").hasSparedElements());
+    sites.sync();
+    sites.all.forEach(site -> assertEquals(0, size(site)));
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largeKeyThatWasReadInFull_losesOnlyWhatWasRead(boolean isTransaction) {
+    fillAndKeepWriting();
+    AtomicInteger lost = new AtomicInteger();
+    sites.isLost = message -> message instanceof SiteMessages.Ship && lost.getAndIncrement() == 0;
+    sites.write(east, "k", put(LARGE + 1));
+    pass(10);
+    sites.write(east, "k", put(LARGE + 2));
+    while (size(west) <= LARGE + 1) {
+      pass(1);
+    }
+    AtomicLong read = new AtomicLong();
+    Consumer<Draft> drain =
+        key -> {
+          if (key.key().equals(TestUpdates.key("k"))) {
+            read.set(fields(key).byName().range(0, fields(key).size()).size());
+            key.delete();
+          }
+        };
+    List<String> keys = isTransaction ? List.of("k", "other") : List.of("k");
+    assertNull(
+        west.<Result<byte[]>>call(done -> sites.begin(west.machine(0), keys, drain, done), "drain")
+            .failure());
+    assertEquals(LARGE + 2, read.get());
+    assertLeft(1);
+  }
+
+  @Test
+  void lastStepOfARename_passesTheWritesThatHaveProvedWhole() {
+    link(1);
+    sites.write(east, "k", put(0));
+    while (size(west) == 0) {
+      pass(1);
+    }
+    AtomicLong snapshot = new AtomicLong();
+    sites.write(west, "k", key -> snapshot.set(key.snapshot()));
+    sites.write(east, "k", put(1));
+    pass(1_000);
+    sites.write(
+        west,
+        "k",
+        key -> {
+          key.deleteAsOf(key.ofSnapshot(snapshot.get(), key.execution().nowMillis()));
+          assertEquals(0, key.execution().changed(), "tombstones");
+        });
+    assertLeft(1);
   }
 
   @Test

@@ -103,7 +103,7 @@ final class PinnedKey implements LocalElements.Held {
   /** A row of the key has been staged; returns whether a live one has been let go. */
   boolean onStaged(EntryId id, StoredRow before, StoredRow after) {
     open.onStaged(id, before.row(), after);
-    snapshots.onStaged(id, before);
+    snapshots.onStaged(id, before, after.row());
     if (open.layout.isSifting()) {
       return false;
     }

@@ -11,8 +11,10 @@ import io.cartwheel.cluster.environment.EventLoop;
 import io.cartwheel.cluster.message.KeyedRow;
 import io.cartwheel.cluster.ring.EntryId;
 import io.cartwheel.cluster.ring.Key;
+import io.cartwheel.cluster.version.FieldRenewals;
 import io.cartwheel.cluster.version.Frontier;
 import io.cartwheel.cluster.version.Row;
+import io.cartwheel.cluster.version.Sibling;
 import io.cartwheel.cluster.version.StoredRow;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -72,8 +74,11 @@ final class Snapshots {
     }
   }
 
-  void onStaged(EntryId id, StoredRow before) {
+  void onStaged(EntryId id, StoredRow before, Row after) {
     if (!all.isEmpty()) {
+      if (!(id instanceof Key)) {
+        all.values().forEach(kept -> kept.onArrived(before.row(), after));
+      }
       keep(
           kept -> kept.keeps(id, before),
           FetchedRows.OVERHEAD_BYTES + KeyedRow.sizeOf(id, before.row()));
@@ -102,6 +107,8 @@ final class Snapshots {
     private final long name;
     private final ElementIndex index;
     private final Frontier complete;
+    private final Frontier written;
+    private long oldestLateArrival = Long.MAX_VALUE;
     private final Map<EntryId, StoredRow> rows = new HashMap<>();
     private final PageTable pages = new PageTable();
     private final Reservation reservation = new Reservation(open.ports.budget());
@@ -114,6 +121,7 @@ final class Snapshots {
 
     Snapshot(long name, StoredRow head, ElementIndex now, Frontier complete) {
       this.complete = complete;
+      this.written = head.row().elements().join(now.context()).written();
       this.name = name;
       this.index = now.in(Pages.over(this::page));
       // Who overwrites a head may never have read its value.
@@ -131,6 +139,17 @@ final class Snapshots {
 
     private synchronized boolean keeps(EntryId id, StoredRow before) {
       return rows.putIfAbsent(id, before) == null;
+    }
+
+    private void onArrived(Row before, Row after) {
+      for (int i = 0; i < after.count(); i++) {
+        Sibling one = after.sibling(i);
+        // A floor also takes the renewals of the values that it passes.
+        long time = FieldRenewals.oldestTimeOf(one);
+        if (!before.context().covers(one) && (one.isCoveredBy(written) || time < one.time())) {
+          oldestLateArrival = Math.min(oldestLateArrival, time);
+        }
+      }
     }
 
     private synchronized void onDropped() {
@@ -194,6 +213,11 @@ final class Snapshots {
     @Override
     public Frontier completeWrites() {
       return complete;
+    }
+
+    @Override
+    public long oldestLateArrival() {
+      return oldestLateArrival;
     }
 
     @Override

@@ -300,6 +300,7 @@ final class Workspace {
       made.forEach(this::requireWritable);
       for (int k = 0; k < made.size(); k++) {
         time.onExecuted(used.get(k), drafts.get(k));
+        used.get(k).copy().onExecuted(drafts.get(k));
         apply(used.get(k).copy(), made.get(k));
       }
       if (set.events() != null && !context.isAbandoned()) {
