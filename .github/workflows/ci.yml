@@ -1,0 +1,27 @@
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      # The tests of power loss and of the packages mount file systems and make network namespaces.
+      options: --privileged --init
+    timeout-minutes: 60
+    steps:
+      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+      - run: .ci/run
