@@ -10,6 +10,7 @@ import io.cartwheel.server.settings.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** The entry point of the process: gives the command line a way to start a node, and runs it. */
@@ -19,7 +20,12 @@ public final class Main {
   public static void main(String[] args) throws Exception {
     NameCache.keepShort();
     int code =
-        new Cli(Main.class, Main::startNode, Main::startScratchNode, SettingTable::clusterWideNames)
+        new Cli(
+                Main.class,
+                Main::startNode,
+                Main::checkNode,
+                Main::startScratchNode,
+                SettingTable::clusterWideNames)
             .run(args);
     // No System.exit(0): a server that runs ends by itself.
     if (code != 0) {
@@ -45,6 +51,15 @@ public final class Main {
     sources.addEnvironment(System.getenv());
     overrides.forEach(sources::addOverride);
     return sources;
+  }
+
+  private static List<String> checkNode(String file, List<String> overrides) {
+    SettingSources sources = readSources(file, overrides);
+    Settings settings = new Settings(sources.texts());
+    DryRun.check(settings);
+    return Stream.concat(
+            sources.warnings().stream(), Stream.ofNullable(Preflight.secretProblem(settings)))
+        .toList();
   }
 
   private static void startNode(String file, List<String> overrides) {

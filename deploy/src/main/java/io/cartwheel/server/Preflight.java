@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +42,7 @@ final class Preflight {
    * @throws UserError if the node could not start
    */
   static void check(Settings settings, Path data) {
-    try {
-      Io.named(settings.text("node.io")).requireAvailable();
-    } catch (Io.UnavailableException e) {
-      throw unavailable(e);
-    }
-    SentinelPort.check(settings);
-    ClientPorts.check(settings);
+    checkSettings(settings);
     List<InetSocketAddress> taken = new ArrayList<>();
     for (String host : settings.hosts("peer")) {
       probe("peers at", new InetSocketAddress(host, settings.peerPort()), "", taken);
@@ -65,7 +60,6 @@ final class Preflight {
       }
     }
     SiteSettings site = new SiteSettings(settings);
-    site.check();
     for (String host : site.port() == 0 ? List.<String>of() : settings.hosts("site")) {
       probe("other sites at", new InetSocketAddress(host, site.port()), "", taken);
     }
@@ -77,6 +71,28 @@ final class Preflight {
       }
     }
     checkSecret(settings, data);
+  }
+
+  /** The part of {@link #check} that needs neither ports nor the data directory. */
+  static void checkSettings(Settings settings) {
+    try {
+      Io.named(settings.text("node.io")).requireAvailable();
+    } catch (Io.UnavailableException e) {
+      throw unavailable(e);
+    }
+    SentinelPort.check(settings);
+    ClientPorts.check(settings);
+    new SiteSettings(settings).check();
+  }
+
+  /** The warning for a secret that anybody can know; null if it is another, or does no harm. */
+  static @Nullable String secretProblem(Settings settings) {
+    if (settings.peersAreLocal()
+        || !settings.text("cluster.secret").equals(SecuritySettings.SAMPLE_SECRET)) {
+      return null;
+    }
+    return "setting cartwheel.cluster.secret is the sample file's, so whoever reaches the peer port can"
+        + " read and change all data; set another on all nodes, as from openssl rand -hex 32";
   }
 
   /** Makes the node's own checks of its partitions and names, which a used directory has stored. */
@@ -99,13 +115,10 @@ final class Preflight {
   }
 
   private static void checkSecret(Settings settings, Path data) {
-    if (settings.peersAreLocal()
-        || !settings.text("cluster.secret").equals(SecuritySettings.SAMPLE_SECRET)) {
+    String problem = secretProblem(settings);
+    if (problem == null) {
       return;
     }
-    String problem =
-        "setting cartwheel.cluster.secret is the sample file's, so whoever reaches the peer port can"
-            + " read and change all data; set another on all nodes, as from openssl rand -hex 32";
     // No node of a new cluster gets past this point, so a seed that runs is of an existing one.
     Stream<Address> seeds =
         settings.list("cluster.seeds").stream()

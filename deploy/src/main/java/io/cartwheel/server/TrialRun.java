@@ -37,7 +37,12 @@ final class TrialRun {
 
   public static void main(String[] args) throws Exception {
     // A node's start begins with its command line.
-    new Cli(TrialRun.class, (file, overrides) -> {}, settings -> () -> {}, Set::of)
+    new Cli(
+            TrialRun.class,
+            (file, overrides) -> {},
+            (file, overrides) -> List.of(),
+            settings -> () -> {},
+            Set::of)
         .run("server", "--config", "file", "-Da=b");
     Path directory = Files.createTempDirectory("cartwheel-trial");
     try {

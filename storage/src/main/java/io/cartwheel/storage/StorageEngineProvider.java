@@ -41,6 +41,13 @@ public interface StorageEngineProvider {
     return null;
   }
 
+  /**
+   * Refuses the settings that {@link #open} would refuse, without touching any data.
+   *
+   * @throws StorageException naming the setting
+   */
+  default void checkSettings(Map<String, String> settings) {}
+
   /** Whether anything is there again after a close. */
   default boolean isDurable() {
     return true;

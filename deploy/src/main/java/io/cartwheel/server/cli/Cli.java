@@ -28,6 +28,7 @@ public final class Cli {
 
   private final Class<?> main;
   private final NodeStarter starter;
+  private final SettingsCheck check;
   private final ScratchNode.Starter scratch;
   private final Supplier<Set<String>> clusterWideSettings;
 
@@ -38,18 +39,20 @@ public final class Cli {
   public Cli(
       Class<?> main,
       NodeStarter starter,
+      SettingsCheck check,
       ScratchNode.Starter scratch,
       Supplier<Set<String>> clusterWideSettings) {
     this.clusterWideSettings = clusterWideSettings;
     this.main = main;
     this.starter = starter;
+    this.check = check;
     this.scratch = scratch;
   }
 
   /** In the order of the help text. */
   private List<Callable<Integer>> subcommands() {
     return List.of(
-        new ServerCommand(starter),
+        new ServerCommand(starter, check),
         new LocalCommand(main),
         new RingCommand(),
         new ImportCommand(scratch),
@@ -85,7 +88,7 @@ public final class Cli {
       return UserError.USAGE;
     }
     List<String> rest = args.subList(1, args.size());
-    if (args.get(0).equals("server") && new ServerCommand(starter).startIfPlain(rest)) {
+    if (args.get(0).equals("server") && new ServerCommand(starter, check).startIfPlain(rest)) {
       return 0;
     }
     String first = args.get(0);

@@ -25,10 +25,19 @@ final class ServerCommand implements Callable<Integer> {
               + " (CARTWHEEL_RESP_PORT), which overrides the file.")
   private List<String> overrides = new ArrayList<>();
 
-  private final NodeStarter starter;
+  @Option(
+      names = "--check",
+      description =
+          "Test the settings and the files that they name, and exit. It uses no port and no data,"
+              + " so the node may be running.")
+  private boolean onlyChecks;
 
-  ServerCommand(NodeStarter starter) {
+  private final NodeStarter starter;
+  private final SettingsCheck check;
+
+  ServerCommand(NodeStarter starter, SettingsCheck check) {
     this.starter = starter;
+    this.check = check;
   }
 
   /**
@@ -49,7 +58,12 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    starter.start(configFile, overrides);
+    if (onlyChecks) {
+      check.check(configFile, overrides).forEach(text -> System.err.println("warning: " + text));
+      System.out.println("The settings are valid.");
+    } else {
+      starter.start(configFile, overrides);
+    }
     return 0;
   }
 }

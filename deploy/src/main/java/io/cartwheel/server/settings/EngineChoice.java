@@ -91,6 +91,11 @@ public final class EngineChoice {
     return names.stream().allMatch(name -> provider(plugins, name).isDurable());
   }
 
+  /** Refuses the engines and settings that {@link #open} would refuse. */
+  public void check(@Nullable Path plugins, int filesEach) {
+    names.forEach(name -> provider(plugins, name).checkSettings(settingsOf(name, filesEach)));
+  }
+
   private StorageEngineProvider provider(@Nullable Path plugins, String engine) {
     return providers.computeIfAbsent(engine, name -> StorageEngines.provider(plugins, name));
   }

@@ -36,13 +36,13 @@ class CliTest {
       quoteCharacter = '"',
       textBlock =
           """
-          server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --help
-          server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --help
-          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --help
-          server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --help
-          server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --help
-          server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --help
-          server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --help
+          server --frob           | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --help
+          server --frob --help    | option '--frob'; allowed: --config FILE, -Dkey=value, --check, --help
+          server --conf x         | option '--conf'; allowed: --config FILE, -Dkey=value, --check, --help
+          server --pass=secret    | option '--pass'; allowed: --config FILE, -Dkey=value, --check, --help
+          server -psecret         | option '-p'; allowed: --config FILE, -Dkey=value, --check, --help
+          server -host            | option '-h'; allowed: --config FILE, -Dkey=value, --check, --help
+          server -Dpass secret    | an argument belongs to no option; allowed: --config FILE, -Dkey=value, --check, --help
           server --config         | option --config has no value
           local --frob            | option '--frob'; allowed: --nodes N, --port PORT, --dir DIR, --standalone, --sentinel, --tls, --consistency LEVEL, --sites N, --help
           local --nodes           | option --nodes has no value
@@ -224,6 +224,14 @@ class CliTest {
         });
   }
 
+  @Test
+  void serverCheck_printsWarnings_andStartsNothing() throws Exception {
+    assertEquals(
+        new Ended(0, "The settings are valid.\n", "warning: about a.conf\n"),
+        run("server", "--config", "a.conf", "--check"));
+    assertEquals(List.of(), started);
+  }
+
   private Ended run(String... words) throws Exception {
     PrintStream stdout = System.out;
     PrintStream stderr = System.err;
@@ -236,6 +244,7 @@ class CliTest {
           new Cli(
               CliTest.class,
               (file, overrides) -> started.add(file + " " + overrides),
+              (file, overrides) -> List.of("about " + file),
               settings -> () -> {},
               Set::of);
       return new Ended(cli.run(words), out.toString(UTF_8), err.toString(UTF_8));

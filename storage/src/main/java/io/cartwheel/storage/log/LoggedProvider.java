@@ -27,6 +27,11 @@ public abstract class LoggedProvider implements StorageEngineProvider {
   protected abstract LogSettings logSettings(Map<String, String> settings);
 
   @Override
+  public void checkSettings(Map<String, String> settings) {
+    logSettings(settings);
+  }
+
+  @Override
   public final StorageEngine open(
       Path directory, List<Table> tables, Map<String, String> settings) {
     List<Table> all = List.copyOf(tables);

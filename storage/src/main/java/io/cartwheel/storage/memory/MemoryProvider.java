@@ -27,8 +27,16 @@ public final class MemoryProvider implements StorageEngineProvider {
 
   @Override
   public StorageEngine open(Path directory, List<Table> tables, Map<String, String> settings) {
-    EngineSettings none = new EngineSettings(NAME, settings, List.of());
-    return open(none.engine(), directory, List.copyOf(tables), false);
+    return open(none(settings).engine(), directory, List.copyOf(tables), false);
+  }
+
+  @Override
+  public void checkSettings(Map<String, String> settings) {
+    none(settings);
+  }
+
+  private static EngineSettings none(Map<String, String> settings) {
+    return new EngineSettings(NAME, settings, List.of());
   }
 
   @Override

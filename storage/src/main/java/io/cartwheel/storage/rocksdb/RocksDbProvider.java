@@ -38,6 +38,11 @@ public final class RocksDbProvider implements StorageEngineProvider {
   }
 
   @Override
+  public void checkSettings(Map<String, String> settings) {
+    RocksDbSettings.of(settings);
+  }
+
+  @Override
   public @Nullable StorageEngine openUnconverted(
       Path directory, List<Table> tables, Map<String, String> settings) {
     RocksDbSettings checked = RocksDbSettings.of(settings);

@@ -1,0 +1,14 @@
+package io.cartwheel.server.cli;
+
+import java.util.List;
+
+/** Checks a node's settings without starting it. */
+@FunctionalInterface
+public interface SettingsCheck {
+  /**
+   * Takes the arguments of {@link NodeStarter#start}, and throws what that would for bad settings.
+   *
+   * @return the warnings that a start would log
+   */
+  List<String> check(String configFile, List<String> overrides);
+}

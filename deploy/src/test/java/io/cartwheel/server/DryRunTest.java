@@ -1,0 +1,56 @@
+package io.cartwheel.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cartwheel.server.settings.SettingSources;
+import io.cartwheel.server.settings.Settings;
+import io.cartwheel.server.support.UserError;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DryRunTest {
+  @TempDir Path directory;
+
+  private void check(String... overrides) {
+    SettingSources sources = new SettingSources();
+    sources.addOverride("node.data-dir=" + directory.resolve("data"));
+    for (String override : overrides) {
+      sources.addOverride(override);
+    }
+    DryRun.check(new Settings(sources.texts()));
+  }
+
+  @Test
+  void validSettings_passBesideARunningNode_andCreateNothing() throws IOException {
+    try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      check("peer.port=" + busy.getLocalPort());
+    }
+    assertFalse(Files.exists(directory.resolve("data")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "storage.rocksdb.block-cach=1, block-cach",
+    "storage.engine=mvstore storage.mvstore.frob=1, frob",
+    "storage.engine=memory storage.memory.frob=1, frob",
+    "storage.engine=none, none",
+    "sentinel.port=6379, sentinel.port",
+    "tls-port=6380 tls-auth-clients=no tls-cert-file=absent.crt tls-key-file=absent.key, absent",
+    "version-cache-size=100GiB, version-cache-size"
+  })
+  void settingThatWouldFailAStart_isNamed(String overrides, String name) {
+    UserError error = assertThrows(UserError.class, () -> check(overrides.split(" ")));
+    assertEquals(UserError.USAGE, error.exitCode());
+    assertTrue(error.getMessage().contains(name), error.getMessage());
+  }
+}
